@@ -96,8 +96,9 @@ struct OutageTable {
         guard let before = self.timeline.lastLeader(upTo: start),
             fault.hit.contains(before.member)
         else { return (.notHit, nil) }
+        let last = self.lastMoment(of: reach)
         let successor = self.timeline.leaders(from: start)
-            .prefix { $0.time.lowerBound <= reach.upperBound }
+            .prefix { $0.time.lowerBound <= max(last, reach.upperBound) }
             .first { !$0.member.isEmpty && $0.term > before.term }
         if let successor {
             let origin = self.lossOfLeader(before, fault, before: successor.time.lowerBound)
@@ -111,11 +112,18 @@ struct OutageTable {
             let (member, term) = (successor.member, successor.term)
             return (.changed(after: length, member: member, term: term), vacancy)
         }
-        let last = self.timeline.leader(at: max(reach.lowerBound, reach.upperBound - 1))
-        if last != nil { return (.kept(member: before.member), nil) }
+        if self.timeline.leader(at: last) != nil { return (.kept(member: before.member), nil) }
         let loss = self.lossOfLeader(before, fault, before: reach.upperBound)
-        let vacancy = max(loss, reach.lowerBound)..<max(loss, reach.upperBound)
+        let vacancy = max(loss, reach.lowerBound)..<max(loss, reach.upperBound, last)
         return (.lost(after: self.majority.length(within: vacancy)), vacancy)
+    }
+
+    /// Until when a successor is looked for: a vacancy does not end because another fault begins.
+    private func lastMoment(of reach: Range<Int64>) -> Int64 {
+        let last = max(reach.lowerBound, reach.upperBound - 1)
+        guard self.timeline.leader(at: last) == nil else { return last }
+        return self.timeline.leaders(from: last).first { !$0.member.isEmpty }?.time.lowerBound
+            ?? self.end
     }
 
     /// When the cluster lost its leader to a fault.

@@ -367,6 +367,25 @@ private struct Sketch {
         #expect(result.observed == observed)
     }
 
+    @Test(arguments: [(Int64(20_000_000_000), "19s"), (nil, "never")] as [(Int64?, String)])
+    func `a vacancy goes on when a harmless fault begins`(successor: Int64?, observed: String) throws
+    {
+        var expectations = Expectations()
+        expectations.newLeaderWithin = 12 * Self.second
+        var sketch = Self.history(successor: successor)
+        let record = FaultRecord(
+            id: 2,
+            fault: .kill(.member("n3"), signal: 9),
+            resolved: ["n3"],
+            requestedStart: 9 * Self.second,
+            requestedEnd: 30 * Self.second
+        )
+        sketch.event("fault", record.fields(phase: .healed), at: 30 * Self.second)
+        let result = try #require(sketch.verdict(expectations).results.last)
+        #expect(result.status == .violated)
+        #expect(result.observed == observed)
+    }
+
     @Test func `the store is not held to times in which the lab was late`() {
         var expectations = Expectations()
         expectations.newLeaderWithin = 5 * Self.second
