@@ -141,7 +141,17 @@ struct OutageTable {
             $0.member == leader.member && $0.term == leader.term
         }
         let end = min(lastSeen?.time.upperBound ?? window.lowerBound, successor)
-        return !fault.fault.severs || end > window.upperBound ? end : window.lowerBound
+        return self.deposes(fault, leader.member) && end <= window.upperBound
+            ? window.lowerBound : end
+    }
+
+    /// Whether a fault takes a member from the majority; a partition leaves those on its larger side.
+    private func deposes(_ fault: FaultRecord, _ member: String) -> Bool {
+        guard fault.fault.severs else { return false }
+        guard case .links = fault.fault.meaning else { return true }
+        let voters = self.timeline.voters(at: fault.start)
+        let cluster = Reachability(members: voters, under: [fault], at: fault.start)
+        return !cluster.possibleLeaders.contains(member)
     }
 
     private func termsBurnt(within reach: Range<Int64>) -> Int64 {

@@ -386,6 +386,22 @@ private struct Sketch {
         #expect(result.observed == observed)
     }
 
+    /// n1 leads beside n2 and n5 until it is killed at 1 s, long after the other two were split off.
+    @Test func `a leader on the larger side of a partition is not lost to it`() throws {
+        var sketch = Self.history(successor: 3 * Self.second)
+        let record = FaultRecord(
+            id: 2,
+            fault: .split([["n1", "n2", "n5"], ["n3", "n4"]].map { $0.map { .member($0) } }),
+            resolved: ["n1", "n2", "n5"].flatMap { ["\($0)>n3", "n3>\($0)", "\($0)>n4", "n4>\($0)"] },
+            requestedStart: Self.second / 10,
+            requestedEnd: 30 * Self.second
+        )
+        for name in ["n4", "n5"] { _ = sketch.history.member(name) }
+        sketch.event("fault", record.fields(phase: .healed), at: 30 * Self.second)
+        let vacancy = try #require(sketch.verdict().course.outages.first?.vacancy)
+        #expect(vacancy.lowerBound >= Self.second)
+    }
+
     @Test func `the store is not held to times in which the lab was late`() {
         var expectations = Expectations()
         expectations.newLeaderWithin = 5 * Self.second
