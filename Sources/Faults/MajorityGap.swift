@@ -12,6 +12,7 @@ public struct MajorityGap: Hashable, Sendable {
     /// They follow from the faults alone. A member that ended by itself makes none: that is the store's
     /// own doing.
     public static func all(members: [String], under faults: [FaultRecord]) -> [MajorityGap] {
+        let faults = faults.map(\.fromFirstLoss)
         var gaps: [MajorityGap] = []
         // The next to begin is the last.
         var coming = faults.sorted { $0.start > $1.start }
@@ -34,5 +35,19 @@ public struct MajorityGap: Hashable, Sendable {
             }
         }
         return gaps
+    }
+}
+
+extension FaultRecord {
+    /// An orderly stop is in force when the last of its members has ended, which may take seconds; they
+    /// cease to serve when they are asked to.
+    fileprivate var fromFirstLoss: FaultRecord {
+        switch self.fault.meaning {
+        case .processes(.stop, _), .processes(.restart, _):
+            var record = self
+            record.effectiveStart = nil
+            return record
+        case .processes, .links: return self
+        }
     }
 }

@@ -88,6 +88,19 @@ private struct Kills {
         #expect(longest.map { $0 < Kills.second / 2 } == true)
     }
 
+    @Test func `a majority that is stopped is gone before the last of it has ended`() {
+        let record = FaultRecord(
+            id: 1,
+            fault: .stop(.all),
+            resolved: ["n1", "n2", "n3"],
+            requestedStart: Kills.second,
+            requestedEnd: 10 * Kills.second,
+            effectiveStart: 8 * Kills.second
+        )
+        let course = RunCourse(of: Kills(0).history, faults: [record])
+        #expect(course.majority.gaps == [Kills.second..<10 * Kills.second])
+    }
+
     @Test func `a majority is one of those who have a vote then`() {
         var history = Kills(2).history
         #expect(RunCourse(of: history).majority.gaps.isEmpty)
