@@ -65,9 +65,8 @@ package struct RunPlan: Sendable {
         )
         experiment.store = options.store ?? experiment.store
         let written = try ClusterSpec.load(experiment.clusterFile)
-        var spec = experiment.store.map { written.running($0) } ?? written
         // A history begins with an empty store, and what lies where the file says is somebody's data.
-        for index in spec.members.indices { spec.members[index].dataDirectory = nil }
+        let spec = (experiment.store.map { written.running($0) } ?? written).withoutData()
         // Below 2^53, so that every JSON reader keeps it exactly.
         let seed = options.seed ?? experiment.seed ?? UInt64.random(in: 0..<(1 << 53))
         var random = SeededRandom(seed: seed)

@@ -30,7 +30,12 @@ import Testing
     @Test func `a run leaves alone the data that its cluster's file names`() throws {
         let place = try TemporaryDirectory()
         let files = [
-            "own.yaml": "kind: Cluster\nname: own\nmembers: [{name: a, dataDirectory: kept}]\n",
+            "own.yaml": """
+            kind: Cluster
+            name: own
+            store: {environment: {ETCD_WAL_DIR: /srv/log}}
+            members: [{name: a, dataDirectory: kept, flags: {wal-dir: /srv/a}}]
+            """,
             "try.yaml": "kind: Experiment\ncluster: own.yaml\n",
         ]
         for (name, text) in files {
@@ -42,6 +47,7 @@ import Testing
             RunPlan.Options(argument: "\(place.path)/try.yaml", directory: directory)
         )
         #expect(plan.cluster.members.map(\.dataDirectory) == ["\(directory)/data/a"])
+        #expect(plan.cluster.members.allSatisfy { $0.extraFlags.isEmpty && $0.environment.isEmpty })
     }
 
     @Test func `a cluster that the lab cannot speak with is refused before it is made`() throws {

@@ -115,6 +115,23 @@ extension ClusterSpec {
         return other
     }
 
+    /// The same cluster with nothing said of where its members keep data and logs.
+    package func withoutData() -> ClusterSpec {
+        func forget(_ flags: inout [ServerFlag], _ environment: inout [EnvironmentVariable]) {
+            flags.removeAll { $0.name == "wal-dir" }
+            environment.removeAll { $0.name == "ETCD_WAL_DIR" }
+        }
+        var other = self
+        forget(&other.store.flags, &other.store.environment)
+        other.members = other.members.map { member in
+            var member = member
+            member.dataDirectory = nil
+            forget(&member.flags, &member.environment)
+            return member
+        }
+        return other
+    }
+
     /// The place of the deepest part of `path` that stands in the file.
     func position(of path: String) -> SourcePosition {
         var path = path[...]
