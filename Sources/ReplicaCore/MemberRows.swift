@@ -21,6 +21,16 @@ public enum MemberRows {
         Self.number(Self.termKey, store)
     }
 
+    /// The same beside the snapshot that the rows came with, which knows better: etcd 3.4 never writes
+    /// that row, and passes on the one that it found in a backup.
+    static func term<Store: Backend>(
+        _ store: borrowing Store,
+        beside snapshot: SnapshotMetadata
+    ) -> UInt64 {
+        let isSame = snapshot.index > 0 && Self.consistentIndex(store) == snapshot.index
+        return isSame ? snapshot.term : Self.term(store)
+    }
+
     static func write<Store: Backend>(index: UInt64, term: UInt64, to store: inout Store) {
         store.put(.meta, Self.consistentIndexKey.span, Self.bytes(index).span)
         store.put(.meta, Self.termKey.span, Self.bytes(term).span)

@@ -131,7 +131,7 @@ extension ReplicaCore {
         self.keyspace.install(image)
         let store = self.keyspace.store
         self.consistentIndex = MemberRows.consistentIndex(store)
-        self.consistentTerm = MemberRows.term(store)
+        self.consistentTerm = MemberRows.term(store, beside: metadata)
         self.durableIndex = self.consistentIndex
         self.appliedIndex = metadata.index
         self.appliedTerm = metadata.term

@@ -215,7 +215,7 @@ public final class ReplicaCore<Store: Backend> {
         if let problem = options.validate() { preconditionFailure(problem) }
         let metadata = log.snapshot.metadata
         self.consistentIndex = MemberRows.consistentIndex(store)
-        self.consistentTerm = MemberRows.term(store)
+        self.consistentTerm = MemberRows.term(store, beside: metadata)
         guard self.consistentIndex >= metadata.index else {
             throw ReplicaStartError(
                 "the database has applied entry \(self.consistentIndex), and the log begins behind"

@@ -91,6 +91,22 @@ import Testing
         }
     }
 
+    /// Whoever has witnessed a term elects nobody whose log is of an earlier one.
+    @Test func `a snapshot says in which term its rows were written, whatever they say`() throws {
+        var settings = Simulation.Settings()
+        settings.snapshotCount = 1
+        let simulation = try Simulation(1, seed: 5, settings)
+        let id = try simulation.waitForQuiet()
+        try self.put(5, simulation, through: id)
+        try simulation.run(turns: 500)
+        simulation.crash(id)
+        let (key, term) = (Array("term".utf8), [0, 0, 0, 0, 0, 0, 0, 70] as [UInt8])
+        simulation[id].files.rows.put(.meta, key.span, term.span)
+
+        try simulation.start(id)
+        try self.put(1, simulation, through: id)
+    }
+
     /// What members have now, without an election.
     private func copies(
         of ids: [UInt64],
