@@ -8,7 +8,10 @@ extension ReplicaCore {
         do throws(ClusterError) {
             try UserRows.apply(request, to: &self.keyspace.store)
         } catch {
-            return self.refuse(entry, "changes users or roles: \(error)")
+            return self.refuse(
+                entry,
+                "changes users or roles: \(error); have etcd take this member's place"
+            )
         }
         self.notePermissions()
     }
