@@ -129,8 +129,8 @@ let package = Package(
         ),
 
         // Edges: the only targets that touch the operating system or the network.
-        edge("Platform", ["Basics", "CGcrypt", "CPlatform", "CSystemd", "Storage"]),
-        edge("Backends", ["Basics", "Bolt", "CLMDB", "MVCC"]),
+        edge("Platform", ["Basics", "CGcrypt", "CPlatform", "CSystemd"]),
+        edge("Backends", ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage"]),
         edge("Listening", nio),
         edge("PeerTransport", ["Basics", "Listening", "Raft", nioHTTP] + nio),
         edge("GRPCTransport", ["Basics", "CNGHTTP2"] + nio),
@@ -276,16 +276,19 @@ let package = Package(
         tests("FaultsTests", ["Basics", "Faults"]),
         tests("VerdictsTests", ["Checkers", "Faults", "Histories", "Verdicts"]),
         tests("WorkloadsTests", ["Basics", "Faults", "Histories", "Workloads"]),
-        tests("PlatformTests", ["Basics", "Platform", "Raft", "Storage"]),
-        tests("BackendsTests", ["Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform"]),
+        tests("PlatformTests", ["Basics", "Platform"]),
+        tests(
+            "BackendsTests",
+            ["Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform", "Raft", "Storage"]
+        ),
         tests("PeerTransportTests", ["Basics", "PeerTransport", "Raft"] + nio),
         tests("GRPCTransportTests", ["Basics", "GRPCTransport"] + nio),
         tests("EtcdClientTests", ["Basics", "EtcdAPI", "EtcdClient", "GRPCTransport"] + nio),
         tests(
             "EtcdServerTests",
             [
-                "Basics", "EtcdAPI", "EtcdClient", "EtcdServer", "GRPCTransport", "Platform",
-                "Raft", "ReplicaCore", "Storage",
+                "Backends", "Basics", "EtcdAPI", "EtcdClient", "EtcdServer", "GRPCTransport",
+                "Platform", "Raft", "ReplicaCore", "Storage",
             ] + nio
         ),
         tests("ClustersTests", ["Basics", "Clusters", "Platform"]),

@@ -1,3 +1,4 @@
+import Backends
 import Platform
 import Raft
 import Storage

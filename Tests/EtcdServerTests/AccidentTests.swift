@@ -1,3 +1,4 @@
+import Backends
 import EtcdAPI
 import Foundation
 import Platform

@@ -1,4 +1,5 @@
 import Glibc
+package import Platform
 package import Storage
 
 /// The directory of one member, held by this process alone for as long as the value lives.

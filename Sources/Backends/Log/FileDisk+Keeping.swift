@@ -1,4 +1,5 @@
 import Glibc
+import Platform
 package import Storage
 
 /// What stays beside the files that count.

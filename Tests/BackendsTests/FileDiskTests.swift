@@ -1,3 +1,4 @@
+import Backends
 import Basics
 import Glibc
 import Platform
