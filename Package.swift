@@ -111,7 +111,7 @@ let package = Package(
 
         // The lab's deterministic half. Nothing here may see the system under test.
         core("Histories", ["Basics"]),
-        core("Checkers", ["Histories"]),
+        core("Checkers", ["Basics", "Histories"]),
         core("Faults", ["Basics"]),
         core("Workloads", ["Basics", "Histories"]),
 

@@ -1,3 +1,5 @@
+import Basics
+
 /// A JSON value whose objects keep the order they are written in, so that files read well and the
 /// same report gives the same bytes.
 package indirect enum JSONText {
@@ -42,14 +44,14 @@ package indirect enum JSONText {
         case .null: text.append("null")
         case .bool(let value): text.append(value ? "true" : "false")
         case .integer(let value): text.append(String(value))
-        case .string(let value): Self.append(quoted: value, to: &text)
+        case .string(let value): text.append(JSONEscapes.script.quoted(value))
         case .array(let values):
             Self.append("[", "]", values.count, to: &text, indentation) { index, text, inner in
                 values[index].append(to: &text, indentation: inner)
             }
         case .object(let members):
             Self.append("{", "}", members.count, to: &text, indentation) { index, text, inner in
-                Self.append(quoted: members[index].0, to: &text)
+                text.append(JSONEscapes.script.quoted(members[index].0))
                 text.append(inner == nil ? ":" : ": ")
                 members[index].1.append(to: &text, indentation: inner)
             }
@@ -73,25 +75,5 @@ package indirect enum JSONText {
         }
         if count > 0, let indentation { text.append(indentation) }
         text.append(close)
-    }
-
-    private static func append(quoted value: String, to text: inout String) {
-        text.append("\"")
-        for scalar in value.unicodeScalars {
-            switch scalar {
-            case "\"": text.append("\\\"")
-            case "\\": text.append("\\\\")
-            case "\n": text.append("\\n")
-            case "\r": text.append("\\r")
-            case "\t": text.append("\\t")
-            // A script element ends at its first "</", even inside a string; U+2028 and U+2029 end
-            // a line of JavaScript.
-            case "<", "\u{2028}", "\u{2029}", "\u{0}"..<"\u{20}":
-                let digits = String(scalar.value, radix: 16)
-                text.append("\\u\(String(repeating: "0", count: 4 - digits.utf8.count))\(digits)")
-            default: text.unicodeScalars.append(scalar)
-            }
-        }
-        text.append("\"")
     }
 }

@@ -59,11 +59,17 @@ public struct GRPCMetadata: Sendable, Equatable, ExpressibleByArrayLiteral {
         }
         // Several binary values may share one field, separated by commas (gRPC over HTTP/2).
         for part in value.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false) {
-            self.entries.append(Entry(name: text, value: Base64.decode(part) ?? Array(part)))
+            let written = Array(part)
+            let value = Base64.decode(written, .lenient) ?? written
+            self.entries.append(Entry(name: text, value: value))
         }
     }
 
     static func wireValue(_ entry: Entry) -> [UInt8] {
-        entry.name.hasSuffix("-bin") ? Base64.encode(entry.value) : entry.value
+        let value = entry.value
+        guard entry.name.hasSuffix("-bin") else { return value }
+        var text: [UInt8] = []
+        Base64.append(value.span, to: &text, padded: false)
+        return text
     }
 }

@@ -1,3 +1,5 @@
+import Basics
+
 /// Reads a history file (`docs/HISTORY.md`) in one pass over its bytes, straight into the columns.
 ///
 /// Fields may come in any order and unknown ones are skipped. A last line that a crash cut short is
@@ -476,7 +478,7 @@ extension HistoryReader {
         try self.eachField { (reader: inout Self, name) throws(Malformed) in
             if name == .base64 {
                 let place = try reader.cursor.string()
-                bytes = Base64.decode(reader.cursor.bytes(place))
+                bytes = Base64.decode(reader.cursor.bytes(place), .strict)
             } else {
                 _ = try reader.cursor.skip()
             }

@@ -1,3 +1,5 @@
+import Basics
+
 /// Turns records into lines of the history file (`docs/HISTORY.md`), one JSON object each.
 ///
 /// It only appends bytes to a buffer: whoever owns the file decides when they are written. A record
@@ -305,7 +307,7 @@ extension HistoryWriter {
             self.quoted(bytes)
         } else {
             self.raw("{\"base64\":\"")
-            Base64.append(bytes, to: &self.buffer)
+            Base64.append(bytes.span, to: &self.buffer)
             self.raw("\"}")
         }
     }
@@ -330,20 +332,7 @@ extension HistoryWriter {
     }
 
     private mutating func quoted(_ bytes: [UInt8]) {
-        self.buffer.append(UInt8(ascii: "\""))
-        for byte in bytes {
-            switch byte {
-            case UInt8(ascii: "\""), UInt8(ascii: "\\"):
-                self.buffer.append(UInt8(ascii: "\\"))
-                self.buffer.append(byte)
-            case 0..<0x20:
-                self.raw("\\u00")
-                self.buffer.append(Base64.hexadecimal(byte >> 4))
-                self.buffer.append(Base64.hexadecimal(byte & 15))
-            default: self.buffer.append(byte)
-            }
-        }
-        self.buffer.append(UInt8(ascii: "\""))
+        JSONEscapes.numbered.append(quoting: bytes.span, to: &self.buffer)
     }
 }
 

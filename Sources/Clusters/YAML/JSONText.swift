@@ -1,3 +1,5 @@
+import Basics
+
 /// JSON that is written in a fixed order, so that what is printed can be compared and committed.
 package indirect enum JSONText: Sendable, Equatable {
     case null
@@ -65,21 +67,7 @@ package indirect enum JSONText: Sendable, Equatable {
     }
 
     private static func quoted(_ string: String) -> String {
-        var text = "\""
-        for scalar in string.unicodeScalars {
-            switch scalar {
-            case "\"": text += "\\\""
-            case "\\": text += "\\\\"
-            case "\n": text += "\\n"
-            case "\t": text += "\\t"
-            case "\r": text += "\\r"
-            case _ where scalar.value < 0x20:
-                let digits = String(scalar.value, radix: 16)
-                text += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
-            default: text += String(Character(scalar))
-            }
-        }
-        return text + "\""
+        JSONEscapes.plain.quoted(string)
     }
 }
 

@@ -1,3 +1,5 @@
+import Basics
+
 package struct LogField: Sendable, Equatable {
     package enum Value: Sendable, Equatable {
         case text(String)
@@ -33,14 +35,14 @@ package struct LogField: Sendable, Equatable {
     /// The value as JSON.
     func appendValue(to line: inout String) {
         switch self.value {
-        case .text(let text): LogText.appendQuoted(text, to: &line)
+        case .text(let text): line += JSONEscapes.plain.quoted(text)
         case .integer(let number): line += "\(number)"
         case .boolean(let truth): line += truth ? "true" : "false"
         case .texts(let texts):
             line += "["
             for (index, text) in texts.enumerated() {
                 if index > 0 { line += "," }
-                LogText.appendQuoted(text, to: &line)
+                line += JSONEscapes.plain.quoted(text)
             }
             line += "]"
         }
@@ -48,25 +50,6 @@ package struct LogField: Sendable, Equatable {
 }
 
 enum LogText {
-    /// Appends a text as a JSON string.
-    static func appendQuoted(_ text: String, to line: inout String) {
-        line += "\""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "\"": line += "\\\""
-            case "\\": line += "\\\\"
-            case "\n": line += "\\n"
-            case "\r": line += "\\r"
-            case "\t": line += "\\t"
-            case "\u{0}"..<"\u{20}":
-                let hex = String(scalar.value, radix: 16)
-                line += "\\u" + String(repeating: "0", count: 4 - hex.count) + hex
-            default: line.unicodeScalars.append(scalar)
-            }
-        }
-        line += "\""
-    }
-
     /// A moment in UTC with microseconds, as etcd 3.6 writes it.
     static func timestamp(_ seconds: Int64, microseconds: Int64) -> String {
         let days = seconds / 86_400

@@ -1,3 +1,4 @@
+import Basics
 import Platform
 import Synchronization
 
@@ -133,12 +134,12 @@ enum LogLine {
         _ fields: [LogField]
     ) -> String {
         var line = "{\"level\":\"\(level.rawValue)\",\"ts\":\"\(self.now())\",\"caller\":"
-        LogText.appendQuoted(caller, to: &line)
+        line += JSONEscapes.plain.quoted(caller)
         line += ",\"msg\":"
-        LogText.appendQuoted(message, to: &line)
+        line += JSONEscapes.plain.quoted(message)
         for field in fields {
             line += ","
-            LogText.appendQuoted(field.name, to: &line)
+            line += JSONEscapes.plain.quoted(field.name)
             line += ":"
             field.appendValue(to: &line)
         }
@@ -157,7 +158,7 @@ enum LogLine {
         var tail = "{"
         for (index, field) in fields.enumerated() {
             if index > 0 { tail += ", " }
-            LogText.appendQuoted(field.name, to: &tail)
+            tail += JSONEscapes.plain.quoted(field.name)
             tail += ": "
             field.appendValue(to: &tail)
         }

@@ -16,7 +16,7 @@ extension Member {
         if question.method == .OPTIONS { return answer(.empty) }
         guard question.path == "/version" else { return self.routeProbe(question, answer) }
         guard question.method == .GET else { return answer(.notAllowed("GET")) }
-        answer(.json(self.versions.json))
+        answer(.json(String(decoding: self.versions.json, as: UTF8.self)))
     }
 
     /// Answers what probes ask, at the client port and where `--listen-metrics-urls` says.

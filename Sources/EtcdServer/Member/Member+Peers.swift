@@ -113,7 +113,7 @@ extension Member: PeerTransportDelegate {
     func answer(_ request: PeerRequest, _ reply: PeerReply) {
         switch request.route {
         case .members: self.answerMembers(request, reply)
-        case .version: reply(.json(Array(self.versions.json.utf8)))
+        case .version: reply(.json(self.versions.json))
         case .promote(let id): self.answerPromotion(of: id, reply)
         case .leases: self.answerKeepAlive(request, reply)
         case .leasesInternal: self.answerTimeToLive(request, reply)

@@ -1,3 +1,4 @@
+import Basics
 import ReplicaCore
 
 /// The body of `/version`.
@@ -16,21 +17,27 @@ struct VersionAnswer {
 
     /// Reads what another member says; nil when it names no server version.
     init?(parsing body: [UInt8]) {
-        let text = String(decoding: body, as: UTF8.self)
-        func value(_ name: String) -> String? {
-            guard let found = text.firstRange(of: "\"\(name)\":\"") else { return nil }
-            return String(text[found.upperBound...].prefix { $0 != "\"" })
+        var said: [String: String] = [:]
+        var reader = JSONReader(body)
+        try? reader.object { (reader: inout JSONReader, name) throws(JSONError) in
+            guard try reader.kind() == .string else { return try reader.skip() }
+            said[name] = try reader.string()
         }
-        guard let server = value("etcdserver") else { return nil }
+        guard let server = said["etcdserver"] else { return nil }
         self.server = server
-        self.cluster = value("etcdcluster") ?? "not_decided"
-        self.storage = value("storage")
+        self.cluster = said["etcdcluster"] ?? "not_decided"
+        self.storage = said["storage"]
     }
 
     /// The body as etcd writes it.
-    var json: String {
-        let storage = self.storage.map { ",\"storage\":\"\($0)\"" } ?? ""
-        return "{\"etcdserver\":\"\(self.server)\",\"etcdcluster\":\"\(self.cluster)\"\(storage)}"
+    var json: [UInt8] {
+        var writer = JSONWriter()
+        writer.object { writer in
+            writer.member("etcdserver", self.server)
+            writer.member("etcdcluster", self.cluster)
+            if let storage = self.storage { writer.member("storage", storage) }
+        }
+        return writer.bytes
     }
 }
 

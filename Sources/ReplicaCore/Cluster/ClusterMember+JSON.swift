@@ -1,3 +1,5 @@
+public import Basics
+
 /// A member in JSON: the row of the database, the context of a change, and the peer port's list.
 extension ClusterMember {
     /// Reads one member.

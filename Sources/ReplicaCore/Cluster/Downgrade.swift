@@ -1,3 +1,5 @@
+import Basics
+
 public struct Downgrade: Hashable, Sendable {
     public var isEnabled = false
     /// The version to go down to; empty when none was ever asked for.

@@ -1,3 +1,4 @@
+public import Basics
 public import EtcdAPI
 
 /// What members ask and answer each other at `GET /members/hashkv`, as Go writes it.

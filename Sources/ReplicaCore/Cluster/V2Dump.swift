@@ -1,3 +1,5 @@
+import Basics
+
 /// A snapshot's own data: the v2 store as etcd dumps it, which is where its members look for
 /// membership and version when they are restored from a snapshot.
 ///

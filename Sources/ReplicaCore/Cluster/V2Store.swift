@@ -1,3 +1,5 @@
+import Basics
+
 /// A v2 store while it is being dumped.
 struct V2Store {
     /// A file or directory with the index at which it was made.

@@ -1,3 +1,4 @@
+import Basics
 import ReplicaCore
 import Testing
 

@@ -1,32 +1,52 @@
 /// Reads JSON as Go's `encoding/json` writes and reads it.
 ///
-/// etcd keeps members, conf-change contexts and the v2 store as JSON. What is read here was written
-/// by etcd or by `JSONWriter`, so this is strict where Go is: no comments, no trailing commas,
-/// integers without fraction. As in Go, `null` stands for the default of any type, members that
-/// nobody asks for are passed over, and what is not UTF-8 becomes U+FFFD.
-struct JSONReader {
-    /// How deep values may be nested: reading recurses, and the bytes may come from a peer.
-    static let depthMax = 64
+/// It is strict where Go is: no comments, no trailing commas, integers without fraction. As in Go,
+/// `null` stands for the default of any type, members that nobody asks for are passed over, and what is
+/// not UTF-8 becomes U+FFFD.
+package struct JSONReader {
+    package enum Kind {
+        case object, array, string, number, boolean, null
+    }
 
     private let bytes: [UInt8]
-    private var position = 0
+    /// How deep values may be nested: reading recurses, and the bytes may come from anybody.
+    private let depthMax: Int
+    /// How many bytes were read.
+    package private(set) var position = 0
     private var depth = 0
 
-    init(_ bytes: [UInt8]) {
+    package init(_ bytes: [UInt8], depthMax: Int = 64) {
         self.bytes = bytes
+        self.depthMax = depthMax
+    }
+
+    /// What the next value begins like.
+    package mutating func kind() throws(JSONError) -> Kind {
+        self.space()
+        switch self.peek ?? 0 {
+        case UInt8(ascii: "{"): return .object
+        case UInt8(ascii: "["): return .array
+        case UInt8(ascii: "\""): return .string
+        case UInt8(ascii: "t"), UInt8(ascii: "f"): return .boolean
+        case UInt8(ascii: "n"): return .null
+        case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return .number
+        default: throw JSONError(expected: "a value", offset: self.position)
+        }
     }
 
     /// Reads an object; `member` gets each name and must read or `skip` its value.
     ///
     /// Calls nothing for `null`.
-    mutating func object(
+    package mutating func object(
         _ member: (inout JSONReader, _ name: String) throws(JSONError) -> Void
     ) throws(JSONError) {
         if try self.null() { return }
         try self.open("{", "an object")
         if self.take("}") { return self.close() }
         repeat {
-            self.space()
+            guard (try? self.kind()) == .string else {
+                throw JSONError(expected: "a name in quotes", offset: self.position)
+            }
             let name = try self.string()
             try self.expect(":", "a colon")
             try member(&self, name)
@@ -38,7 +58,7 @@ struct JSONReader {
     /// Reads an array; `element` must read or `skip` each of its values.
     ///
     /// Calls nothing for `null`.
-    mutating func array(
+    package mutating func array(
         _ element: (inout JSONReader) throws(JSONError) -> Void
     ) throws(JSONError) {
         if try self.null() { return }
@@ -50,7 +70,7 @@ struct JSONReader {
     }
 
     /// Reads an array of strings; `null` is an empty one.
-    mutating func strings() throws(JSONError) -> [String] {
+    package mutating func strings() throws(JSONError) -> [String] {
         var result: [String] = []
         try self.array { (reader: inout JSONReader) throws(JSONError) in
             result.append(try reader.string())
@@ -59,7 +79,7 @@ struct JSONReader {
     }
 
     /// Reads an unsigned integer; `null` is 0.
-    mutating func uint64() throws(JSONError) -> UInt64 {
+    package mutating func uint64() throws(JSONError) -> UInt64 {
         if try self.null() { return 0 }
         let start = self.position
         while let byte = self.peek, UInt8(ascii: "0")...UInt8(ascii: "9") ~= byte {
@@ -74,7 +94,7 @@ struct JSONReader {
     }
 
     /// Reads a Boolean; `null` is false.
-    mutating func bool() throws(JSONError) -> Bool {
+    package mutating func bool() throws(JSONError) -> Bool {
         if try self.null() { return false }
         if self.word("true") { return true }
         if self.word("false") { return false }
@@ -82,7 +102,7 @@ struct JSONReader {
     }
 
     /// Passes over `null`, if that is the next value.
-    mutating func null() throws(JSONError) -> Bool {
+    package mutating func null() throws(JSONError) -> Bool {
         self.space()
         guard self.peek != nil else {
             throw JSONError(expected: "a value", offset: self.position)
@@ -91,40 +111,38 @@ struct JSONReader {
     }
 
     /// Expects that nothing follows.
-    mutating func end() throws(JSONError) {
+    package mutating func end() throws(JSONError) {
         self.space()
         guard self.position == self.bytes.count else {
             throw JSONError(expected: "the end of the text", offset: self.position)
         }
     }
 
-    mutating func skip() throws(JSONError) {
-        self.space()
-        switch self.peek {
-        case UInt8(ascii: "{"):
+    package mutating func skip() throws(JSONError) {
+        switch try self.kind() {
+        case .object:
             try self.object { (reader: inout JSONReader, _) throws(JSONError) in
                 try reader.skip()
             }
-        case UInt8(ascii: "["):
+        case .array:
             try self.array { (reader: inout JSONReader) throws(JSONError) in try reader.skip() }
-        case UInt8(ascii: "\""): _ = try self.string()
-        case UInt8(ascii: "t"), UInt8(ascii: "f"): _ = try self.bool()
-        case UInt8(ascii: "n"):
+        case .string: _ = try self.stringBytes()
+        case .boolean: _ = try self.bool()
+        case .null:
             guard self.word("null") else {
                 throw JSONError(expected: "null", offset: self.position)
             }
-        default: try self.number()
+        case .number: _ = try self.number()
         }
     }
 
-    /// Passes over a number, which nothing here has a use for.
-    private mutating func number() throws(JSONError) {
+    /// Reads a number as it is written.
+    package mutating func number() throws(JSONError) -> String {
+        self.space()
         let start = self.position
-        let allowed = Array("+-.0123456789Ee".utf8)
-        while let byte = self.peek, allowed.contains(byte) { self.position += 1 }
-        guard self.position > start else {
-            throw JSONError(expected: "a value", offset: start)
-        }
+        while let byte = self.peek, "+-.0123456789Ee".utf8.contains(byte) { self.position += 1 }
+        guard self.position > start else { throw JSONError(expected: "a number", offset: start) }
+        return String(decoding: self.bytes[start..<self.position], as: UTF8.self)
     }
 
     // Tokens.
@@ -134,12 +152,15 @@ struct JSONReader {
     }
 
     private mutating func space() {
-        let spaces: [UInt8] = [0x20, 0x09, 0x0a, 0x0d]
-        while let byte = self.peek, spaces.contains(byte) { self.position += 1 }
+        while let byte = self.peek, Self.isSpace(byte) { self.position += 1 }
     }
 
-    private mutating func word(_ word: StaticString) -> Bool {
-        let letters = Array("\(word)".utf8)
+    static func isSpace(_ byte: UInt8) -> Bool {
+        byte == 0x20 || byte == 0x09 || byte == 0x0a || byte == 0x0d
+    }
+
+    private mutating func word(_ word: String) -> Bool {
+        let letters = word.utf8
         guard self.bytes[self.position...].starts(with: letters) else { return false }
         self.position += letters.count
         return true
@@ -159,7 +180,7 @@ struct JSONReader {
     private mutating func open(_ mark: Unicode.Scalar, _ what: String) throws(JSONError) {
         try self.expect(mark, what)
         self.depth += 1
-        guard self.depth <= Self.depthMax else {
+        guard self.depth <= self.depthMax else {
             throw JSONError(expected: "no deeper nesting", offset: self.position)
         }
     }
@@ -171,14 +192,19 @@ struct JSONReader {
 
 extension JSONReader {
     /// Reads a string; `null` is an empty one.
-    mutating func string() throws(JSONError) -> String {
-        if try self.null() { return "" }
+    package mutating func string() throws(JSONError) -> String {
+        String(decoding: try self.stringBytes(), as: UTF8.self)
+    }
+
+    /// The same, without asking whether it is UTF-8.
+    package mutating func stringBytes() throws(JSONError) -> [UInt8] {
+        if try self.null() { return [] }
         try self.expect("\"", "a string")
         var text: [UInt8] = []
         while let byte = self.peek {
             self.position += 1
             switch byte {
-            case UInt8(ascii: "\""): return String(decoding: text, as: UTF8.self)
+            case UInt8(ascii: "\""): return text
             case UInt8(ascii: "\\"): text += try self.escape()
             case 0..<0x20:
                 throw JSONError(expected: "no control character", offset: self.position - 1)
