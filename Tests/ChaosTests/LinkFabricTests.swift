@@ -225,6 +225,17 @@ struct LinkFabricTests {
         await bench.fabric.shutdown()
     }
 
+    @Test func `whoever writes on to an end that has closed is reset`() async throws {
+        let bench = try await Bench()
+        var (client, member): (PlainSocket?, PlainSocket) = try await bench.connect()
+        client?.finishSending()
+        client = nil
+        #expect(try await member.reachesEnd())
+        #expect(try await eventually { (try? await member.send([1])) == nil })
+        #expect(try await eventually { await bench.fabric.openConnections() == 0 })
+        await bench.fabric.shutdown()
+    }
+
     @Test func `a reset by one end reaches the other as a reset`() async throws {
         let bench = try await Bench()
         var (client, member): (PlainSocket, PlainSocket?) = try await bench.connect()

@@ -30,7 +30,8 @@ final class ConnectionSide: SocketUser {
         self.connection = connection
     }
 
-    var acceptsBytes: Bool { self.isConnected && self.unsent.isEmpty && !self.isFinishing }
+    /// Whether it takes what comes next; behind the end of a stream that can still be a reset.
+    var acceptsBytes: Bool { self.isConnected && self.unsent.isEmpty }
 
     /// Whether the connection at this side has died, heard of or not, before both its ends had finished.
     var hasFailed: Bool {
