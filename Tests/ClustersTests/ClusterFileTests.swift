@@ -160,6 +160,13 @@ import Testing
             ]
         ),
         (
+            #"members: [{name: a, dataDirectory: "/d\nUser=root"}]"#,
+            [
+                #"f:4:36: no unit can name the directory "/d\nUser=root"; choose one without control"#
+                    + " characters and without a backslash at its end"
+            ]
+        ),
+        (
             "links: proxy\nmembers: [{name: a, address: 192.0.2.10}]",
             [
                 "f:4:8: links cannot be proxied: a runs on 192.0.2.10, not on this machine; use links:"

@@ -74,9 +74,25 @@ extension ClusterSpec {
         )
         var problems =
             self.contradictions(in: cluster) + self.departures(of: cluster, options.previous)
+        problems += self.unwritablePaths(of: cluster)
         if binary.isHere { problems += try self.flagProblems(of: cluster) }
         guard problems.isEmpty else { throw YAMLError(problems) }
         return cluster
+    }
+
+    /// A unit names its working directory as the rest of a line, where nothing can be escaped.
+    private func unwritablePaths(of cluster: ResolvedCluster) -> [YAMLProblem] {
+        let data = cluster.members.enumerated().map {
+            (key: "members.\($0.offset).dataDirectory", path: $0.element.dataDirectory)
+        }
+        let unfit = ([(key: "stateDirectory", path: cluster.stateDirectory)] + data).first {
+            !UnitText.fitsLine($0.path)
+        }
+        guard let unfit else { return [] }
+        let sentence =
+            "no unit can name the directory \(UnitText.listItem(unfit.path)); choose one without"
+            + " control characters and without a backslash at its end"
+        return [self.problem(unfit.key, sentence)]
     }
 
     /// Reserves the ports that `resolve` will need, so that they can be held until they are bound;

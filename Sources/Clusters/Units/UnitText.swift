@@ -15,6 +15,11 @@ package enum UnitText {
         Self.doubling("%", in: text)
     }
 
+    /// Whether `line` can write a text: it neither ends the line nor continues it.
+    static func fitsLine(_ text: String) -> Bool {
+        text.utf8.allSatisfy { $0 >= 0x20 } && text.utf8.last != UInt8(ascii: "\\")
+    }
+
     /// A text inside a comment, which ends with its line.
     package static func comment(_ text: String) -> String {
         text.split(whereSeparator: \.isNewline).joined(separator: " ")
