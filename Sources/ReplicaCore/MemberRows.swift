@@ -27,8 +27,8 @@ public enum MemberRows {
         _ store: borrowing Store,
         beside snapshot: SnapshotMetadata
     ) -> UInt64 {
-        let isSame = snapshot.index > 0 && Self.consistentIndex(store) == snapshot.index
-        return isSame ? snapshot.term : Self.term(store)
+        let index = Self.consistentIndex(store)
+        return index > 0 && index == snapshot.index ? snapshot.term : Self.term(store)
     }
 
     static func write<Store: Backend>(index: UInt64, term: UInt64, to store: inout Store) {
