@@ -43,7 +43,7 @@ public struct GRPCError: Error, Sendable, CustomStringConvertible {
     }
 
     /// The error for a message above a limit, in grpc-go's words, which etcd's users know.
-    static func receivedTooLarge(_ size: Int, limit: Int) -> GRPCError {
+    package static func receivedTooLarge(_ size: Int, limit: Int) -> GRPCError {
         GRPCError(
             code: .resourceExhausted,
             message: "grpc: received message larger than max (\(size) vs. \(limit))"

@@ -52,4 +52,11 @@ public struct GRPCCallContext: Sendable {
     public let deadline: NIODeadline?
     /// The caller's address, "ip:port".
     public let peer: String
+
+    package init(path: String, metadata: GRPCMetadata, deadline: NIODeadline?, peer: String) {
+        self.path = path
+        self.metadata = metadata
+        self.deadline = deadline
+        self.peer = peer
+    }
 }

@@ -8,6 +8,11 @@ public struct GRPCResponder: Sendable {
     public let context: GRPCCallContext
     let call: ServerCallReference
 
+    /// Whether somebody still waits for the answer; for the event loop only.
+    package var isOpen: Bool {
+        self.call.handler.value.call(self.call.key)?.isAnswered == false
+    }
+
     public func succeed(_ response: ByteBuffer, trailers: GRPCMetadata = []) {
         // On the loop no closure need be made, which a busy server would notice.
         guard self.call.loop.inEventLoop else {

@@ -1,7 +1,7 @@
-import NIOCore
+package import NIOCore
 
 /// The `grpc-timeout` header: at most eight digits and a unit (gRPC over HTTP/2, "Requests").
-enum GRPCTimeout {
+package enum GRPCTimeout {
     /// Writes the header's value for a remaining time and returns its length, at most nine.
     ///
     /// Rounded up, so that the server never gives up before the client asked it to.
@@ -29,7 +29,7 @@ enum GRPCTimeout {
         return length + 1
     }
 
-    static func parse(_ bytes: UnsafeBufferPointer<UInt8>) -> TimeAmount? {
+    package static func parse(_ bytes: UnsafeBufferPointer<UInt8>) -> TimeAmount? {
         guard bytes.count >= 2, bytes.count <= 9, let unit = bytes.last else { return nil }
         var value: Int64 = 0
         for byte in bytes.dropLast() {

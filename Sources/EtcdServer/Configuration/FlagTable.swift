@@ -297,15 +297,13 @@ enum FlagTable {
             "warning-unary-request-duration",
             .duration,
             "300ms",
-            "When to log a slow call.",
-            .notYet
+            "When to log a slow call; one line a second at most."
         ),
         Flag(
             "experimental-warning-unary-request-duration",
             .duration,
             "300ms",
-            "When to log a slow call.",
-            .notYet
+            "When to log a slow call; one line a second at most."
         ),
         Flag("warning-apply-duration", .duration, "100ms", "When to log a slow change.", .notYet),
         Flag(

@@ -69,6 +69,8 @@ extension ServerConfiguration {
         self.peerWriteTimeout = max(Self.peerTimeoutMin, values.nanoseconds("raft-write-timeout"))
         self.watchProgressInterval = Self.watchProgressInterval(values)
         self.autoCompaction = try Self.autoCompaction(values)
+        let slowCall = values.nanoseconds("warning-unary-request-duration")
+        self.slowCall = slowCall > 0 ? slowCall : 300_000_000
         self.logging = try LoggingConfiguration(values)
         self.compatibility = compatibility
         self.remarks = values.remarks + advertising.remarks

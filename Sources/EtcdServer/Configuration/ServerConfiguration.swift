@@ -79,6 +79,8 @@ package struct ServerConfiguration: Sendable {
     /// Nanoseconds of silence after which a watch that asked for it is told the revision.
     package var watchProgressInterval: Int64
     package var autoCompaction: AutoCompaction
+    /// Nanoseconds beyond which a call with one answer is told of in the log.
+    package var slowCall: Int64
 
     package var logging: LoggingConfiguration
     package var compatibility: Compatibility

@@ -46,8 +46,8 @@ extension Member {
                 continue
             }
             switch self.pending.take(reply.token) {
-            case .call(let responder, let forwarded)?:
-                self.answer(responder, forwarded, reply, bytes)
+            case .call(let call, let forwarded)?:
+                self.answer(call, forwarded, reply, bytes)
             case .closure(let body)?:
                 body(self.outcome(reply))
             case nil:
@@ -57,7 +57,7 @@ extension Member {
     }
 
     private func answer(
-        _ responder: GRPCResponder,
+        _ call: Call,
         _ forwarded: ForwardedRequest?,
         _ reply: Reply,
         _ bytes: ByteBuffer
@@ -71,18 +71,18 @@ extension Member {
                 begun.writeBuffer(&message)
                 message = begun
             }
-            responder.succeed(message)
+            self.reply(to: call, bytes: message)
         case .part: break
         case .failed(let error):
             _ = self.takeLongAnswer(token)
-            responder.fail(self.status(error))
+            self.refuse(call, self.status(error))
         case .forward(let leader):
             guard let forwarded else {
-                responder.fail(self.status(.notLeader))
+                self.refuse(call, self.status(.notLeader))
                 return
             }
             self.forward(forwarded, to: leader) { result in
-                responder.finish(result.mapError { self.status($0) })
+                self.reply(to: call, result.mapError { self.status($0) })
             }
         }
     }
@@ -95,15 +95,15 @@ extension Member {
         guard var piece else { return }
         if self.longAnswers[token]?.writeBuffer(&piece) != nil { return }
         self.longAnswers[token] = ByteBuffer(buffer: piece)
-        guard case .call(let responder, _)? = self.pending.waiter(token) else { return }
-        let bound = NIOLoopBound(self, eventLoop: self.loop)
-        responder.onCancel { bound.value.giveUp(token) }
+        guard case .call(let call, _)? = self.pending.waiter(token) else { return }
+        call.way.onCancel(on: self.loop) { self.giveUp(token) }
     }
 
     private func giveUp(_ token: UInt64) {
-        guard self.pending.take(token) != nil else { return }
+        guard case .call(let call, _)? = self.pending.take(token) else { return }
         self.longAnswers[token] = nil
         self.core.cancel(token)
+        self.refuse(call, .callerLeft)
     }
 
     private func takeLongAnswer(_ token: UInt64) -> ByteBuffer? {
@@ -119,15 +119,6 @@ extension Member {
         case .failed(let error): return .failed(error)
         case .forward(let leader): return .forward(leader)
         }
-    }
-
-    /// An error as gRPC carries it, with the code of the version that is shown.
-    func status(_ error: EtcdError) -> GRPCError {
-        let code = self.configuration.compatibility == .v35 ? error.code : error.codeFrom36
-        return GRPCError(
-            code: GRPCStatusCode(rawValue: code.rawValue) ?? .unknown,
-            message: error.message
-        )
     }
 
     private func tellWatchers() {
@@ -307,14 +298,5 @@ enum DiskWork {
             }
         }
         if isTold { logger.info("the log has room again") }
-    }
-}
-
-extension GRPCResponder {
-    func finish(_ result: Result<[UInt8], GRPCError>) {
-        switch result {
-        case .success(let bytes): self.succeed(ByteBuffer(bytes: bytes))
-        case .failure(let error): self.fail(error)
-        }
     }
 }

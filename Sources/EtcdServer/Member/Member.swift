@@ -38,6 +38,8 @@ final class Member {
     /// Pieces of long answers by their tokens.
     var longAnswers: [UInt64: ByteBuffer] = [:]
     var pending = PendingCalls()
+    /// When the log last told of a slow call, and of how many it has not told since.
+    var slowCalls = (toldAt: Int64(0), untold: 0)
 
     /// The open watch streams by number; numbers are not used again.
     var watchStreams: [UInt64: WatchStream] = [:]
@@ -50,6 +52,8 @@ final class Member {
 
     // Time.
     let tickNanoseconds: Int64
+    /// The clock as it was last read, at a turn's first input and at its flush; calls are timed by it.
+    private(set) var now = MonotonicClock.sinceBoot()
     private var lastTickAt = MonotonicClock.sinceBoot()
     var ticks: UInt64 = 0
     private var alarm: Scheduled<Void>?
@@ -139,8 +143,8 @@ final class Member {
     /// Counts the ticks since the last time; the clock goes on while the machine sleeps, so a long
     /// pause arrives as many ticks at once.
     func countTicks() {
-        let now = MonotonicClock.sinceBoot()
-        let count = (now - self.lastTickAt) / self.tickNanoseconds
+        self.now = MonotonicClock.sinceBoot()
+        let count = (self.now - self.lastTickAt) / self.tickNanoseconds
         guard count > 0 else { return }
         self.lastTickAt += count * self.tickNanoseconds
         self.ticks += UInt64(count)

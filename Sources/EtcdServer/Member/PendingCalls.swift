@@ -1,11 +1,10 @@
 import EtcdAPI
-import GRPCTransport
 
 /// Who waits for the answers of the core: tokens are slots with a generation, nothing is hashed.
 struct PendingCalls {
     enum Waiter {
         /// A unary call, and what to send to the leader if only it can answer.
-        case call(GRPCResponder, ForwardedRequest?)
+        case call(Call, ForwardedRequest?)
         case closure((Outcome) -> Void)
     }
 

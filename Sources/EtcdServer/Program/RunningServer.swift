@@ -101,7 +101,7 @@ final class RunningServer: Sendable {
         let service = ClientService(
             grpc: GRPCService(
                 options: Self.options(self.configuration),
-                handlers: Services(member: NIOLoopBound(member, eventLoop: self.loop)).methods
+                handlers: GRPCAdapter.methods(of: NIOLoopBound(member, eventLoop: self.loop))
             ),
             route: { member.route($0, $1) }
         )

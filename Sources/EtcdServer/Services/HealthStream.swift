@@ -4,10 +4,10 @@ import GRPCTransport
 import NIOCore
 
 /// A stream of gRPC's health protocol: the state, which does not change while the member serves.
-final class HealthStream: GRPCServerStreamHandler {
-    private let stream: GRPCServerStream
+final class HealthStream: StreamHandler {
+    private let stream: any StreamOutlet
 
-    init(_ stream: GRPCServerStream) {
+    init(_ stream: any StreamOutlet) {
         self.stream = stream
     }
 
@@ -24,4 +24,13 @@ final class HealthStream: GRPCServerStreamHandler {
 
     /// The protocol's client asks once and then listens.
     func requestsEnded() {}
+}
+
+extension Member {
+    func healthCheck(_ request: HealthCheckRequest, _ call: Call) {
+        guard request.service.isEmpty else {
+            return self.refuse(call, GRPCError(code: .notFound, message: "unknown service"))
+        }
+        self.reply(to: call, with: HealthCheckResponse(status: .serving))
+    }
 }

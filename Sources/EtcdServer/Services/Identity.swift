@@ -1,4 +1,5 @@
 import Basics
+import EtcdAPI
 import Platform
 import ReplicaCore
 
@@ -21,5 +22,11 @@ enum Identity {
 
     private static func id(_ input: [UInt8]) -> UInt64 {
         ClusterIdentity.id(digest: Digest.of(input, .sha1))
+    }
+}
+
+extension Member {
+    func addMember(_ request: MemberAddRequest, _ call: Call) {
+        self.ask(.memberAdd(request, id: Identity.addedMember(request.peerURLs)), for: call)
     }
 }

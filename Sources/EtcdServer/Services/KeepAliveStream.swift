@@ -4,9 +4,9 @@ import NIOCore
 import ReplicaCore
 
 /// A stream of keep-alives: each is answered when the leader's leadership is confirmed.
-final class KeepAliveStream: GRPCServerStreamHandler {
+final class KeepAliveStream: StreamHandler {
     private let member: Member
-    private let stream: GRPCServerStream
+    private let stream: any StreamOutlet
     private var leaderBound: UInt64?
     private var unanswered = 0
     private var hasEnded = false
@@ -14,7 +14,7 @@ final class KeepAliveStream: GRPCServerStreamHandler {
     /// How many may be unanswered before the client has to wait.
     private static let unansweredMax = 1_000
 
-    init(_ member: Member, _ stream: GRPCServerStream) {
+    init(_ member: Member, _ stream: any StreamOutlet) {
         self.member = member
         self.stream = stream
         self.leaderBound = member.bindToLeader(stream.context.metadata) { stream.fail($0) }
@@ -58,7 +58,7 @@ final class KeepAliveStream: GRPCServerStreamHandler {
     }
 
     private func finishIfDone() {
-        if self.hasEnded, self.unanswered == 0 { self.stream.finish() }
+        if self.hasEnded, self.unanswered == 0 { self.stream.succeed() }
     }
 
     func closed(_ error: GRPCError?) {

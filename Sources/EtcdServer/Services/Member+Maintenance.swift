@@ -8,25 +8,21 @@ import ReplicaCore
 
 extension Member {
     /// Rewrites the database without its gaps while reads and writes go on.
-    func defragment(_ body: @escaping (Result<[UInt8], GRPCError>) -> Void) {
+    func defragment(_ request: DefragmentRequest, _ call: Call) {
         let before = self.database.sizeOnDisk
         self.ask(.commitBarrier) { outcome in
-            if case .failed(let error) = outcome {
-                body(.failure(self.status(error)))
-                return
-            }
+            if case .failed(let error) = outcome { return self.refuse(call, self.status(error)) }
             self.rewrite { failure in
                 if let failure {
                     self.logger.error("defragmenting failed", .text("error", failure))
-                    body(.failure(GRPCError(code: .unknown, message: failure)))
-                    return
+                    return self.refuse(call, GRPCError(code: .unknown, message: failure))
                 }
                 self.logger.info(
                     "finished defragmenting",
                     .number("bytes-before", before),
                     .number("bytes-after", self.database.sizeOnDisk)
                 )
-                body(.success(DefragmentResponse(header: self.header).encode()))
+                self.reply(to: call, with: DefragmentResponse(header: self.header))
             }
         }
     }
@@ -59,21 +55,24 @@ extension Member {
     }
 
     /// Hashes all rows as they were committed last, beside the turns of the loop.
-    func hash(_ body: @escaping (Result<[UInt8], GRPCError>) -> Void) {
+    func hash(_ request: HashRequest, _ call: Call) {
         self.ask(.commitBarrier) { outcome in
-            if case .failed(let error) = outcome { return body(.failure(self.status(error))) }
-            let bound = NIOLoopBound((self, body), eventLoop: self.loop)
+            if case .failed(let error) = outcome { return self.refuse(call, self.status(error)) }
+            let bound = NIOLoopBound((self, call), eventLoop: self.loop)
             let database = self.database
             let loop = self.loop
             // As long as an export: none waits for another.
             WorkThread().run {
                 let result = Result { try Self.hash(try database.snapshot()) }
                 loop.execute {
-                    let (member, body) = bound.value
+                    let (member, call) = bound.value
                     let answer = result.map {
                         HashResponse(header: member.header, hash: $0).encode()
                     }
-                    body(answer.mapError { GRPCError(code: .unknown, message: "\($0)") })
+                    member.reply(
+                        to: call,
+                        answer.mapError { GRPCError(code: .unknown, message: "\($0)") }
+                    )
                 }
             }
         }
@@ -88,38 +87,39 @@ extension Member {
     }
 
     /// Answers what can be answered while no downgrade can be under way.
-    func downgrade(_ request: DowngradeRequest, _ responder: GRPCResponder) {
+    func downgrade(_ request: DowngradeRequest, _ call: Call) {
         guard let cluster = self.core.cluster.version else {
-            responder.fail(self.status(.clusterVersionUnavailable))
+            self.refuse(call, self.status(.clusterVersionUnavailable))
             return
         }
         switch request.action {
         case .validate:
             guard let target = ClusterVersion(Self.completed(request.version)) else {
-                responder.fail(self.status(.wrongDowngradeVersionFormat))
+                self.refuse(call, self.status(.wrongDowngradeVersionFormat))
                 return
             }
             guard target.major == cluster.major, target.minor < cluster.minor,
                 cluster.minor - target.minor == 1
             else {
-                responder.fail(self.status(.invalidDowngradeTargetVersion))
+                self.refuse(call, self.status(.invalidDowngradeTargetVersion))
                 return
             }
-            self.succeed(responder, cluster)
+            self.succeed(call, cluster)
         case .cancel where self.configuration.compatibility == .v35:
-            responder.fail(self.status(.noInflightDowngrade))
+            self.refuse(call, self.status(.noInflightDowngrade))
         case .cancel:
-            self.succeed(responder, cluster)
+            self.succeed(call, cluster)
         default:
-            responder.fail(
+            self.refuse(
+                call,
                 GRPCError(code: .unimplemented, message: "ternd cannot downgrade a cluster yet")
             )
         }
     }
 
-    private func succeed(_ responder: GRPCResponder, _ version: ClusterVersion) {
+    private func succeed(_ call: Call, _ version: ClusterVersion) {
         let answer = DowngradeResponse(header: self.header, version: "\(version)")
-        responder.succeed(ByteBuffer(bytes: answer.encode()))
+        self.reply(to: call, with: answer)
     }
 
     /// "3.5" stands for "3.5.0".

@@ -10,9 +10,9 @@ import ReplicaCore
 ///
 /// A piece is made when the client has room for it, so that a slow client costs neither memory nor
 /// more than the pages its snapshot keeps.
-final class SnapshotStream: GRPCServerStreamHandler {
+final class SnapshotStream: StreamHandler {
     private let member: Member
-    private let stream: GRPCServerStream
+    private let stream: any StreamOutlet
     private var outlet: SnapshotOutlet?
     private let digest = Digest(.sha256)
     private var left = 0
@@ -22,7 +22,7 @@ final class SnapshotStream: GRPCServerStreamHandler {
     /// How large a piece is: etcd's.
     private static let pieceBytes = 32 * 1024
 
-    init(_ member: Member, _ stream: GRPCServerStream) {
+    init(_ member: Member, _ stream: any StreamOutlet) {
         self.member = member
         self.stream = stream
     }
@@ -79,7 +79,7 @@ final class SnapshotStream: GRPCServerStreamHandler {
             answer.blob = self.digest.finish()
             self.isOver = true
             self.stream.send(ByteBuffer(bytes: answer.encode()))
-            self.stream.finish()
+            self.stream.succeed()
             return
         }
         piece.withUnsafeReadableBytes { self.digest.update($0) }

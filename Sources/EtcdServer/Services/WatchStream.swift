@@ -9,14 +9,14 @@ import ReplicaCore
 ///
 /// While the client takes nothing, the core is told so and keeps no messages for the stream; its
 /// watchers read on from the store afterwards.
-final class WatchStream: GRPCServerStreamHandler {
+final class WatchStream: StreamHandler {
     private let member: Member
-    private let stream: GRPCServerStream
+    private let stream: any StreamOutlet
     private let number: UInt64
     private var leaderBound: UInt64?
     private var isBlocked = false
 
-    init(_ member: Member, _ stream: GRPCServerStream) {
+    init(_ member: Member, _ stream: any StreamOutlet) {
         self.member = member
         self.stream = stream
         member.lastWatchStream += 1
@@ -63,9 +63,8 @@ final class WatchStream: GRPCServerStreamHandler {
         self.member.scheduleTurn()
     }
 
-    func requestsEnded() {
-        self.stream.finish()
-    }
+    /// A client that has said all it wants to watch still listens.
+    func requestsEnded() {}
 
     func closed(_ error: GRPCError?) {
         self.member.watchStreams.removeValue(forKey: self.number)

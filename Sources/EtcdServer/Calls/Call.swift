@@ -1,0 +1,89 @@
+import GRPCTransport
+import NIOCore
+
+/// What a port knows of a call besides its requests: who asks, with which metadata, and until when.
+typealias CallContext = GRPCCallContext
+
+/// A call with one answer, from its admission until the member replies, whatever port it came by.
+struct Call {
+    /// Its method's place in `Method.all`.
+    let method: Int
+    /// When it came, on the member's clock.
+    let began: Int64
+    let way: CallWay
+}
+
+/// The way back of a call with one answer.
+enum CallWay {
+    /// Stands for itself, because a box would cost every gRPC call an allocation.
+    case grpc(GRPCResponder)
+    case other(any CallOutlet)
+
+    var context: CallContext {
+        switch self {
+        case .grpc(let responder): responder.context
+        case .other(let outlet): outlet.context
+        }
+    }
+
+    /// Whether somebody still waits for the answer.
+    var isOpen: Bool {
+        switch self {
+        case .grpc(let responder): responder.isOpen
+        case .other(let outlet): outlet.isOpen
+        }
+    }
+
+    func succeed(_ answer: ByteBuffer) {
+        switch self {
+        case .grpc(let responder): responder.succeed(answer)
+        case .other(let outlet): outlet.finish(.success(answer))
+        }
+    }
+
+    func fail(_ error: GRPCError) {
+        switch self {
+        case .grpc(let responder): responder.fail(error)
+        case .other(let outlet): outlet.finish(.failure(error))
+        }
+    }
+
+    /// Has `body` called if the caller leaves, or its time is over, before it has its answer.
+    func onCancel(on loop: any EventLoop, _ body: @escaping () -> Void) {
+        switch self {
+        case .grpc(let responder):
+            let bound = NIOLoopBound(body, eventLoop: loop)
+            responder.onCancel { bound.value() }
+        case .other(let outlet): outlet.onCancel(body)
+        }
+    }
+}
+
+/// A port's end of a call with one answer; an answer that nobody waits for is dropped.
+protocol CallOutlet: AnyObject {
+    var context: CallContext { get }
+    var isOpen: Bool { get }
+
+    func finish(_ result: Result<ByteBuffer, GRPCError>)
+    func onCancel(_ body: @escaping () -> Void)
+}
+
+/// A port's end of a stream, with the meanings of `GRPCServerStream`.
+protocol StreamOutlet {
+    var context: CallContext { get }
+    var isWritable: Bool { get }
+
+    func send(_ message: ByteBuffer)
+    func succeed()
+    func fail(_ error: GRPCError)
+    func pauseReading()
+    func resumeReading()
+}
+
+/// The member's end of a stream, which its port feeds.
+typealias StreamHandler = GRPCServerStreamHandler
+
+extension GRPCError {
+    /// How a call ends that nobody waits for any more.
+    static var callerLeft: GRPCError { GRPCError(code: .cancelled, message: "context canceled") }
+}

@@ -1,0 +1,112 @@
+import Basics
+import EtcdAPI
+import GRPCTransport
+import NIOCore
+import ReplicaCore
+
+/// Where every port's calls come in, are admitted and are answered.
+///
+/// A call with one answer makes no task and crosses no thread: it is decoded, noted by the core, and
+/// answered in the turn in which the core has its answer.
+extension Member {
+    func call(_ method: Method, _ request: ByteBuffer, _ way: CallWay) {
+        guard case .unary(let serve) = method.serving else {
+            preconditionFailure("\(method.shape.name) is a stream")
+        }
+        self.beginTurn()
+        let call = Call(method: method.number, began: self.now, way: way)
+        do throws(GRPCError) {
+            try serve(self, request, call)
+        } catch {
+            self.refuse(call, error)
+        }
+    }
+
+    func open(_ method: Method, _ outlet: any StreamOutlet) -> any StreamHandler {
+        guard case .stream(let servesLearner, let make) = method.serving else {
+            preconditionFailure("\(method.shape.name) is no stream")
+        }
+        do throws(GRPCError) {
+            try self.admit(outlet.context.metadata, servesLearner: servesLearner)
+        } catch {
+            outlet.fail(error)
+            return RefusedStream()
+        }
+        return make(self, outlet)
+    }
+
+    /// Refuses what this member does not take as it stands, in etcd's order.
+    ///
+    /// Alarms and limits are the core's to judge, which knows what a request costs.
+    func admit(_ metadata: GRPCMetadata, servesLearner: Bool) throws(GRPCError) {
+        if self.core.isLearner, !servesLearner { throw self.status(.notSupportedForLearner) }
+        // Many calls come without metadata.
+        guard !metadata.isEmpty, self.core.leader == 0, metadata.demandsLeader else { return }
+        throw self.status(.noLeader)
+    }
+
+    /// Has the core answer a call; `forwarded` is what to send to the leader if only it can.
+    func ask(_ request: ReplicaRequest, for call: Call, _ forwarded: ForwardedRequest? = nil) {
+        self.core.request(self.pending.add(.call(call, forwarded)), request)
+        self.scheduleTurn()
+    }
+
+    // The end of a call.
+
+    func reply(to call: Call, bytes: ByteBuffer) {
+        self.noteEnd(of: call)
+        call.way.succeed(bytes)
+    }
+
+    func refuse(_ call: Call, _ error: GRPCError) {
+        self.noteEnd(of: call)
+        call.way.fail(error)
+    }
+
+    func reply(to call: Call, with message: some WireMessage) {
+        self.reply(to: call, bytes: ByteBuffer(bytes: message.encode()))
+    }
+
+    func reply(to call: Call, _ result: Result<[UInt8], GRPCError>) {
+        switch result {
+        case .success(let bytes): self.reply(to: call, bytes: ByteBuffer(bytes: bytes))
+        case .failure(let error): self.refuse(call, error)
+        }
+    }
+
+    /// An error as calls end with it, with the code of the version that is shown.
+    func status(_ error: EtcdError) -> GRPCError {
+        let code = self.configuration.compatibility == .v35 ? error.code : error.codeFrom36
+        return GRPCError(
+            code: GRPCStatusCode(rawValue: code.rawValue) ?? .unknown,
+            message: error.message
+        )
+    }
+
+    private func noteEnd(of call: Call) {
+        let took = self.now - call.began
+        if took > self.configuration.slowCall { self.tellSlow(call, took) }
+    }
+
+    /// One line a second at most: what holds one call up holds up thousands.
+    private func tellSlow(_ call: Call, _ took: Int64) {
+        guard self.now - self.slowCalls.toldAt >= 1_000_000_000 else {
+            self.slowCalls.untold += 1
+            return
+        }
+        let context = call.way.context
+        self.logger.warn(
+            "request stats",
+            .text("time spent", "\(took / 1_000_000)ms"),
+            .text("remote", context.peer),
+            .text("response type", context.path),
+            .number("slow calls since the last line", self.slowCalls.untold)
+        )
+        self.slowCalls = (toldAt: self.now, untold: 0)
+    }
+}
+
+private final class RefusedStream: StreamHandler {
+    func received(_ message: ByteBuffer) {}
+    func requestsEnded() {}
+}

@@ -1,0 +1,35 @@
+import EtcdAPI
+import GRPCTransport
+import ReplicaCore
+
+/// Streams that demand a leader.
+extension Member {
+    /// Remembers a stream that must end when the cluster is without a leader for a while.
+    func bindToLeader(
+        _ metadata: GRPCMetadata,
+        _ end: @escaping (GRPCError) -> Void
+    ) -> UInt64? {
+        guard metadata.demandsLeader else { return nil }
+        self.lastLeaderBoundStream += 1
+        self.leaderBoundStreams[self.lastLeaderBoundStream] = end
+        return self.lastLeaderBoundStream
+    }
+
+    func noteLeader() {
+        self.leaderlessSince = self.core.leader == 0 ? self.ticks : nil
+    }
+
+    /// Ends the streams that demand a leader after three election timeouts without one.
+    func endLeaderBoundStreams() {
+        guard !self.leaderBoundStreams.isEmpty, let since = self.leaderlessSince else { return }
+        let patience = 3_000_000 * Int64(self.configuration.electionMilliseconds)
+        guard Int64(self.ticks - since) * self.tickNanoseconds >= patience else { return }
+        let streams = self.leaderBoundStreams
+        self.leaderBoundStreams = [:]
+        for (_, end) in streams { end(self.status(.noLeader)) }
+    }
+}
+
+extension GRPCMetadata {
+    var demandsLeader: Bool { self.first("hasleader") == "true" }
+}

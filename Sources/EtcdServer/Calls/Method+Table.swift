@@ -1,0 +1,43 @@
+import EtcdAPI
+import ReplicaCore
+
+extension Method.Serving {
+    /// Who serves which RPC, by its path; one that is missing here is answered with "not provided".
+    static var table: [String: Self] {
+        [
+            RPC.range: .core(ReplicaRequest.range, servesLearner: { $0.serializable }),
+            RPC.put: .core(ReplicaRequest.put),
+            RPC.deleteRange: .core(ReplicaRequest.deleteRange),
+            RPC.txn: .core(ReplicaRequest.txn),
+            RPC.compact: .core(ReplicaRequest.compact),
+            RPC.watch: .stream(servesLearner: false) { WatchStream($0, $1) },
+
+            RPC.leaseGrant: .core(ReplicaRequest.leaseGrant),
+            RPC.leaseRevoke: .core(ReplicaRequest.leaseRevoke),
+            RPC.leaseKeepAlive: .stream(servesLearner: false) { KeepAliveStream($0, $1) },
+            RPC.leaseTimeToLive: .shell { $0.ask(.leaseTimeToLive($1), for: $2, .timeToLive($1)) },
+            RPC.leaseLeases: .core(ReplicaRequest.leaseLeases),
+
+            RPC.memberAdd: .shell { $0.addMember($1, $2) },
+            RPC.memberRemove: .core(ReplicaRequest.memberRemove),
+            RPC.memberUpdate: .core(ReplicaRequest.memberUpdate),
+            RPC.memberList: .core(ReplicaRequest.memberList),
+            RPC.memberPromote: .shell { $0.ask(.memberPromote($1), for: $2, .promote($1)) },
+
+            RPC.alarm: .core(ReplicaRequest.alarm),
+            RPC.status: .core(ReplicaRequest.status, servesLearner: { _ in true }),
+            RPC.hash: .shell { $0.hash($1, $2) },
+            RPC.hashKV: .core(ReplicaRequest.hashKV),
+            RPC.moveLeader: .core(ReplicaRequest.moveLeader),
+            RPC.defragment: .shell { $0.defragment($1, $2) },
+            RPC.downgrade: .shell { $0.downgrade($1, $2) },
+            RPC.snapshot: .stream(servesLearner: true) { SnapshotStream($0, $1) },
+
+            RPC.authStatus: .shell { $0.authStatus($1, $2) },
+            RPC.authenticate: .shell { $0.authenticate($1, $2) },
+
+            RPC.healthCheck: .shell(servesLearner: { _ in true }, { $0.healthCheck($1, $2) }),
+            RPC.healthWatch: .stream(servesLearner: true) { HealthStream($1) },
+        ]
+    }
+}

@@ -1,0 +1,21 @@
+import EtcdAPI
+import GRPCTransport
+import NIOCore
+
+/// Makes calls of what comes by gRPC.
+enum GRPCAdapter {
+    static func methods(of member: NIOLoopBound<Member>) -> [GRPCMethod] {
+        Method.all.map { method in
+            guard case .stream = method.serving else {
+                return .deferredUnary(method.shape.path) { request, responder in
+                    member.value.call(method, request, .grpc(responder))
+                }
+            }
+            return .stream(method.shape.path) { member.value.open(method, $0) }
+        }
+    }
+}
+
+extension GRPCServerStream: StreamOutlet {
+    func succeed() { self.finish() }
+}
