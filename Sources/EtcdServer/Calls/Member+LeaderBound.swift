@@ -15,6 +15,10 @@ extension Member {
         return self.lastLeaderBoundStream
     }
 
+    func unbindFromLeader(_ number: UInt64?) {
+        if let number { self.leaderBoundStreams[number] = nil }
+    }
+
     func noteLeader() {
         self.leaderlessSince = self.core.leader == 0 ? self.ticks : nil
     }

@@ -33,6 +33,14 @@ extension Method.Serving {
             RPC.downgrade: .shell { $0.downgrade($1, $2) },
             RPC.snapshot: .stream(servesLearner: true) { SnapshotStream($0, $1) },
 
+            RPC.lock: .shell { $0.lock($1, $2) },
+            RPC.unlock: .shell { $0.unlock($1, $2) },
+            RPC.campaign: .shell { $0.campaign($1, $2) },
+            RPC.proclaim: .shell { $0.proclaim($1, $2) },
+            RPC.leader: .shell { $0.leader($1, $2) },
+            RPC.observe: .stream(servesLearner: false) { ObserveStream($0, $1) },
+            RPC.resign: .shell { $0.resign($1, $2) },
+
             RPC.authStatus: .shell { $0.authStatus($1, $2) },
             RPC.authenticate: .shell { $0.authenticate($1, $2) },
 

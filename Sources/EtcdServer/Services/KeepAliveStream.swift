@@ -62,8 +62,6 @@ final class KeepAliveStream: StreamHandler {
     }
 
     func closed(_ error: GRPCError?) {
-        if let bound = self.leaderBound {
-            self.member.leaderBoundStreams.removeValue(forKey: bound)
-        }
+        self.member.unbindFromLeader(self.leaderBound)
     }
 }

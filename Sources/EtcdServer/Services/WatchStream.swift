@@ -26,13 +26,14 @@ final class WatchStream: StreamHandler {
     }
 
     func received(_ message: ByteBuffer) {
-        let request: WatchRequest
         do throws(GRPCError) {
-            request = try message.message()
+            self.take(try message.message())
         } catch {
             self.stream.fail(error)
-            return
         }
+    }
+
+    func take(_ request: WatchRequest) {
         switch request.requestUnion {
         case .createRequest(let create)?: self.member.core.watch(self.number, create)
         case .cancelRequest(let cancel)?:
@@ -68,9 +69,7 @@ final class WatchStream: StreamHandler {
 
     func closed(_ error: GRPCError?) {
         self.member.watchStreams.removeValue(forKey: self.number)
-        if let bound = self.leaderBound {
-            self.member.leaderBoundStreams.removeValue(forKey: bound)
-        }
+        self.member.unbindFromLeader(self.leaderBound)
         self.member.core.closeStream(self.number)
     }
 }

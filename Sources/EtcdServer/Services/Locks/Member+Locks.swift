@@ -1,0 +1,87 @@
+import Basics
+import EtcdAPI
+import GRPCTransport
+import ReplicaCore
+
+/// The services Lock and Election, which ask of the keyspace what any client could.
+extension Member {
+    func lock(_ request: LockRequest, _ call: Call) {
+        Candidacy(self, call, name: request.name, lease: request.lease, .lock).begin()
+    }
+
+    func unlock(_ request: UnlockRequest, _ call: Call) {
+        self.ask(.deleteRange(DeleteRangeRequest(key: request.key)), call) {
+            (answer: DeleteRangeResponse) in
+            self.reply(to: call, with: UnlockResponse(header: answer.header))
+        }
+    }
+
+    func campaign(_ request: CampaignRequest, _ call: Call) {
+        Candidacy(self, call, name: request.name, lease: request.lease, .lead(request.value))
+            .begin()
+    }
+
+    func proclaim(_ request: ProclaimRequest, _ call: Call) {
+        guard let leader = request.leader else { return self.refuse(call, .leaderMissing) }
+        self.ask(.txn(.proclaiming(request.value, by: leader)), call) { (answer: TxnResponse) in
+            guard answer.succeeded else { return self.refuse(call, .notElected) }
+            self.reply(to: call, with: ProclaimResponse(header: answer.header))
+        }
+    }
+
+    func leader(_ request: LeaderRequest, _ call: Call) {
+        self.ask(.range(Line(name: request.name).first), call) { (answer: RangeResponse) in
+            guard let leader = answer.kvs.first else { return self.refuse(call, .nobodyElected) }
+            self.reply(to: call, with: LeaderResponse(header: answer.header, kv: leader))
+        }
+    }
+
+    func resign(_ request: ResignRequest, _ call: Call) {
+        guard let leader = request.leader else { return self.refuse(call, .leaderMissing) }
+        self.ask(.txn(.resigning(leader)), call) { (answer: TxnResponse) in
+            self.reply(to: call, with: ResignResponse(header: answer.header))
+        }
+    }
+
+    private func ask<Answer: WireMessage>(
+        _ request: ReplicaRequest,
+        _ call: Call,
+        _ body: @escaping (Answer) -> Void
+    ) {
+        self.askAsClient(request, failed: { self.refuse(call, $0) }, body)
+    }
+
+    /// Asks the core on behalf of one of these services, whose errors have the store's words and no code.
+    func askAsClient<Answer: WireMessage>(
+        _ request: ReplicaRequest,
+        failed: @escaping (GRPCError) -> Void,
+        _ body: @escaping (Answer) -> Void
+    ) {
+        self.ask(request) { outcome in
+            switch outcome {
+            case .message(let bytes):
+                guard let answer = try? Answer(decoding: bytes) else {
+                    return failed(
+                        GRPCError(code: .internal, message: "the store's answer is damaged")
+                    )
+                }
+                body(answer)
+            case .failed(let error): failed(.unknown(error.message))
+            case .forward: failed(.unknown(EtcdError.notLeader.message))
+            }
+        }
+    }
+}
+
+extension GRPCError {
+    static var sessionExpired: GRPCError { .unknown("mutex: session is expired") }
+    static var notElected: GRPCError { .unknown("election: not leader") }
+    fileprivate static var nobodyElected: GRPCError { .unknown("election: no leader") }
+    fileprivate static var leaderMissing: GRPCError {
+        .unknown(#""leader" field must be provided"#)
+    }
+
+    fileprivate static func unknown(_ message: String) -> GRPCError {
+        GRPCError(code: .unknown, message: message)
+    }
+}
