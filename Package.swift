@@ -281,7 +281,7 @@ let package = Package(
             "BackendsTests",
             ["Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform", "Raft", "Storage"]
         ),
-        tests("PeerTransportTests", ["Basics", "PeerTransport", "Raft"] + nio),
+        tests("PeerTransportTests", ["Basics", "Listening", "PeerTransport", "Raft"] + nio),
         tests("GRPCTransportTests", ["Basics", "GRPCTransport"] + nio),
         tests("EtcdClientTests", ["Basics", "EtcdAPI", "EtcdClient", "GRPCTransport"] + nio),
         tests(

@@ -1,3 +1,4 @@
+import Listening
 import NIOCore
 import NIOHTTP1
 
@@ -8,13 +9,13 @@ import NIOHTTP1
 final class HTTPExchange: ChannelInboundHandler {
     typealias InboundIn = HTTPClientResponsePart
     typealias OutboundOut = HTTPClientRequestPart
-    typealias Completion = (Result<PeerResponse, PeerTransportError>) -> Void
+    typealias Completion = (Result<HTTPResponse, PeerTransportError>) -> Void
 
     private let operation: String
     private let bodyBytesMax: Int
     private var context: ChannelHandlerContext?
     private var completion: Completion?
-    private var response: PeerResponse?
+    private var response: HTTPResponse?
     private var mayGoOn = false
     private var timer: Scheduled<Void>?
     private var reason = "connection closed"
@@ -92,7 +93,7 @@ final class HTTPExchange: ChannelInboundHandler {
         switch Self.unwrapInboundIn(data) {
         case .head(let head):
             self.mayGoOn = head.isKeepAlive
-            self.response = PeerResponse(
+            self.response = HTTPResponse(
                 status: Int(head.status.code),
                 contentType: head.headers.first(name: "Content-Type") ?? "",
                 headers: head.headers.map { ($0.name, $0.value) },
@@ -134,7 +135,7 @@ final class HTTPExchange: ChannelInboundHandler {
         if !self.mayGoOn { context.close(promise: nil) }
     }
 
-    private func complete(_ result: Result<PeerResponse, PeerTransportError>) {
+    private func complete(_ result: Result<HTTPResponse, PeerTransportError>) {
         guard let completion = self.completion else { return }
         self.completion = nil
         completion(result)

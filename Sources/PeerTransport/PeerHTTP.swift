@@ -1,3 +1,4 @@
+package import Listening
 package import NIOCore
 import NIOHTTP1
 
@@ -22,7 +23,7 @@ package enum PeerHTTP {
         path: String,
         timeout: TimeAmount,
         on loop: any EventLoop
-    ) -> EventLoopFuture<PeerResponse> {
+    ) -> EventLoopFuture<HTTPResponse> {
         let head = HTTPRequestHead(version: .http1_1, method: .GET, uri: path)
         return self.ask(url, head, body: [], timeout, loop)
     }
@@ -46,7 +47,7 @@ package enum PeerHTTP {
         headers: [(name: String, value: String)] = [],
         timeout: TimeAmount,
         on loop: any EventLoop
-    ) -> EventLoopFuture<PeerResponse> {
+    ) -> EventLoopFuture<HTTPResponse> {
         var head = HTTPRequestHead(version: .http1_1, method: .POST, uri: path)
         head.headers.add(name: "Content-Type", value: contentType)
         for (name, value) in headers { head.headers.add(name: name, value: value) }
@@ -63,8 +64,8 @@ package enum PeerHTTP {
     package static func first(
         of urls: [PeerURL],
         on loop: any EventLoop,
-        _ ask: @escaping @Sendable (PeerURL) -> EventLoopFuture<PeerResponse>
-    ) -> EventLoopFuture<PeerResponse> {
+        _ ask: @escaping @Sendable (PeerURL) -> EventLoopFuture<HTTPResponse>
+    ) -> EventLoopFuture<HTTPResponse> {
         guard let url = urls.first else {
             let error = PeerTransportError(operation: "asking a peer", reason: "no URL is known")
             return loop.makeFailedFuture(error)
@@ -82,14 +83,14 @@ package enum PeerHTTP {
         body: [UInt8],
         _ timeout: TimeAmount,
         _ loop: any EventLoop
-    ) -> EventLoopFuture<PeerResponse> {
+    ) -> EventLoopFuture<HTTPResponse> {
         var head = head
         head.headers.add(name: "Host", value: url.authority)
         head.headers.add(name: "Connection", value: "close")
         let request = head
         let operation = "\(head.method) \(url)\(head.uri)"
         return loop.flatSubmit {
-            let promise = loop.makePromise(of: PeerResponse.self)
+            let promise = loop.makePromise(of: HTTPResponse.self)
             let exchange = HTTPExchange(operation: operation, bodyBytesMax: Self.bodyBytesMax)
             let deadline = NIODeadline.now() + timeout
             PeerChannels.connect(url, timeout: timeout, on: loop, handler: exchange)

@@ -1,3 +1,4 @@
+import Listening
 import NIOCore
 import Raft
 
@@ -111,7 +112,7 @@ final class PeerLink {
     }
 
     /// Looks at the refusal of something posted for the words that end this member.
-    func refused(_ response: PeerResponse) {
+    func refused(_ response: HTTPResponse) {
         let words = String(decoding: response.body, as: UTF8.self)
         guard response.status == 410 || response.status == 403 && words.contains("removed") else {
             return

@@ -1,3 +1,5 @@
+package import Listening
+
 /// A request of a peer that the owner of the transport answers.
 package struct PeerRequest: Sendable {
     /// What is asked for; method and path have been checked.
@@ -26,60 +28,15 @@ package struct PeerRequest: Sendable {
     package var body: [UInt8]
 }
 
-/// An answer over HTTP, given or received.
-package struct PeerResponse: Sendable {
-    package var status: Int
-    package var contentType: String
-    package var headers: [(name: String, value: String)]
-    package var body: [UInt8]
-
-    package init(
-        status: Int,
-        contentType: String,
-        headers: [(name: String, value: String)] = [],
-        body: [UInt8]
-    ) {
-        self.status = status
-        self.contentType = contentType
-        self.headers = headers
-        self.body = body
-    }
-
-    package static func json(_ body: [UInt8], status: Int = 200) -> Self {
-        Self(status: status, contentType: "application/json", body: body)
-    }
-
-    package static func protobuf(_ body: [UInt8]) -> Self {
-        Self(status: 200, contentType: "application/protobuf", body: body)
-    }
-
-    /// A sentence and a newline, as Go's `http.Error` writes it.
-    package static func text(_ status: Int, _ sentence: String) -> Self {
-        Self(
-            status: status,
-            contentType: "text/plain; charset=utf-8",
-            headers: [("X-Content-Type-Options", "nosniff")],
-            body: Array("\(sentence)\n".utf8)
-        )
-    }
-
-    static let noContent = Self(status: 204, contentType: "", body: [])
-
-    /// The value of the first header of this name, in any case.
-    package func header(_ name: String) -> String? {
-        self.headers.first { $0.name.lowercased() == name.lowercased() }?.value
-    }
-}
-
 /// The way back for one answer.
 ///
 /// Used once, on the transport's loop; a connection that is gone meanwhile is passed over.
 package struct PeerReply {
-    private let send: (PeerResponse) -> Void
+    private let send: (HTTPResponse) -> Void
 
-    init(_ send: @escaping (PeerResponse) -> Void) {
+    init(_ send: @escaping (HTTPResponse) -> Void) {
         self.send = send
     }
 
-    package func callAsFunction(_ response: PeerResponse) { self.send(response) }
+    package func callAsFunction(_ response: HTTPResponse) { self.send(response) }
 }

@@ -1,3 +1,4 @@
+import Listening
 import NIOHTTP1
 
 enum PeerAction {
@@ -11,7 +12,7 @@ enum PeerAction {
     case probing
     /// Something for the owner of the transport.
     case ask(PeerRequest.Route)
-    case refuse(PeerResponse)
+    case refuse(HTTPResponse)
 
     /// Reads a request's head; bodies come later.
     ///
@@ -36,7 +37,7 @@ enum PeerAction {
         }
         if path.hasPrefix("/raft/stream/") { return self.stream(path, head, transport) }
         if path.hasPrefix("/members/promote/") { return self.promote(path, head) }
-        return .refuse(.text(404, "404 page not found"))
+        return .refuse(.notFound)
     }
 
     private static func posted(
@@ -44,7 +45,7 @@ enum PeerAction {
         _ head: HTTPRequestHead,
         _ transport: PeerTransport
     ) -> PeerAction {
-        guard head.method == .POST else { return .refuse(.methodNotAllowed(.POST)) }
+        guard head.method == .POST else { return .refuse(.methodNotAllowed("POST")) }
         if let reason = PeerHeaders.incompatibility(head.headers, transport.options) {
             return .refuse(.text(412, reason))
         }
@@ -57,12 +58,12 @@ enum PeerAction {
         _ head: HTTPRequestHead,
         _ method: HTTPMethod
     ) -> PeerAction {
-        head.method == method ? .ask(route) : .refuse(.methodNotAllowed(method))
+        head.method == method ? .ask(route) : .refuse(.methodNotAllowed(method.rawValue))
     }
 
     private static func promote(_ path: String, _ head: HTTPRequestHead) -> PeerAction {
         let text = path.dropFirst("/members/promote/".count)
-        guard head.method == .POST else { return .refuse(.methodNotAllowed(.POST)) }
+        guard head.method == .POST else { return .refuse(.methodNotAllowed("POST")) }
         guard let id = UInt64(text) else {
             return .refuse(.text(404, "member \(text) not found in cluster"))
         }
@@ -74,7 +75,7 @@ enum PeerAction {
         _ head: HTTPRequestHead,
         _ transport: PeerTransport
     ) -> PeerAction {
-        guard head.method == .GET else { return .refuse(.methodNotAllowed(.GET)) }
+        guard head.method == .GET else { return .refuse(.methodNotAllowed("GET")) }
         if let reason = PeerHeaders.incompatibility(head.headers, transport.options) {
             return .refuse(.text(412, reason))
         }
@@ -106,13 +107,7 @@ enum PeerAction {
     }
 }
 
-extension PeerResponse {
-    static func methodNotAllowed(_ allowed: HTTPMethod) -> Self {
-        var response = Self.text(405, "Method Not Allowed")
-        response.headers.append(("Allow", allowed.rawValue))
-        return response
-    }
-
+extension HTTPResponse {
     /// A refusal of raft's own, which etcd answers in JSON.
     static func forbidden(_ sentence: StaticString) -> Self {
         .json(Array("{\"message\":\"\(sentence)\"}".utf8), status: 403)

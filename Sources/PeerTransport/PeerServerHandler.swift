@@ -1,4 +1,5 @@
 import Basics
+import Listening
 import NIOCore
 import NIOHTTP1
 import Raft
@@ -173,7 +174,7 @@ final class PeerServerHandler: ChannelInboundHandler {
         }
     }
 
-    private func take(_ body: ByteBuffer) -> PeerResponse {
+    private func take(_ body: ByteBuffer) -> HTTPResponse {
         guard let message = try? Message(decoding: body.readableBytesUInt8Span) else {
             return .text(400, "error unmarshalling raft message")
         }
@@ -183,14 +184,14 @@ final class PeerServerHandler: ChannelInboundHandler {
     }
 
     /// Hands a posted message to the owner.
-    func deliver(_ message: Message) -> PeerResponse {
+    func deliver(_ message: Message) -> HTTPResponse {
         if let refusal = self.refusal(of: message) { return refusal }
         self.transport.delegate?.received(message)
-        return .noContent
+        return .empty(204)
     }
 
     /// Why the owner does not get a message, in etcd's order and words; nil when it does.
-    func refusal(of message: Message) -> PeerResponse? {
+    func refusal(of message: Message) -> HTTPResponse? {
         guard let delegate = self.transport.delegate, !delegate.isRemoved(message.from) else {
             return .forbidden("cannot process message from removed member")
         }
@@ -238,7 +239,7 @@ final class PeerServerHandler: ChannelInboundHandler {
     }
 
     /// Answers a complete request.
-    func answer(_ response: PeerResponse) {
+    func answer(_ response: HTTPResponse) {
         guard case .answering = self.state else { return }
         let isLast = !self.head.isKeepAlive
         self.state = isLast ? .skipping(bytesLeft: 0) : .idle
@@ -247,13 +248,13 @@ final class PeerServerHandler: ChannelInboundHandler {
     }
 
     /// Answers before the request is complete, and ends the connection.
-    func refuse(_ response: PeerResponse) {
+    func refuse(_ response: HTTPResponse) {
         self.state = .skipping(bytesLeft: Self.skippedBytesMax)
         self.respond(response, close: false, isLast: true)
     }
 
     /// Answers whether or not the request is complete.
-    func finish(_ response: PeerResponse) {
+    func finish(_ response: HTTPResponse) {
         if case .answering = self.state { return self.answer(response) }
         if case .receiving = self.state { self.refuse(response) }
     }
@@ -269,7 +270,7 @@ final class PeerServerHandler: ChannelInboundHandler {
         headers.add(name: PeerHeaders.clusterID, value: MemberID.text(options.clusterID))
     }
 
-    private func respond(_ response: PeerResponse, close: Bool, isLast: Bool = false) {
+    private func respond(_ response: HTTPResponse, close: Bool, isLast: Bool = false) {
         guard let context = self.context else { return }
         let status = HTTPResponseStatus(statusCode: response.status)
         var head = HTTPResponseHead(version: .http1_1, status: status)

@@ -1,4 +1,5 @@
 import Basics
+import Listening
 import NIOCore
 import NIOHTTP1
 import Raft
@@ -97,7 +98,7 @@ final class Pipeline {
         }
     }
 
-    private func ended(_ result: Result<PeerResponse, PeerTransportError>, _ url: PeerURL) {
+    private func ended(_ result: Result<HTTPResponse, PeerTransportError>, _ url: PeerURL) {
         guard !self.isStopped else { return }
         switch result {
         case .success(let response) where response.status == 204:
@@ -165,7 +166,7 @@ final class Pipeline {
 }
 
 enum PostRefusal {
-    static func text(_ response: PeerResponse) -> String {
+    static func text(_ response: HTTPResponse) -> String {
         let words = String(decoding: response.body.prefix(200), as: UTF8.self)
             .split(whereSeparator: \.isNewline).joined(separator: " ")
         return words.isEmpty ? "status \(response.status)" : "status \(response.status), \(words)"

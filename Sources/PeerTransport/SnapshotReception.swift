@@ -1,4 +1,5 @@
 import Basics
+import Listening
 import NIOCore
 import Raft
 
@@ -124,12 +125,12 @@ final class SnapshotReception {
     private func fail(_ error: any Error) {
         self.isEnded = true
         self.sink?.abort()
-        let response = PeerResponse.text(500, "failed to save KV snapshot (\(error))")
+        let response = HTTPResponse.text(500, "failed to save KV snapshot (\(error))")
         self.connection.note(500, "\(error)")
         self.connection.finish(response)
     }
 
-    private func refuse(_ response: PeerResponse) {
+    private func refuse(_ response: HTTPResponse) {
         self.isEnded = true
         self.connection.note(response.status, String(decoding: response.body, as: UTF8.self))
         self.connection.refuse(response)

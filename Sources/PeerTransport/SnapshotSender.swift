@@ -1,4 +1,5 @@
 import Basics
+import Listening
 import NIOCore
 import NIOHTTP1
 import Raft
@@ -115,7 +116,7 @@ final class SnapshotSender {
         }
     }
 
-    private func answered(_ result: Result<PeerResponse, PeerTransportError>) {
+    private func answered(_ result: Result<HTTPResponse, PeerTransportError>) {
         switch result {
         case .success(let response) where response.status == 204 && self.isSourceDone:
             self.end(nil)

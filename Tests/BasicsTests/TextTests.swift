@@ -3,7 +3,9 @@ import Testing
 
 @Suite struct Base64Tests {
     /// RFC 4648, §10.
-    @Test(arguments: [("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foob", "Zm9vYg==")])
+    @Test(arguments: [
+        ("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foob", "Zm9vYg=="),
+    ])
     func `the standard's examples are written and read`(_ plain: String, _ coded: String) {
         let bytes = Array(plain.utf8)
         var text: [UInt8] = []
@@ -13,7 +15,8 @@ import Testing
     }
 
     @Test(arguments: ["/+8", "_-8=", "_-8"])
-    func `only the lenient form does without padding and takes the alphabet of URLs`(_ text: String) {
+    func `only the lenient form does without padding and takes the alphabet of URLs`(_ text: String)
+    {
         #expect(Base64.decode(Array(text.utf8), .lenient) == [0xFF, 0xEF])
         #expect(Base64.decode(Array(text.utf8), .strict) == nil)
     }
@@ -31,7 +34,10 @@ import Testing
         (JSONEscapes.numbered, "\\u000a\\u0001<>&\u{2028}"), (.plain, "\\n\\u0001<>&\u{2028}"),
         (.script, #"\n\u0001\u003c>&\u2028"#), (.go, #"\n\u0001\u003c\u003e\u0026\u2028"#),
     ])
-    func `each kind escapes its own, and is read back`(_ escapes: JSONEscapes, _ middle: String) throws {
+    func `each kind escapes its own, and is read back`(
+        _ escapes: JSONEscapes,
+        _ middle: String
+    ) throws {
         let quoted = escapes.quoted(Self.text)
         #expect(quoted == #""\"\\"# + middle + "\u{2027}é\"")
         var reader = JSONReader(Array(quoted.utf8))

@@ -1,3 +1,4 @@
+import Listening
 import NIOCore
 import NIOPosix
 import PeerTransport
@@ -15,7 +16,7 @@ final class Recorder: PeerTransportDelegate {
     var requests: [PeerRequest] = []
     var makeSink: (Message) throws -> any SnapshotSink = { _ in throw Refusal() }
     var onMessage: (Message) -> Void = { _ in }
-    var answer: (PeerRequest) -> PeerResponse = { _ in .json(Array("[]\n".utf8)) }
+    var answer: (PeerRequest) -> HTTPResponse = { _ in .json(Array("[]\n".utf8)) }
 
     struct Refusal: Error {}
 

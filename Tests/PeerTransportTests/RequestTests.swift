@@ -1,5 +1,6 @@
 import Basics
 import Foundation
+import Listening
 import NIOCore
 import NIOPosix
 import PeerTransport
@@ -348,7 +349,7 @@ struct RequestTests {
         }
         let url = node.url
         let loop = Self.group.next()
-        func get(_ path: String) async throws -> PeerResponse {
+        func get(_ path: String) async throws -> HTTPResponse {
             try await PeerHTTP.get(url, path: path, timeout: .seconds(60), on: loop).get()
         }
         let members = try await get("/members?linearizable=true")

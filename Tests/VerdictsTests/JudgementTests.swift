@@ -368,8 +368,10 @@ private struct Sketch {
     }
 
     @Test(arguments: [(Int64(20_000_000_000), "19s"), (nil, "never")] as [(Int64?, String)])
-    func `a vacancy goes on when a harmless fault begins`(successor: Int64?, observed: String) throws
-    {
+    func `a vacancy goes on when a harmless fault begins`(
+        successor: Int64?,
+        observed: String
+    ) throws {
         var expectations = Expectations()
         expectations.newLeaderWithin = 12 * Self.second
         var sketch = Self.history(successor: successor)
@@ -392,7 +394,9 @@ private struct Sketch {
         let record = FaultRecord(
             id: 2,
             fault: .split([["n1", "n2", "n5"], ["n3", "n4"]].map { $0.map { .member($0) } }),
-            resolved: ["n1", "n2", "n5"].flatMap { ["\($0)>n3", "n3>\($0)", "\($0)>n4", "n4>\($0)"] },
+            resolved: ["n1", "n2", "n5"].flatMap {
+                ["\($0)>n3", "n3>\($0)", "\($0)>n4", "n4>\($0)"]
+            },
             requestedStart: Self.second / 10,
             requestedEnd: 30 * Self.second
         )

@@ -30,11 +30,14 @@ package enum JSONEscapes: Sendable {
             case UInt8(ascii: "\n") where self != .numbered: bytes += "\\n".utf8
             case UInt8(ascii: "\r") where self != .numbered: bytes += "\\r".utf8
             case UInt8(ascii: "\t") where self != .numbered: bytes += "\\t".utf8
-            case 0..<0x20, UInt8(ascii: "<") where isForPage, UInt8(ascii: ">") where self == .go,
+            case 0..<0x20,
+                UInt8(ascii: "<") where isForPage, UInt8(ascii: ">") where self == .go,
                 UInt8(ascii: "&") where self == .go:
                 bytes += (byte < 0x10 ? "\\u000" : "\\u00").utf8
                 bytes += String(byte, radix: 16).utf8
-            case 0xE2 where isForPage && place + 1 < text.count && text[place] == 0x80 && text[place + 1] | 1 == 0xA9:
+            case 0xE2
+            where isForPage && place + 1 < text.count && text[place] == 0x80
+                && text[place + 1] | 1 == 0xA9:
                 bytes += (text[place + 1] == 0xA8 ? "\\u2028" : "\\u2029").utf8
                 place += 2
             default: bytes.append(byte)

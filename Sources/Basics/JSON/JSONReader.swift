@@ -155,7 +155,7 @@ package struct JSONReader {
         while let byte = self.peek, Self.isSpace(byte) { self.position += 1 }
     }
 
-    static func isSpace(_ byte: UInt8) -> Bool {
+    package static func isSpace(_ byte: UInt8) -> Bool {
         byte == 0x20 || byte == 0x09 || byte == 0x0a || byte == 0x0d
     }
 

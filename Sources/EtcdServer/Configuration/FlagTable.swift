@@ -74,8 +74,7 @@ enum FlagTable {
             "listen-client-http-urls",
             .urls,
             "",
-            "Where to listen for HTTP alone, which then leaves the client URLs.",
-            .notYet
+            "Where to listen for HTTP alone, which then leaves the client URLs."
         ),
         Flag("max-snapshots", .unsigned, "5", "Snapshot files to keep; 0 for all."),
         Flag(
@@ -109,7 +108,7 @@ enum FlagTable {
             "4294967295",
             "Most streams of one client connection; 0 for any number."
         ),
-        Flag("enable-grpc-gateway", .boolean, "true", "Serve the JSON gateway.", .notYet),
+        Flag("enable-grpc-gateway", .boolean, "true", "Serve the JSON gateway."),
         Flag(
             "grpc-keepalive-min-time",
             .duration,
@@ -274,8 +273,8 @@ enum FlagTable {
         Flag("cipher-suites", .list, "", "TLS 1.2 cipher suites.", .notYet),
         Flag("tls-min-version", .text, "TLS1.2", "Oldest TLS version.", .notYet),
         Flag("tls-max-version", .text, "", "Newest TLS version.", .notYet),
-        Flag("cors", .urls, "*", "Origins allowed to ask over HTTP.", .notYet),
-        Flag("host-whitelist", .list, "*", "Host names served over HTTP.", .notYet),
+        Flag("cors", .urls, "*", "Origins allowed to ask over HTTP."),
+        Flag("host-whitelist", .list, "*", "Host names served over HTTP."),
     ]
 
     static let auth = [

@@ -45,7 +45,7 @@ package struct MemberURL: Sendable, Hashable {
         self.port = port
     }
 
-    private static func split(_ address: Substring) -> (host: String, port: Int)? {
+    static func split(_ address: Substring) -> (host: String, port: Int)? {
         guard let colon = address.lastIndex(of: ":") else { return nil }
         var host = address[..<colon]
         if host.hasPrefix("["), host.hasSuffix("]") {

@@ -18,6 +18,7 @@ extension ServerConfiguration {
         self.walDirectory = values["wal-dir"].isEmpty ? nil : values["wal-dir"]
         self.listenPeerURLs = values.urls("listen-peer-urls")
         self.listenClientURLs = values.urls("listen-client-urls")
+        self.listenClientHTTPURLs = values.urls("listen-client-http-urls")
         self.listenMetricsURLs = values.urls("listen-metrics-urls")
         let initialCluster = try Self.initialCluster(values)
         var advertising = Advertising(values, host: host)
@@ -65,6 +66,9 @@ extension ServerConfiguration {
         self.keepaliveInterval =
             self.keepaliveTimeout == 0 ? 0 : max(0, values.nanoseconds("grpc-keepalive-interval"))
         self.reusesPort = values.boolean("socket-reuse-port")
+        self.servesGateway = values.boolean("enable-grpc-gateway")
+        self.origins = Self.welcome(values.list("cors"))
+        self.hosts = Self.welcome(values.list("host-whitelist"))
         self.peerReadTimeout = max(Self.peerTimeoutMin, values.nanoseconds("raft-read-timeout"))
         self.peerWriteTimeout = max(Self.peerTimeoutMin, values.nanoseconds("raft-write-timeout"))
         self.watchProgressInterval = Self.watchProgressInterval(values)
@@ -94,6 +98,11 @@ extension ServerConfiguration {
         } catch {
             throw ProgramError("error setting up initial cluster: \(error.description)")
         }
+    }
+
+    /// A list of who is welcome; nil when everybody is, by a star or for want of a list.
+    private static func welcome(_ list: [String]) -> [String]? {
+        list.isEmpty || list.contains("*") ? nil : list
     }
 
     /// 0 stands for the default, and less than 100 ms for that.
@@ -136,6 +145,7 @@ extension ServerConfiguration {
         }
         let places = [
             ("listen-client-urls", self.listenClientURLs),
+            ("listen-client-http-urls", self.listenClientHTTPURLs),
             ("listen-metrics-urls", self.listenMetricsURLs),
             ("listen-peer-urls", self.listenPeerURLs),
             ("initial-advertise-peer-urls", self.advertisePeerURLs),

@@ -7,6 +7,7 @@ extension ServerConfiguration {
     func validate() throws(ProgramError) {
         try Self.checkBinding(self.listenPeerURLs)
         try Self.checkBinding(self.listenClientURLs)
+        try Self.checkBinding(self.listenClientHTTPURLs)
         try Self.checkBinding(self.listenMetricsURLs)
         try Self.checkHosts(self.advertisePeerURLs, "initial-advertise-peer-urls")
         try Self.checkHosts(self.advertiseClientURLs, "advertise-client-urls")

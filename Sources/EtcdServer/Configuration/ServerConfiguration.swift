@@ -25,6 +25,8 @@ package struct ServerConfiguration: Sendable {
 
     package var listenPeerURLs: [MemberURL]
     package var listenClientURLs: [MemberURL]
+    /// Where HTTP is served instead of the client URLs, which then are gRPC's alone.
+    package var listenClientHTTPURLs: [MemberURL]
     /// Where else to answer what probes ask.
     package var listenMetricsURLs: [MemberURL]
     /// How peers reach the member; goes into its id.
@@ -72,6 +74,11 @@ package struct ServerConfiguration: Sendable {
     /// Nanoseconds to wait for the answer to a ping.
     package var keepaliveTimeout: Int64
     package var reusesPort: Bool
+    package var servesGateway: Bool
+    /// The origins whose pages may read what HTTP answers; nil for all.
+    package var origins: [String]?
+    /// The names under which HTTP is served; nil for all.
+    package var hosts: [String]?
     /// Nanoseconds a peer's connection may be silent.
     package var peerReadTimeout: Int64
     /// Nanoseconds a write to a peer's connection may take.
@@ -87,6 +94,9 @@ package struct ServerConfiguration: Sendable {
 
     /// The set flags that have no effect so far, each with a sentence.
     package var remarks: [String]
+
+    /// The longest message that is read: somewhat more than is proposed, so that it is the store that refuses.
+    var messageBytesMax: Int { self.requestBytesMax + 512 * 1024 }
 
     /// Milliseconds a proposal is waited for: 5 s and two elections, as in etcd.
     package var requestTimeoutMilliseconds: Int { 5_000 + 2 * self.electionMilliseconds }

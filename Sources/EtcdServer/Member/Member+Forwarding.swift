@@ -1,5 +1,6 @@
 import Basics
 import EtcdAPI
+import Listening
 import NIOCore
 import PeerTransport
 import ReplicaCore
@@ -90,7 +91,7 @@ extension Member {
     }
 
     /// What the leader's answer means for the client; nil when it was no leader's.
-    private func answer(_ request: ForwardedRequest, _ response: PeerResponse) -> Forwarded? {
+    private func answer(_ request: ForwardedRequest, _ response: HTTPResponse) -> Forwarded? {
         switch (request, response.status) {
         case (.keepAlive, 200):
             guard var kept = try? LeaseKeepAliveResponse(decoding: response.body) else { break }

@@ -1,61 +1,37 @@
+import Basics
 import EtcdAPI
-import NIOHTTP1
+import Listening
 import ReplicaCore
 
-/// What `/health` is asked.
-struct HealthQuestion {
-    var isSerializable = false
-    /// Alarms that do not count.
-    var excluded: [String] = []
-}
-
+/// What probes ask.
 extension Member {
-    /// Answers what comes to the client port over HTTP/1.1.
-    func route(_ question: HTTPQuestion, _ answer: @escaping (HTTPAnswer) -> Void) {
-        // Load balancers ask so whether anybody is there, and browsers whether they may ask.
-        if question.method == .OPTIONS { return answer(.empty) }
-        guard question.path == "/version" else { return self.routeProbe(question, answer) }
-        guard question.method == .GET else { return answer(.notAllowed("GET")) }
-        answer(.json(String(decoding: self.versions.json, as: UTF8.self)))
-    }
-
-    /// Answers what probes ask, at the client port and where `--listen-metrics-urls` says.
-    func routeProbe(_ question: HTTPQuestion, _ answer: @escaping (HTTPAnswer) -> Void) {
-        switch question.path {
-        case "/health":
-            guard question.method == .GET else { return answer(.notAllowed("GET")) }
-            let asked = HealthQuestion(
-                isSerializable: question.value("serializable") == "true",
-                excluded: question.values("exclude")
-            )
-            self.checkHealth(asked, answer)
-        case let path where path == "/livez" || path.hasPrefix("/livez/"):
-            self.check(question, "/livez", [.serializableRead], answer)
-        case let path where path == "/readyz" || path.hasPrefix("/readyz/"):
-            var checks: [HealthCheck] = [.dataCorruption, .serializableRead, .linearizableRead]
-            if self.configuration.compatibility != .v35 { checks.append(.nonLearner) }
-            self.check(question, "/readyz", checks, answer)
-        default:
-            answer(.notFound)
+    /// Answers `/health`: alarms first, then the leader, then a read, as in etcd.
+    func checkHealth(_ request: HTTPRequest, _ answer: @escaping (HTTPResponse) -> Void) {
+        func tell(_ failure: String?) {
+            var writer = JSONWriter()
+            writer.object { writer in
+                writer.member("health", "\(failure == nil)")
+                writer.member("reason", failure ?? "")
+            }
+            answer(.json(writer.bytes, status: failure == nil ? 200 : 503))
         }
-    }
-
-    /// Alarms first, then the leader, then a read, as in etcd.
-    func checkHealth(_ question: HealthQuestion, _ answer: @escaping (HTTPAnswer) -> Void) {
-        func unhealthy(_ reason: String) {
-            answer(
-                .json("{\"health\":\"false\",\"reason\":\"\(reason)\"}", .serviceUnavailable)
-            )
-        }
+        let isSerializable = request.values("serializable").first == "true"
         for alarm in self.core.cluster.alarms {
             let name = Self.name(of: alarm.type)
-            if !question.excluded.contains(name) { return unhealthy("ALARM \(name)") }
+            if !request.values("exclude").contains(name) { return tell("ALARM \(name)") }
         }
-        if !question.isSerializable, self.core.leader == 0 { return unhealthy("RAFT NO LEADER") }
-        self.readForHealth(isSerializable: question.isSerializable) { failure in
-            if let failure { return unhealthy("RANGE ERROR:\(failure)") }
-            answer(.json("{\"health\":\"true\",\"reason\":\"\"}"))
-        }
+        if !isSerializable, self.core.leader == 0 { return tell("RAFT NO LEADER") }
+        self.readForHealth(isSerializable: isSerializable) { tell($0.map { "RANGE ERROR:\($0)" }) }
+    }
+
+    func checkLiveness(_ request: HTTPRequest, _ answer: @escaping (HTTPResponse) -> Void) {
+        self.check(request, "/livez", [.serializableRead], answer)
+    }
+
+    func checkReadiness(_ request: HTTPRequest, _ answer: @escaping (HTTPResponse) -> Void) {
+        var checks: [HealthCheck] = [.dataCorruption, .serializableRead, .linearizableRead]
+        if self.configuration.compatibility != .v35 { checks.append(.nonLearner) }
+        self.check(request, "/readyz", checks, answer)
     }
 
     static func name(of alarm: AlarmType) -> String {
@@ -93,30 +69,29 @@ extension Member {
     }
 
     private func check(
-        _ question: HTTPQuestion,
+        _ request: HTTPRequest,
         _ root: String,
         _ checks: [HealthCheck],
-        _ answer: @escaping (HTTPAnswer) -> Void
+        _ answer: @escaping (HTTPResponse) -> Void
     ) {
-        guard question.method == .GET else { return answer(.notAllowed("GET")) }
         var wanted = checks
-        if question.path != root, question.path != root + "/" {
-            let name = String(question.path.dropFirst(root.count + 1))
+        if request.path != root, request.path != root + "/" {
+            let name = String(request.path.dropFirst(root.count + 1))
             wanted = checks.filter { $0.rawValue == name }
             if wanted.isEmpty { return answer(.notFound) }
         }
-        let excluded = question.values("exclude")
+        let excluded = request.values("exclude")
         wanted.removeAll { excluded.contains($0.rawValue) }
-        let isVerbose = question.query.contains { $0.name == "verbose" }
+        let isVerbose = !request.values("verbose").isEmpty
         self.run(wanted[...], []) { results in
             let lines = results.map { result in
                 result.failure.map { "[-]\(result.check.rawValue) failed: \($0)\n" }
                     ?? "[+]\(result.check.rawValue) ok\n"
             }.joined()
             if results.contains(where: { $0.failure != nil }) {
-                answer(.text(.serviceUnavailable, lines + "\n"))
+                answer(.text(503, lines))
             } else {
-                answer(.text(.ok, isVerbose ? lines + "ok\n" : "ok\n"))
+                answer(.text(200, isVerbose ? lines + "ok" : "ok"))
             }
         }
     }

@@ -1,5 +1,6 @@
 import Basics
 import EtcdAPI
+import Listening
 import NIOCore
 import PeerTransport
 import Raft
@@ -211,7 +212,7 @@ extension Member: PeerTransportDelegate {
             let isEnabled = self.core.cluster.downgrade.isEnabled
             // A member that joins reads it by Go's strconv, which takes no line feed.
             reply(
-                PeerResponse(
+                HTTPResponse(
                     status: 200,
                     contentType: "text/plain",
                     body: Array("\(isEnabled)".utf8)

@@ -1,4 +1,5 @@
 import EtcdAPI
+import Listening
 import PeerTransport
 
 /// Errors as members tell them to each other, which is not how clients are told of them.
@@ -6,7 +7,7 @@ import PeerTransport
 /// etcd's members go by the words where one status stands for several errors, and ask again until
 /// their time is over when they find none that they know.
 enum PeerRefusal {
-    static func ofPromotion(_ error: EtcdError) -> PeerResponse {
+    static func ofPromotion(_ error: EtcdError) -> HTTPResponse {
         switch error {
         case .memberNotFound: .text(404, "membership: ID not found")
         case .memberNotLearner: .text(412, Self.notLearner)
@@ -17,7 +18,7 @@ enum PeerRefusal {
     }
 
     /// What the refusal of a promotion stands for; nil when another attempt may do better.
-    static func promotion(_ response: PeerResponse) -> EtcdError? {
+    static func promotion(_ response: HTTPResponse) -> EtcdError? {
         let text = String(decoding: response.body, as: UTF8.self)
         switch response.status {
         case 404: return .memberNotFound
@@ -32,7 +33,7 @@ enum PeerRefusal {
     }
 
     /// Why nothing is done with a lease; `status` is what etcd has for a member that does not lead.
-    static func ofLease(_ error: EtcdError, notPrimary status: Int) -> PeerResponse {
+    static func ofLease(_ error: EtcdError, notPrimary status: Int) -> HTTPResponse {
         switch error {
         case .leaseNotFound: Self.leaseNotFound
         case .timeout, .timeoutDueToLeaderFail, .timeoutDueToConnectionLost:
@@ -41,6 +42,6 @@ enum PeerRefusal {
         }
     }
 
-    static let leaseNotFound = PeerResponse.text(404, "lease not found")
+    static let leaseNotFound = HTTPResponse.text(404, "lease not found")
     private static let notLearner = "membership: can only promote a learner member"
 }

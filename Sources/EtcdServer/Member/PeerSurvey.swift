@@ -1,3 +1,4 @@
+import Listening
 import NIOCore
 import PeerTransport
 import ReplicaCore
@@ -37,7 +38,7 @@ struct PeerSurvey {
     }
 
     /// Reads the answer to `GET /members`; nil when it is none of a member's.
-    static func members(_ response: PeerResponse) -> [ClusterMember]? {
+    static func members(_ response: HTTPResponse) -> [ClusterMember]? {
         guard response.status == 200, let members = try? ClusterMember.decodeList(response.body),
             !members.isEmpty
         else { return nil }
@@ -46,7 +47,7 @@ struct PeerSurvey {
 }
 
 extension PeerSurvey.Answer {
-    fileprivate init?(_ url: PeerURL, _ response: PeerResponse) {
+    fileprivate init?(_ url: PeerURL, _ response: HTTPResponse) {
         guard let members = PeerSurvey.members(response),
             let id = response.header("X-Etcd-Cluster-ID").flatMap({ UInt64($0, radix: 16) })
         else { return nil }

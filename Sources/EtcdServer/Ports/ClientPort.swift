@@ -2,7 +2,6 @@ import GRPCTransport
 import Glibc
 import Listening
 import NIOCore
-import NIOHTTP1
 import NIOPosix
 
 /// A port for clients or for probes, on one socket or on several.
@@ -90,27 +89,33 @@ final class ClientPort: Sendable {
     }
 }
 
-/// What is served on the client port's connections: gRPC and HTTP/1.1.
+/// What is served to clients: gRPC and HTTP/1.1.
 final class ClientService {
     private let grpc: GRPCService
-    private let route: HTTPHandler.Route
+    private let router: ClientRouter
 
-    init(grpc: GRPCService, route: @escaping HTTPHandler.Route) {
+    init(grpc: GRPCService, router: ClientRouter) {
         self.grpc = grpc
-        self.route = route
+        self.router = router
     }
 
-    /// Puts the detector in front of a new connection.
+    /// Serves whichever a new connection speaks.
     func accept(_ channel: any Channel) throws {
         let detector = ProtocolDetector(patience: .seconds(20)) { channel, spoken in
             switch spoken {
-            case .http2:
-                try self.grpc.attach(to: channel)
-            case .http1:
-                try HTTPHandler.serve(channel, self.route)
+            case .http2: try self.acceptGRPC(channel)
+            case .http1: try self.acceptHTTP(channel)
             }
         }
         try channel.pipeline.syncOperations.addHandler(detector)
+    }
+
+    func acceptGRPC(_ channel: any Channel) throws {
+        try self.grpc.attach(to: channel)
+    }
+
+    func acceptHTTP(_ channel: any Channel) throws {
+        try HTTPConnection.serve(channel, self.router.route)
     }
 
     /// Lets open calls end, for this long at most; `done` is called from any thread.

@@ -11,8 +11,9 @@ final class RunningServer: Sendable {
     private let configuration: ServerConfiguration
     private let logger: Logger
     private let loop: any EventLoop
-    /// What is served at the client URLs, and where probes ask; nil until the member is there.
+    /// What is served at the client URLs, at those for HTTP alone, and where probes ask; nil until the member is there.
     private let clients: NIOLoopBoundBox<ClientPort.Accept?>
+    private let httpClients: NIOLoopBoundBox<ClientPort.Accept?>
     private let probes: NIOLoopBoundBox<ClientPort.Accept?>
     private let service: NIOLoopBoundBox<ClientService?>
     private let member: NIOLoopBoundBox<Member?>
@@ -24,6 +25,7 @@ final class RunningServer: Sendable {
         let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
         self.loop = loop
         self.clients = NIOLoopBoundBox.makeBoxSendingValue(nil, eventLoop: loop)
+        self.httpClients = NIOLoopBoundBox.makeBoxSendingValue(nil, eventLoop: loop)
         self.probes = NIOLoopBoundBox.makeBoxSendingValue(nil, eventLoop: loop)
         self.service = NIOLoopBoundBox.makeBoxSendingValue(nil, eventLoop: loop)
         self.member = NIOLoopBoundBox.makeBoxSendingValue(nil, eventLoop: loop)
@@ -40,6 +42,11 @@ final class RunningServer: Sendable {
             flag: "listen-client-urls",
             self.clients
         )
+        let httpPort = try self.bind(
+            self.configuration.listenClientHTTPURLs,
+            flag: "listen-client-http-urls",
+            self.httpClients
+        )
         let probePort = try self.bind(
             self.configuration.listenMetricsURLs,
             flag: "listen-metrics-urls",
@@ -53,7 +60,7 @@ final class RunningServer: Sendable {
         )
         let parts = try start.prepare()
         do {
-            let started = self.loop.submit { try self.start(parts, listener, port) }
+            let started = self.loop.submit { try self.start(parts, listener, [port, httpPort]) }
             // What a signal asks for comes behind the start on the loop, and finds the member there.
             self.handleSignals()
             try started.wait()
@@ -94,7 +101,7 @@ final class RunningServer: Sendable {
     private func start(
         _ parts: MemberParts,
         _ listener: PeerListener,
-        _ port: ClientPort
+        _ ports: [ClientPort]
     ) throws {
         let member = try Member(parts, loop: self.loop)
         self.member.value = member
@@ -103,13 +110,18 @@ final class RunningServer: Sendable {
                 options: Self.options(self.configuration),
                 handlers: GRPCAdapter.methods(of: NIOLoopBound(member, eventLoop: self.loop))
             ),
-            route: { member.route($0, $1) }
+            router: ClientRouter(member)
         )
         self.service.value = service
-        self.clients.value = { try service.accept($0) }
-        self.probes.value = { try HTTPHandler.serve($0) { member.routeProbe($0, $1) } }
+        let isShared = self.configuration.listenClientHTTPURLs.isEmpty
+        self.clients.value = isShared ? service.accept : service.acceptGRPC
+        self.httpClients.value = service.acceptHTTP
+        let probes = HTTPRoute.all.filter(\.isForProbes)
+        self.probes.value = { channel in
+            try HTTPConnection.serve(channel) { HTTPRoute.serve($0, $1, of: probes, by: member) }
+        }
         member.becameReady = {
-            port.serve()
+            for port in ports { port.serve() }
             self.tellReady()
         }
         member.ended = { error in
@@ -139,7 +151,7 @@ final class RunningServer: Sendable {
 
     private static func options(_ configuration: ServerConfiguration) -> GRPCServerOptions {
         var options = GRPCServerOptions()
-        options.maxReceiveBytes = configuration.requestBytesMax + 512 * 1024
+        options.maxReceiveBytes = configuration.messageBytesMax
         options.maxConcurrentStreams = configuration.streamsMax
         options.keepaliveMinimumInterval = .nanoseconds(configuration.keepaliveMinimum)
         options.keepaliveInterval =

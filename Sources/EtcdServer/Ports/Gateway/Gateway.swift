@@ -1,0 +1,172 @@
+import Basics
+import EtcdAPI
+import GRPCTransport
+import Listening
+import NIOCore
+import NIOHTTP1
+
+/// Makes calls of JSON that is posted below `/v3/`, as etcd's gRPC gateway does.
+final class Gateway {
+    let member: Member
+    let dialect: JSONDialect
+    private var routes: [String: (route: GatewayRoute, method: Method)] = [:]
+    /// Writes the JSON of long answers, which would keep the member from its peers.
+    private lazy var thread = WorkThread()
+
+    /// From how many bytes on an answer is long.
+    private static let longBytes = 64 << 10
+
+    init(_ member: Member) {
+        self.member = member
+        self.dialect = member.configuration.compatibility == .v35 ? .before36 : .from36
+        for route in GatewayRoute.all {
+            guard let method = Method.all.first(where: { $0.shape == route.shape }) else {
+                continue
+            }
+            for path in route.paths { self.routes[path] = (route, method) }
+        }
+    }
+
+    /// Takes a request on; nil when its path is none of the gateway's.
+    func serve(_ request: HTTPRequest, _ reply: HTTPReply) -> (any HTTPReader)? {
+        guard let root = ["/v3/", "/v3beta/"].first(where: request.path.hasPrefix) else {
+            return nil
+        }
+        guard let (route, method) = self.routes["/v3/" + request.path.dropFirst(root.count)] else {
+            return BodilessReader { reply.send(self.dialect.notFound) }
+        }
+        guard request.method == .POST else {
+            return BodilessReader { reply.send(self.dialect.notPosted) }
+        }
+        do throws(GRPCError) {
+            let context = try Self.context(of: request, method.shape)
+            guard case .stream = method.serving else {
+                return GatewayCall(self, route, method, context, reply)
+            }
+            return GatewayStream(self, route, method, context, reply)
+        } catch {
+            return BodilessReader { reply.send(self.dialect.response(to: error)) }
+        }
+    }
+
+    private static func context(
+        of request: HTTPRequest,
+        _ shape: RPCShape
+    ) throws(GRPCError) -> CallContext {
+        var metadata = GRPCMetadata()
+        var deadline: NIODeadline?
+        for (written, value) in request.headers {
+            let name = written.lowercased()
+            if name == "authorization" || name.hasPrefix("grpc-metadata-") {
+                metadata.append(String(name.trimmingPrefix("grpc-metadata-")), value)
+            } else if name == "grpc-timeout" {
+                guard let timeout = Array(value.utf8).withUnsafeBufferPointer(GRPCTimeout.parse)
+                else {
+                    throw GRPCError(
+                        code: .invalidArgument,
+                        message: "invalid grpc-timeout: \(value)"
+                    )
+                }
+                deadline = .now() + timeout
+            }
+        }
+        return CallContext(
+            path: shape.path,
+            metadata: metadata,
+            deadline: deadline,
+            peer: request.peer
+        )
+    }
+
+    /// Has `body` called when a call's time is over, if it has a deadline.
+    func alarm(for context: CallContext, _ body: @escaping (GRPCError) -> Void) -> Scheduled<Void>?
+    {
+        context.deadline.map { deadline in
+            self.member.loop.assumeIsolated().scheduleTask(deadline: deadline) {
+                body(GRPCError(code: .deadlineExceeded, message: "context deadline exceeded"))
+            }
+        }
+    }
+
+    // Requests.
+
+    /// Refuses a text that is longer than the longest request can make it, with room to spare.
+    func check(textBytes: Int) throws(GRPCError) {
+        let limit = 2 * self.member.configuration.messageBytesMax
+        if textBytes > limit { throw .receivedTooLarge(textBytes, limit: limit) }
+    }
+
+    /// The request that a text stands for; a blank one stands for a request without fields.
+    func request(_ text: [UInt8], _ schema: MessageSchema) throws(GRPCError) -> ByteBuffer {
+        if text.allSatisfy(JSONReader.isSpace) { return ByteBuffer() }
+        let bytes: [UInt8]
+        do throws(JSONError) {
+            bytes = try schema.encode(json: text, self.dialect)
+        } catch {
+            throw .unreadable(schema, error)
+        }
+        let limit = self.member.configuration.messageBytesMax
+        guard bytes.count <= limit else { throw .receivedTooLarge(bytes.count, limit: limit) }
+        return ByteBuffer(bytes: bytes)
+    }
+
+    // Answers.
+
+    /// Writes an answer in JSON and hands it to `body`, on the loop: at once if it is short.
+    ///
+    /// - Parameters:
+    ///   - answer: Its wire bytes.
+    ///   - schema: What it is.
+    ///   - isLine: Whether it is one of a stream.
+    ///   - follows: Whether it has to wait for an earlier one that was not handed over yet.
+    ///   - body: Takes the text.
+    func write(
+        _ answer: ByteBuffer,
+        _ schema: MessageSchema,
+        isLine: Bool = false,
+        follows: Bool = false,
+        _ body: @escaping (Result<[UInt8], GRPCError>) -> Void
+    ) {
+        guard follows || answer.readableBytes >= Self.longBytes else {
+            return body(Self.text(answer, schema, isLine))
+        }
+        let loop = self.member.loop
+        let bound = NIOLoopBound(body, eventLoop: loop)
+        self.thread.run {
+            let text = Self.text(answer, schema, isLine)
+            loop.execute { bound.value(text) }
+        }
+    }
+
+    private static func text(
+        _ answer: ByteBuffer,
+        _ schema: MessageSchema,
+        _ isLine: Bool
+    ) -> Result<[UInt8], GRPCError> {
+        var writer = JSONWriter()
+        if isLine {
+            writer.open("{")
+            writer.name("result")
+        }
+        do throws(WireError) {
+            try schema.write(answer.readableBytesUInt8Span, to: &writer)
+        } catch {
+            return .failure(GRPCError(code: .internal, message: "\(schema.name): \(error)"))
+        }
+        guard isLine else { return .success(writer.bytes) }
+        writer.close("}")
+        return .success(writer.bytes + [UInt8(ascii: "\n")])
+    }
+}
+
+extension GRPCError {
+    static func unreadable(
+        _ schema: MessageSchema,
+        _ cause: some CustomStringConvertible
+    ) -> GRPCError {
+        GRPCError(
+            code: .invalidArgument,
+            message: "the body is no \(schema.name) in JSON: \(cause)"
+        )
+    }
+}

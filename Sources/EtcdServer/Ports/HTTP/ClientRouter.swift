@@ -1,0 +1,47 @@
+import Listening
+import NIOHTTP1
+
+/// Decides what becomes of a request to the client port: whether its host and origin are welcome, and
+/// whether the gateway or a route answers.
+struct ClientRouter {
+    private let member: Member
+    private let gateway: Gateway?
+
+    init(_ member: Member) {
+        self.member = member
+        self.gateway = member.configuration.servesGateway ? Gateway(member) : nil
+    }
+
+    func route(_ request: HTTPRequest, _ reply: HTTPReply) -> any HTTPReader {
+        if let refusal = self.refusal(ofHost: request.headers.first(name: "Host") ?? "") {
+            return BodilessReader { reply.send(refusal) }
+        }
+        reply.headers = self.permission(for: request.headers.first(name: "Origin"))
+        // Load balancers ask so whether anybody is there, and browsers whether they may ask.
+        if request.method == .OPTIONS { return BodilessReader { reply.send(.empty(200)) } }
+        return self.gateway?.serve(request, reply)
+            ?? HTTPRoute.serve(request, reply, of: HTTPRoute.all, by: self.member)
+    }
+
+    /// A page may have its own name resolve to this member, and would then be of the same origin
+    /// (CVE-2018-5702).
+    private func refusal(ofHost authority: String) -> HTTPResponse? {
+        guard let hosts = self.member.configuration.hosts else { return nil }
+        let host = MemberURL.split(authority[...])?.host ?? authority
+        guard !hosts.contains(host) else { return nil }
+        return .text(421, "the Host header \(GoValue.quoted(host)) is not in --host-whitelist")
+    }
+
+    /// What tells a browser that a page may read the response (CORS).
+    private func permission(for origin: String?) -> [(name: String, value: String)] {
+        let origins = self.member.configuration.origins
+        guard let allowed = origins == nil ? "*" : origins?.first(where: { $0 == origin }) else {
+            return []
+        }
+        return [
+            ("Access-Control-Allow-Headers", "accept, content-type, authorization"),
+            ("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE"),
+            ("Access-Control-Allow-Origin", allowed),
+        ]
+    }
+}

@@ -1,0 +1,134 @@
+import Listening
+import NIOCore
+import NIOHTTP1
+
+/// Serves HTTP/1.1 on one connection: one request after the other, whose response may begin before its body
+/// has ended.
+///
+/// A client that takes nothing is not read, and its next request waits until the last response has left.
+final class HTTPConnection: ChannelInboundHandler {
+    typealias InboundIn = HTTPServerRequestPart
+    typealias OutboundOut = HTTPServerResponsePart
+
+    /// Called on the channel's loop with the head of each request.
+    typealias Router = (HTTPRequest, HTTPReply) -> any HTTPReader
+
+    private let router: Router
+    private var context: ChannelHandlerContext?
+    /// Of the request whose response has not ended.
+    private var open: (reader: any HTTPReader, reply: HTTPReply)?
+    private var isInBody = false
+    private var isPaused = false
+    /// Whether the connection ends with the body that is coming.
+    private var isLast = false
+    /// Done when all that was written has left.
+    private var written: EventLoopFuture<Void>?
+    private var isFlushScheduled = false
+
+    static func serve(_ channel: any Channel, _ router: @escaping Router) throws {
+        let operations = channel.pipeline.syncOperations
+        // NIO's own handler of errors would answer a request twice whose body breaks behind its response.
+        try operations.configureHTTPServerPipeline(withErrorHandling: false)
+        try operations.addHandler(HTTPConnection(router))
+    }
+
+    private init(_ router: @escaping Router) {
+        self.router = router
+    }
+
+    func handlerAdded(context: ChannelHandlerContext) { self.context = context }
+
+    func handlerRemoved(context: ChannelHandlerContext) {
+        self.context = nil
+        let open = self.open
+        self.open = nil
+        open?.reply.connectionEnded()
+        open?.reader.closed()
+    }
+
+    // Requests.
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        switch Self.unwrapInboundIn(data) {
+        case .head(let head):
+            self.isInBody = true
+            if head.version == .http1_1,
+                head.headers.first(name: "Expect")?.lowercased() == "100-continue"
+            {
+                self.write(.head(HTTPResponseHead(version: .http1_1, status: .continue)))
+            }
+            let reply = HTTPReply(to: head, on: self)
+            let reader = self.router(HTTPRequest(head, from: context.remoteAddress), reply)
+            self.open = (reader, reply)
+        case .body(let piece): self.open?.reader.received(piece)
+        case .end:
+            self.isInBody = false
+            self.open?.reader.bodyEnded()
+            if self.isLast { context.close(promise: nil) }
+        }
+    }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) {
+        guard error is HTTPParserError, self.open == nil, !self.isInBody, self.written == nil else {
+            return context.close(promise: nil)
+        }
+        var head = HTTPRequestHead(version: .http1_1, method: .GET, uri: "")
+        head.headers.add(name: "Connection", value: "close")
+        HTTPReply(to: head, on: self).send(.text(400, "400 Bad Request"))
+    }
+
+    func pauseReading(_ isPaused: Bool) {
+        self.isPaused = isPaused
+        self.readAsWanted()
+    }
+
+    private func readAsWanted() {
+        try? self.context?.channel.syncOptions?.setOption(
+            .autoRead,
+            value: !self.isPaused && self.isWritable
+        )
+    }
+
+    // Responses.
+
+    var isWritable: Bool { self.context?.channel.isWritable ?? false }
+
+    func channelWritabilityChanged(context: ChannelHandlerContext) {
+        self.readAsWanted()
+        // The reader will write, which must not happen within NIO's own writing.
+        context.eventLoop.assumeIsolated().execute {
+            if self.isWritable { self.open?.reader.becameWritable() }
+        }
+    }
+
+    /// What one turn of the loop writes leaves together.
+    func write(_ part: HTTPServerResponsePart) {
+        guard let context = self.context else { return }
+        self.written = context.write(Self.wrapOutboundOut(part))
+        guard !self.isFlushScheduled else { return }
+        self.isFlushScheduled = true
+        context.eventLoop.assumeIsolated().execute {
+            self.isFlushScheduled = false
+            self.context?.flush()
+        }
+    }
+
+    func endResponse(keepsAlive: Bool) {
+        // The end is what lets NIO hand over the next request.
+        self.written?.assumeIsolated().whenComplete { _ in
+            self.open = nil
+            self.written = nil
+            self.pauseReading(false)
+            guard let context = self.context else { return }
+            let ended = context.writeAndFlush(Self.wrapOutboundOut(.end(nil)))
+            guard !keepsAlive else { return }
+            ended.assumeIsolated().whenComplete { _ in self.close() }
+        }
+    }
+
+    /// Closed beneath a client that still sends, the connection would be reset and the response lost.
+    private func close() {
+        self.isLast = true
+        self.context?.close(mode: self.isInBody ? .output : .all, promise: nil)
+    }
+}

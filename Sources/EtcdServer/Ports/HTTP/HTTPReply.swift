@@ -1,0 +1,62 @@
+import Listening
+import NIOCore
+import NIOHTTP1
+
+/// The way back for one response, whole or in pieces; what comes behind its end is dropped.
+final class HTTPReply {
+    /// What the response has besides its own headers.
+    var headers: [(name: String, value: String)] = []
+    private(set) var hasBegun = false
+    private let request: HTTPRequestHead
+    /// Nil once the response has ended, or the connection.
+    private var connection: HTTPConnection?
+    private var keepsAlive: Bool
+
+    init(to request: HTTPRequestHead, on connection: HTTPConnection) {
+        self.request = request
+        self.connection = connection
+        self.keepsAlive = request.isKeepAlive
+    }
+
+    var isWritable: Bool { self.connection?.isWritable ?? false }
+
+    func send(_ response: HTTPResponse) {
+        self.begin(response, length: response.body.count)
+        self.write(response.body)
+        self.end()
+    }
+
+    /// Sends the head; without a length the body is one of chunks, or for HTTP/1.0 ends with the connection.
+    func begin(_ response: HTTPResponse, length: Int? = nil) {
+        guard !self.hasBegun else { return }
+        self.hasBegun = true
+        var headers = HTTPHeaders(self.headers + response.headers)
+        if !response.contentType.isEmpty {
+            headers.add(name: "Content-Type", value: response.contentType)
+        }
+        if let length { headers.add(name: "Content-Length", value: "\(length)") }
+        let isOld = self.request.version == .http1_0
+        if length == nil, isOld { self.keepsAlive = false }
+        if !self.keepsAlive || isOld {
+            headers.add(name: "Connection", value: self.keepsAlive ? "keep-alive" : "close")
+        }
+        let status = HTTPResponseStatus(statusCode: response.status)
+        self.connection?.write(
+            .head(HTTPResponseHead(version: self.request.version, status: status, headers: headers))
+        )
+    }
+
+    func write(_ bytes: [UInt8]) {
+        guard self.request.method != .HEAD, !bytes.isEmpty else { return }
+        self.connection?.write(.body(.byteBuffer(ByteBuffer(bytes: bytes))))
+    }
+
+    func end() {
+        self.connection?.endResponse(keepsAlive: self.keepsAlive)
+        self.connection = nil
+    }
+
+    func pauseReading(_ isPaused: Bool) { self.connection?.pauseReading(isPaused) }
+
+    func connectionEnded() { self.connection = nil }
+}
