@@ -449,17 +449,26 @@ struct LinkFabricTests {
         await bench.fabric.shutdown()
     }
 
+    /// The kernel begins to stamp what arrives some time after the machine's first socket has asked for it,
+    /// and goes on while one is open.
     @Test func `a connection that waits to be known by name waits for the lab`() async throws {
-        let bench = try await Bench(member: "n2")
-        let port = try #require(await bench.fabric.address(of: "n2", .peer)).port
-        let peer = try PlainSocket.connect(to: port)
-        try await peer.send([1])
-        #expect(try await bench.listener.isSilent(milliseconds: 100))
-        await bench.fabric.memberStarted("n1", pid: getpid())
-        #expect(try await bench.listener.accept().receive(1) == [1])
-        let delay = try #require(await bench.fabric.delays.delays.last)
+        let first = try await Bench()
+        var noted: LabDelay?
+        _ = try await eventually {
+            let bench = try await Bench(member: "n2")
+            let port = try #require(await bench.fabric.address(of: "n2", .peer)).port
+            let peer = try PlainSocket.connect(to: port)
+            try await peer.send([1])
+            #expect(try await bench.listener.isSilent(milliseconds: 100))
+            await bench.fabric.memberStarted("n1", pid: getpid())
+            #expect(try await bench.listener.accept().receive(1) == [1])
+            noted = await bench.fabric.delays.delays.last
+            await bench.fabric.shutdown()
+            return noted != nil
+        }
+        let delay = try #require(noted)
         #expect(delay.place == "link n1>n2" && delay.length > 90_000_000, "\(delay)")
-        await bench.fabric.shutdown()
+        await first.fabric.shutdown()
     }
 
     /// Other suites' clusters may chat meanwhile, a hundred times a second at the most.
