@@ -253,7 +253,7 @@ let package = Package(
         ),
         .target(
             name: "TestSupport",
-            dependencies: ["Basics", "Platform"],
+            dependencies: ["Platform"],
             path: "Tests/Support",
             swiftSettings: strict
         ),
@@ -275,8 +275,8 @@ let package = Package(
         tests("CheckersTests", ["Basics", "Checkers", "CheckerSupport", "Histories"]),
         tests("FaultsTests", ["Basics", "Faults"]),
         tests("VerdictsTests", ["Checkers", "Faults", "Histories", "Verdicts"]),
-        tests("WorkloadsTests", ["Basics", "Faults", "Histories", "Workloads"]),
-        tests("PlatformTests", ["Basics", "Platform"]),
+        tests("WorkloadsTests", ["Histories", "Workloads"]),
+        tests("PlatformTests", ["Platform"]),
         tests(
             "BackendsTests",
             ["Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform", "Raft", "Storage"]
@@ -292,16 +292,16 @@ let package = Package(
             ] + nio
         ),
         tests("ClustersTests", ["Basics", "Clusters", "Platform"]),
-        tests("ChaosTests", ["Basics", "Chaos", "Clusters", "Faults", "Platform"] + nio),
+        tests("ChaosTests", ["Chaos", "Faults", "Platform"] + nio),
         tests(
             "ReportsTests",
-            ["Basics", "Checkers", "Faults", "Histories", "Reports", "Verdicts"],
+            ["Basics", "Faults", "Histories", "Reports", "Verdicts"],
             exclude: ["Snapshots"]
         ),
         tests(
             "LabTests",
             [
-                "Basics", "Chaos", "Checkers", "Clusters", "Faults", "Histories", "Lab", "Platform",
+                "Checkers", "Clusters", "Faults", "Histories", "Lab", "Platform",
                 "Reports", "Simulator", "Verdicts", "Workloads",
             ]
         ),
@@ -312,6 +312,6 @@ let package = Package(
                 "StorageSupport", "Verdicts", "Workloads",
             ]
         ),
-        tests("ToolTests", ["Basics", "Histories", "Platform"], exclude: ["Seeds"]),
+        tests("ToolTests", ["Platform"], exclude: ["Seeds"]),
     ]
 )
