@@ -19,6 +19,7 @@ final class PeerLink {
     /// Whether the owner was told that a stream broke, and none has opened since.
     private var isReportedBroken = false
     private(set) var isStopped = false
+    var traffic = PeerTraffic()
 
     init(_ peer: Peer, transport: PeerTransport) {
         self.id = peer.id
@@ -94,7 +95,10 @@ final class PeerLink {
     }
 
     func readerClosed(_ reader: StreamReader, reason: String) {
-        if !self.readers.contains(where: \.isOpen) { self.activeSince = nil }
+        if !self.readers.contains(where: \.isOpen) {
+            self.activeSince = nil
+            self.traffic.disconnections += 1
+        }
         self.observe(.streamClosed(self.id, reader.kind, .reading, reason: reason))
         self.broke()
     }

@@ -127,6 +127,11 @@ package final class PeerTransport {
         (self.link(id) ?? self.stranger(id))?.urlsInTurn ?? []
     }
 
+    /// What has passed with each peer, in ascending order of their ids.
+    package var traffic: [(id: UInt64, traffic: PeerTraffic)] {
+        self.links.map { ($0.id, $0.traffic) }
+    }
+
     /// Since when this member has been reading from a peer without a break; nil while it is not.
     package func activeSince(_ id: UInt64) -> NIODeadline? { self.link(id)?.activeSince }
 
@@ -248,6 +253,7 @@ package final class PeerTransport {
     }
 
     private func drop(_ id: UInt64) {
+        self.link(id)?.traffic.failures += 1
         if let place = self.dropped.firstIndex(where: { $0.id == id }) {
             self.dropped[place].count += 1
         } else {

@@ -84,6 +84,7 @@ final class Pipeline {
 
     private func send(_ body: ByteBuffer, on connection: Connection) {
         let url = connection.url
+        self.link.traffic.sentBytes += body.readableBytes
         var headers = PeerHeaders.request(to: url, self.transport.options)
         headers.add(name: "Content-Type", value: "application/protobuf")
         let head = HTTPRequestHead(
@@ -157,6 +158,7 @@ final class Pipeline {
 
     /// Tells that a message was lost.
     private func report(_ reason: String) {
+        self.link.traffic.failures += 1
         if reason != self.lastFailure {
             self.lastFailure = reason
             self.link.observe(.postFailed(self.link.id, path: Self.path, reason: reason))

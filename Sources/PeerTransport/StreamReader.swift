@@ -141,7 +141,10 @@ final class StreamReader {
         transport.delegate?.received(message)
     }
 
-    func heard() { self.silentBeats = 0 }
+    func heard(_ count: Int) {
+        self.silentBeats = 0
+        self.link.traffic.receivedBytes += count
+    }
 
     /// Hears that a connection is gone, before or after it was open.
     func closed(_ attempt: Int, _ url: PeerURL?, _ reason: String) {
@@ -214,7 +217,7 @@ final class StreamReaderHandler: ChannelInboundHandler {
             self.reader.answered(self.attempt, self.url, head, context.channel)
         case .body(let bytes):
             guard self.isOpen else { return }
-            self.reader.heard()
+            self.reader.heard(bytes.readableBytes)
             self.decode(bytes, context)
         case .end:
             context.close(promise: nil)

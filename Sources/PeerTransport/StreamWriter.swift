@@ -63,6 +63,7 @@ final class StreamWriter {
         self.hasPending = false
         self.isBusy = true
         self.writtenBytes += self.pending.readableBytes
+        self.link.traffic.sentBytes += self.pending.readableBytes
         // When the socket takes everything at once, the buffer is this stream's own again.
         self.output.writeAndFlush(NIOAny(self.pending), promise: nil)
         self.startChunk()

@@ -33,6 +33,8 @@ struct PendingTable {
     private(set) var openCount = 0
     /// What the entries take that are not answered.
     private(set) var openBytes = 0
+    /// How many were taken out for their age, and not because they were applied.
+    private(set) var givenUpCount = 0
 
     init(firstID: UInt64) {
         self.firstID = firstID
@@ -76,6 +78,7 @@ struct PendingTable {
             let slot = self.slots[self.head]
             guard slot.token == nil else {
                 self.close(self.head)
+                self.givenUpCount += 1
                 return slot
             }
             self.drop()

@@ -343,6 +343,10 @@ public final class ReplicaCore<Store: Backend> {
     ///
     /// Until it is done, another one should be refused: its database may have the same name.
     public var isInstallingSnapshot: Bool { self.raft.pendingSnapshotIndex != nil }
+    /// How many clients' proposals wait to be applied, and how many were given up.
+    public var proposalCounts: (pending: Int, failed: Int) {
+        (self.pending.openCount, self.pending.givenUpCount)
+    }
     public var revision: Int64 { self.keyspace.currentRevision }
     /// The members, as far as this one knows.
     public var members: [ClusterMember] {

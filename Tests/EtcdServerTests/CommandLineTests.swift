@@ -164,11 +164,11 @@ private func read(
     }
 
     @Test func `a flag without effect says so, unless it has its default`() throws {
-        let set = try read(["--metrics=extensive", "--enable-pprof", "--auth-token=simple"]).get()
+        let set = try read(["--memory-mlock", "--enable-pprof", "--auth-token=simple"]).get()
         #expect(
             set.remarks == [
+                "--memory-mlock is accepted but has no effect yet",
                 "--enable-pprof is accepted and has nothing here to act on",
-                "--metrics is accepted but has no effect yet",
             ]
         )
     }

@@ -21,16 +21,42 @@ func withTernd<Result>(
 ) async throws -> Result {
     let directory = try TemporaryDirectory()
     let program = try BuiltTool.path("ternd")
-    let pid = try ChildSpawner.shared.spawn(
-        [program, "--data-dir=\(directory.path)/data"] + flags,
-        output: "\(directory.path)/log"
-    )
+    let arguments = [program, "--data-dir=\(directory.path)/data"] + flags
+    return try await withProcess(arguments, output: "\(directory.path)/log") {
+        try await body(directory)
+    }
+}
+
+func withProcess<Result>(
+    _ arguments: [String],
+    output: String,
+    _ body: () async throws -> Result
+) async throws -> Result {
+    let pid = try ChildSpawner.shared.spawn(arguments, output: output)
     defer {
         kill(pid, SIGKILL)
         waitpid(pid, nil, 0)
         FixtureCleanup.shared.reaped(pid)
     }
-    return try await body(directory)
+    return try await body()
+}
+
+/// The status and the body of the answer to a request over HTTP/1.0.
+func askHTTP(
+    _ port: Int,
+    _ line: String,
+    headers: String = "",
+    body: some Collection<UInt8> = []
+) -> String {
+    let head =
+        "\(line) HTTP/1.0\r\nHost: 127.0.0.1\r\n\(headers)Content-Length: \(body.count)\r\n\r\n"
+    let answer = String(
+        decoding: PlainExchange.ask(port: port, Array(head.utf8) + body) ?? [],
+        as: UTF8.self
+    )
+    let parts = answer.split(separator: "\r\n\r\n", maxSplits: 1)
+    let status = answer.split(separator: " ").dropFirst().first ?? "nobody"
+    return "\(status) \(parts.count > 1 ? parts[1] : "")"
 }
 
 extension EtcdMember {

@@ -15,7 +15,7 @@ package enum ToolLookup {
     }
 
     /// `override` in the environment, then PATH, then what `scripts/prepare` unpacked.
-    private static func find(_ name: String, override: String) throws -> String {
+    package static func find(_ name: String, override: String) throws -> String {
         let environment = ProcessInfo.processInfo.environment
         if let explicit = environment[override], !explicit.isEmpty { return explicit }
         let home = environment["HOME"] ?? "/root"
@@ -125,7 +125,7 @@ package enum PlainExchange {
     private static func answer(_ descriptor: Int32) -> [UInt8] {
         var bytes: [UInt8] = []
         var chunk = [UInt8](repeating: 0, count: 4096)
-        while bytes.count < 65_536 {
+        while bytes.count < 1 << 20 {
             let count = recv(descriptor, &chunk, chunk.count, 0)
             guard count > 0 else { break }
             bytes += chunk[0..<count]

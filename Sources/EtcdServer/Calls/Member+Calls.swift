@@ -14,6 +14,8 @@ extension Member {
             preconditionFailure("\(method.shape.name) is a stream")
         }
         self.beginTurn()
+        self.counts.methods[method.number].started &+= 1
+        self.countReceived(request, method.number)
         let call = Call(method: method.number, began: self.now, way: way)
         do throws(GRPCError) {
             try serve(self, request, call)
@@ -26,13 +28,15 @@ extension Member {
         guard case .stream(let servesLearner, let make) = method.serving else {
             preconditionFailure("\(method.shape.name) is no stream")
         }
+        self.beginTurn()
+        let stream = CountedStream(self, method, outlet)
         do throws(GRPCError) {
             try self.admit(outlet.context.metadata, servesLearner: servesLearner)
+            stream.handler = make(self, stream)
         } catch {
             outlet.fail(error)
-            return RefusedStream()
         }
-        return make(self, outlet)
+        return stream
     }
 
     /// Refuses what this member does not take as it stands, in etcd's order.
@@ -54,12 +58,13 @@ extension Member {
     // The end of a call.
 
     func reply(to call: Call, bytes: ByteBuffer) {
-        self.noteEnd(of: call)
+        self.countSent(bytes, call.method)
+        self.noteEnd(of: call, .ok)
         call.way.succeed(bytes)
     }
 
     func refuse(_ call: Call, _ error: GRPCError) {
-        self.noteEnd(of: call)
+        self.noteEnd(of: call, error.code)
         call.way.fail(error)
     }
 
@@ -83,7 +88,12 @@ extension Member {
         )
     }
 
-    private func noteEnd(of call: Call) {
+    private func noteEnd(of call: Call, _ code: GRPCStatusCode) {
+        self.countEnd(
+            call.way.isOpen ? code : call.way.context.abandonment,
+            call.method,
+            began: call.began
+        )
         let took = self.now - call.began
         if took > self.configuration.slowCall { self.tellSlow(call, took) }
     }
@@ -106,7 +116,9 @@ extension Member {
     }
 }
 
-private final class RefusedStream: StreamHandler {
-    func received(_ message: ByteBuffer) {}
-    func requestsEnded() {}
+extension CallContext {
+    /// Why a caller did not wait for its answer.
+    fileprivate var abandonment: GRPCStatusCode {
+        self.deadline.map { $0 <= .now() } == true ? .deadlineExceeded : .cancelled
+    }
 }

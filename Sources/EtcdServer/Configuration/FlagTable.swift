@@ -285,12 +285,17 @@ enum FlagTable {
 
     static let monitoring = [
         Flag("enable-pprof", .boolean, "false", "Serve Go's profiles.", .meaningless),
-        Flag("metrics", .text, "basic", "Detail of metrics: basic, extensive.", .notYet),
+        Flag(
+            "metrics",
+            .text,
+            "basic",
+            "Detail of metrics: basic, or extensive with the times of calls."
+        ),
         Flag(
             "listen-metrics-urls",
             .urls,
             "",
-            "Where else to serve /health, /livez and /readyz; metrics are not there yet."
+            "Where else to serve /metrics, /health, /livez and /readyz."
         ),
         Flag(
             "warning-unary-request-duration",

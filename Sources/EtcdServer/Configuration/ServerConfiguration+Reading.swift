@@ -75,6 +75,7 @@ extension ServerConfiguration {
         self.autoCompaction = try Self.autoCompaction(values)
         let slowCall = values.nanoseconds("warning-unary-request-duration")
         self.slowCall = slowCall > 0 ? slowCall : 300_000_000
+        self.timesCalls = values["metrics"] == "extensive"
         self.logging = try LoggingConfiguration(values)
         self.compatibility = compatibility
         self.remarks = values.remarks + advertising.remarks

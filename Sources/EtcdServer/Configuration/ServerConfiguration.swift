@@ -88,6 +88,8 @@ package struct ServerConfiguration: Sendable {
     package var autoCompaction: AutoCompaction
     /// Nanoseconds beyond which a call with one answer is told of in the log.
     package var slowCall: Int64
+    /// Whether the metrics say how long calls take.
+    package var timesCalls: Bool
 
     package var logging: LoggingConfiguration
     package var compatibility: Compatibility

@@ -8,6 +8,7 @@ extension Member {
     /// Answers `/health`: alarms first, then the leader, then a read, as in etcd.
     func checkHealth(_ request: HTTPRequest, _ answer: @escaping (HTTPResponse) -> Void) {
         func tell(_ failure: String?) {
+            if failure == nil { self.counts.healthy += 1 } else { self.counts.unhealthy += 1 }
             var writer = JSONWriter()
             writer.object { writer in
                 writer.member("health", "\(failure == nil)")

@@ -142,12 +142,14 @@ extension Member {
     private func commit(_ number: UInt64) {
         let batch = self.core.keyspace.store.seal()
         let database = self.database
+        let began = self.now
         self.onDatabaseThread(
             "committing",
             { () throws(LMDBError) in
                 try database.commit(batch)
             }
         ) {
+            self.counts.commits.add(MonotonicClock.sinceBoot() - began)
             self.core.keyspace.store.committed(batch.number)
             self.noteStoreSize()
             self.core.commitDone(number)
@@ -196,32 +198,45 @@ extension Member {
     // The log.
 
     private func write(_ batch: DiskBatch) {
-        self.perform(batch.steps, on: self.logThread) {
+        self.perform(batch.steps, on: self.logThread) { took in
+            self.count(batch.steps, took)
             self.core.diskDone(batch.number)
             self.scheduleTurn()
         }
     }
 
+    private func count(_ steps: [DiskStep], _ took: Int64) {
+        var isSynced = false
+        for step in steps {
+            if case .write(_, _, let bytes) = step { self.counts.logBytes += bytes.count }
+            if case .sync = step { isSynced = true }
+        }
+        if isSynced { self.counts.logSyncs.add(took) }
+    }
+
     private func clean(_ batch: DiskBatch) {
         self.forgetReceived(batch.steps)
-        self.perform(batch.steps, on: self.fileThread) {
+        self.perform(batch.steps, on: self.fileThread) { _ in
             self.core.housekeepingDone(batch.number)
             self.scheduleTurn()
         }
     }
 
+    /// Has steps performed; `done` is told how many nanoseconds they took on their thread.
     private func perform(
         _ steps: [DiskStep],
         on thread: WorkThread,
-        then done: @escaping () -> Void
+        then done: @escaping (Int64) -> Void
     ) {
         let bound = NIOLoopBound(done, eventLoop: self.loop)
         let loop = self.loop
         let logger = self.logger
         let disk = self.disk
         thread.run {
+            let began = MonotonicClock.now()
             DiskWork.perform(steps, disk, logger)
-            loop.execute { bound.value() }
+            let took = MonotonicClock.now() - began
+            loop.execute { bound.value(took) }
         }
     }
 
@@ -232,6 +247,7 @@ extension Member {
         for event in events {
             switch event {
             case .leaderChanged(let leader, let term):
+                if leader != 0 { self.counts.leaderChanges += 1 }
                 let id = LogField.id("leader-member-id", leader)
                 self.logger.info("leader changed", own, id, .number("term", term))
             case .leads(let term):

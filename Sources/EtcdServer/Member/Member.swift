@@ -74,6 +74,7 @@ final class Member {
     var isEnding = false
     private var isOver = false
     var compactor: AutoCompactor?
+    var counts = MemberCounts()
 
     init(_ parts: MemberParts, loop: any EventLoop) throws {
         loop.preconditionInEventLoop()

@@ -4,6 +4,7 @@ import EtcdAPI
 import GRPCTransport
 import MVCC
 import NIOCore
+import Platform
 import ReplicaCore
 
 extension Member {
@@ -12,7 +13,10 @@ extension Member {
         let before = self.database.sizeOnDisk
         self.ask(.commitBarrier) { outcome in
             if case .failed(let error) = outcome { return self.refuse(call, self.status(error)) }
+            self.counts.defragmenting += 1
             self.rewrite { failure in
+                self.counts.defragmenting -= 1
+                self.counts.defragmentations.add(MonotonicClock.sinceBoot() - call.began)
                 if let failure {
                     self.logger.error("defragmenting failed", .text("error", failure))
                     return self.refuse(call, GRPCError(code: .unknown, message: failure))

@@ -9,6 +9,7 @@ extension Keyspace {
         let row = try self.lessor.checkGrant(id, ttl: ttl)
         self.store.put(.lease, LeaseRow.key(id).span, row.encode().span)
         self.lessor.add(row)
+        self.counts.leasesGranted &+= 1
         return row.ttl
     }
 
@@ -21,6 +22,7 @@ extension Keyspace {
         self.transact { for key in keys { self.delete(key.handle) } }
         self.store.delete(.lease, LeaseRow.key(id).span)
         self.lessor.remove(id)
+        self.counts.leasesRevoked &+= 1
     }
 
     /// Notes how many seconds a leader saw left of a lease, for the leader after it.

@@ -17,6 +17,7 @@ extension Keyspace {
         into writer: inout WireWriter
     ) throws(EtcdError) {
         let revision = try self.readable(request.revision)
+        self.counts.ranges &+= 1
         let start = writer.bytes.count
         let isWhole = self.answer(request, at: revision, header, .unlimited, into: &writer)
         precondition(isWhole, "\(writer.bytes.count - start) bytes were too many without a limit")
@@ -33,6 +34,7 @@ extension Keyspace {
         into writer: inout WireWriter
     ) throws(EtcdError) -> LongRange? {
         let revision = try self.readable(request.revision)
+        self.counts.ranges &+= 1
         let start = writer.bytes.count
         if self.answer(request, at: revision, header, limit, into: &writer) { return nil }
         writer.removeAll(from: start)

@@ -28,6 +28,7 @@ extension Keyspace {
         try self.checkPuts(request, path, &step, &check)
         step = 0
         try self.checkRanges(request, path, &step)
+        self.counts.transactions &+= 1
         var body = WireWriter()
         step = 0
         self.transact { self.apply(request, path, &step, header: header, into: &body) }

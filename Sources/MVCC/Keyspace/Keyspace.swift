@@ -34,6 +34,7 @@ public final class Keyspace<Store: Backend> {
     /// The oldest revision that can be read; -1 when nothing was compacted.
     public internal(set) var compactRevision: Int64
     var compaction: CompactionProgress?
+    public internal(set) var counts = KeyspaceCounts()
 
     var index: KeyIndex
     /// What the transaction that was applied last changed, in order.
@@ -136,6 +137,8 @@ extension Keyspace {
         self.row.bytes(5, value)
         self.row.int64(6, lease)
         self.lessor.attach(handle, to: lease)
+        self.counts.puts &+= 1
+        self.counts.putBytes &+= key.count &+ value.count
         self.store(revision, handle, isDeletion: false)
     }
 
@@ -147,6 +150,7 @@ extension Keyspace {
         }
         self.index.delete(handle, revision)
         self.lessor.attach(handle, to: 0)
+        self.counts.deletions &+= 1
         self.store(revision, handle, isDeletion: true)
     }
 

@@ -10,6 +10,11 @@ extension Keyspace {
     /// Whether a step of reading may have something to tell.
     public var hasWatchersBehind: Bool { !self.watches.behind.isEmpty }
 
+    /// How many watchers all streams have, and how many of them are behind.
+    public var watcherCounts: (all: Int, behind: Int) {
+        (self.watches.count, self.watches.behind.count)
+    }
+
     public func watcherCount(_ stream: UInt64) -> Int {
         self.watches.streams[stream]?.watchers.count ?? 0
     }

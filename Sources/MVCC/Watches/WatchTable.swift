@@ -38,7 +38,8 @@ struct WatchTable: Sendable {
         self.settings = settings
     }
 
-    var isEmpty: Bool { self.watchers.count == self.free.count }
+    var count: Int { self.watchers.count - self.free.count }
+    var isEmpty: Bool { self.count == 0 }
 
     /// Adds a watcher whose `isSynced` says where it belongs.
     mutating func add(_ watcher: Watcher) {

@@ -100,7 +100,9 @@ enum UserRows {
             if !options.noPassword {
                 // Before 3.5 each member hashed the password by itself. A user without a hash cannot log
                 // in at a member that gets this database, until its password is changed.
-                guard let hash = Base64.decode(Array(added.hashedPassword.utf8), .lenient) else { return false }
+                guard let hash = Base64.decode(Array(added.hashedPassword.utf8), .lenient) else {
+                    return false
+                }
                 user.password = hash
             }
             Self.put(user, &store)
@@ -110,7 +112,9 @@ enum UserRows {
             store.delete(.authUsers, Array(deleted.name.utf8).span)
         case .authUserChangePassword(let changed):
             guard var user = try Self.user(changed.name, store) else { return false }
-            guard let hash = Base64.decode(Array(changed.hashedPassword.utf8), .lenient) else { return false }
+            guard let hash = Base64.decode(Array(changed.hashedPassword.utf8), .lenient) else {
+                return false
+            }
             user.password = user.options?.noPassword == true ? [] : hash
             Self.put(user, &store)
         case .authUserGrantRole(let granted):

@@ -15,6 +15,12 @@ struct HTTPRoute: Sendable {
         HTTPRoute(path: "/version", isForProbes: false) { member, _, answer in
             answer(.json(member.versions.json))
         },
+        HTTPRoute(path: "/metrics", isForProbes: true) { member, _, answer in
+            answer(member.metrics())
+        },
+        HTTPRoute(path: "/debug/vars", isForProbes: false) { member, _, answer in
+            answer(member.variables())
+        },
         HTTPRoute(path: "/health", isForProbes: true) { $0.checkHealth($1, $2) },
         HTTPRoute(path: "/livez/", isForProbes: true) { $0.checkLiveness($1, $2) },
         HTTPRoute(path: "/readyz/", isForProbes: true) { $0.checkReadiness($1, $2) },

@@ -1,0 +1,68 @@
+import GRPCTransport
+import NIOCore
+
+/// Stands between a port and the member's end of a stream, and counts what passes.
+final class CountedStream: StreamOutlet, StreamHandler {
+    /// Nil while the stream is not admitted, and once it is over.
+    var handler: (any StreamHandler)?
+    private let member: Member
+    private let method: Int
+    private let began: Int64
+    private let outlet: any StreamOutlet
+
+    init(_ member: Member, _ method: Method, _ outlet: any StreamOutlet) {
+        self.member = member
+        self.method = method.number
+        self.began = member.now
+        self.outlet = outlet
+        member.counts.methods[method.number].started += 1
+    }
+
+    // From the port.
+
+    func received(_ message: ByteBuffer) {
+        self.member.countReceived(message, self.method)
+        self.handler?.received(message)
+    }
+
+    func requestsEnded() { self.handler?.requestsEnded() }
+    func becameWritable() { self.handler?.becameWritable() }
+
+    func closed(_ error: GRPCError?) {
+        self.member.countEnd(error?.code ?? .ok, self.method, began: self.began)
+        self.handler?.closed(error)
+        self.handler = nil
+    }
+
+    // To the port.
+
+    var context: CallContext { self.outlet.context }
+    var isWritable: Bool { self.outlet.isWritable }
+
+    func send(_ message: ByteBuffer) {
+        self.member.countSent(message, self.method)
+        self.outlet.send(message)
+    }
+
+    func succeed() { self.outlet.succeed() }
+    func fail(_ error: GRPCError) { self.outlet.fail(error) }
+    func pauseReading() { self.outlet.pauseReading() }
+    func resumeReading() { self.outlet.resumeReading() }
+}
+
+extension Member {
+    func countReceived(_ message: ByteBuffer, _ method: Int) {
+        self.counts.methods[method].received &+= 1
+        self.counts.receivedBytes &+= message.readableBytes
+    }
+
+    func countSent(_ message: ByteBuffer, _ method: Int) {
+        self.counts.methods[method].sent &+= 1
+        self.counts.sentBytes &+= message.readableBytes
+    }
+
+    func countEnd(_ code: GRPCStatusCode, _ method: Int, began: Int64) {
+        self.counts.methods[method].end(with: code)
+        if self.configuration.timesCalls { self.counts.methods[method].times.add(self.now - began) }
+    }
+}

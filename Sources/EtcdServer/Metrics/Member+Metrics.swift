@@ -1,0 +1,135 @@
+import Basics
+import EtcdAPI
+import GRPCTransport
+import Listening
+import NIOCore
+import PeerTransport
+import Platform
+import ReplicaCore
+
+extension Member {
+    /// Answers `/metrics`.
+    func metrics() -> HTTPResponse {
+        self.probePeers()
+        var text = ""
+        for metric in Metric.all { metric.write(of: self, to: &text) }
+        return HTTPResponse(
+            status: 200,
+            contentType: "text/plain; version=0.0.4; charset=utf-8",
+            body: Array(text.utf8)
+        )
+    }
+
+    /// Answers `/debug/vars`, with those of etcd's variables that are not Go's own.
+    func variables() -> HTTPResponse {
+        var writer = JSONWriter()
+        writer.object { writer in
+            writer.name("cmdline")
+            writer.strings(CommandLine.arguments)
+            writer.name("file_descriptor_limit")
+            writer.uint64(OwnUsage.openFilesMax)
+            writer.name("raft.status")
+            writer.object { writer in
+                let core = self.core
+                writer.member("id", String(core.id, radix: 16))
+                writer.member("lead", String(core.leader, radix: 16))
+                for (name, value) in [
+                    ("term", core.term), ("commit", core.commitIndex),
+                    ("applied", core.appliedIndex),
+                ] {
+                    writer.name(name)
+                    writer.uint64(value)
+                }
+            }
+        }
+        return .json(writer.bytes)
+    }
+
+    /// Times a question to each peer, for the next scrape: a member that nobody watches asks nothing.
+    private func probePeers() {
+        let ids = self.transport?.traffic.map(\.id) ?? []
+        self.counts.roundTrips = self.counts.roundTrips.filter { ids.contains($0.key) }
+        for id in ids {
+            guard let url = self.urls(of: id).first, self.counts.probed.insert(id).inserted else {
+                continue
+            }
+            let began = MonotonicClock.now()
+            let answer = PeerHTTP.get(
+                url,
+                path: "/raft/probing",
+                timeout: .seconds(5),
+                on: self.loop
+            )
+            answer.assumeIsolated().whenComplete { result in
+                self.counts.probed.remove(id)
+                guard case .success = result else { return }
+                self.counts.roundTrips[id, default: Histogram(from: 100_000, count: 16)].add(
+                    MonotonicClock.now() - began
+                )
+            }
+        }
+    }
+
+    // Families with labels.
+
+    var alarmSeries: [Series] {
+        self.core.cluster.alarms.map(\.message).map { alarm in
+            let id = String(alarm.memberID, radix: 16)
+            return Series([("alarm_type", Self.name(of: alarm.alarm)), ("server_id", id)], 1)
+        }
+    }
+
+    func peerSeries(_ label: String, _ value: (PeerTraffic) -> Int) -> [Series] {
+        (self.transport?.traffic ?? []).map {
+            Series([(label, String($0.id, radix: 16))], value($0.traffic))
+        }
+    }
+
+    func linkSeries(_ value: (_ isActive: Bool, PeerTraffic) -> Int) -> [Series] {
+        (self.transport?.traffic ?? []).map { id, traffic in
+            let ends = [
+                ("Local", String(self.core.id, radix: 16)), ("Remote", String(id, radix: 16)),
+            ]
+            return Series(ends, value(self.transport?.activeSince(id) != nil, traffic))
+        }
+    }
+
+    var roundTripSeries: [Series] {
+        self.counts.roundTrips.sorted { $0.key < $1.key }.map {
+            Series([("To", String($0.key, radix: 16))], $0.value)
+        }
+    }
+
+    /// Every method has its series from the start: the first call would be missing in a rate otherwise.
+    func methodSeries(_ make: (Series.Labels, MethodCounts) -> [Series]) -> [Series] {
+        Method.all.flatMap { make($0.shape.labels, self.counts.methods[$0.number]) }
+    }
+
+    var statusSeries: [Series] {
+        self.methodSeries { labels, counts in
+            GRPCStatusCode.allCases.map {
+                Series([("grpc_code", $0.label)] + labels, counts.ended(with: $0))
+            }
+        }
+    }
+}
+
+extension RPCShape {
+    fileprivate var labels: Series.Labels {
+        let parts = self.path.split(separator: "/").map(String.init)
+        let kind =
+            self.clientStreams ? "bidi_stream" : self.serverStreams ? "server_stream" : "unary"
+        return [("grpc_method", parts[1]), ("grpc_service", parts[0]), ("grpc_type", kind)]
+    }
+}
+
+extension GRPCStatusCode {
+    private static let labels = [
+        "OK", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound",
+        "AlreadyExists", "PermissionDenied", "ResourceExhausted", "FailedPrecondition", "Aborted",
+        "OutOfRange", "Unimplemented", "Internal", "Unavailable", "DataLoss", "Unauthenticated",
+    ]
+
+    /// As Go spells it.
+    fileprivate var label: String { Self.labels[self.rawValue] }
+}

@@ -1,0 +1,50 @@
+import GRPCTransport
+import Platform
+
+/// What the shell counts; it is the loop's alone, where `/metrics` is answered too: nothing is locked.
+struct MemberCounts {
+    /// In the order of `Method.all`.
+    var methods = [MethodCounts](repeating: MethodCounts(), count: Method.all.count)
+    /// The messages of clients and to them.
+    var receivedBytes = 0
+    var sentBytes = 0
+
+    var leaderChanges = 0
+    var healthy = 0
+    var unhealthy = 0
+
+    var logBytes = 0
+    var logSyncs = Histogram(from: 1_000_000, count: 14)
+    var commits = Histogram(from: 1_000_000, count: 14)
+    var defragmentations = Histogram(from: 100_000_000, count: 13)
+    var defragmenting = 0
+
+    /// By the peers' ids.
+    var roundTrips: [UInt64: Histogram] = [:]
+    /// The peers whose answer to a probe is awaited.
+    var probed: Set<UInt64> = []
+
+    /// In seconds since the epoch.
+    let startTime = MonotonicClock.wallSeconds()
+}
+
+struct MethodCounts {
+    var started = 0
+    var received = 0
+    var sent = 0
+    /// Stands apart from the others, since nearly every call counts here.
+    private var succeeded = 0
+    private var failed: [GRPCStatusCode: Int] = [:]
+    /// From a call's beginning to its end, in the buckets that are Prometheus' own.
+    var times = Histogram(
+        bounds: [5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000].map { $0 * 1_000_000 }
+    )
+
+    func ended(with code: GRPCStatusCode) -> Int {
+        code == .ok ? self.succeeded : self.failed[code] ?? 0
+    }
+
+    mutating func end(with code: GRPCStatusCode) {
+        if code == .ok { self.succeeded &+= 1 } else { self.failed[code, default: 0] += 1 }
+    }
+}

@@ -1,0 +1,53 @@
+import Platform
+import TestSupport
+import Testing
+
+@Suite(.serialized) struct MetricsTests {
+    /// The sum of the series whose lines begin so.
+    private static func sum(_ beginning: String, _ member: EtcdMember) -> Double? {
+        let values = askHTTP(member.clientPort, "GET /metrics").split(separator: "\n")
+            .filter { $0.hasPrefix(beginning) }.compactMap {
+                $0.split(separator: " ").last.flatMap { Double($0) }
+            }
+        return values.isEmpty ? nil : values.reduce(0, +)
+    }
+
+    @Test func `calls are counted by method and status, whatever port they came by`() async throws {
+        let fixture = try await ternd(flags: ["--metrics=extensive"])
+        let member = fixture.members[0]
+        try await member.etcdctl.run(["put", "a", "1"])
+        _ = askHTTP(member.clientPort, "POST /v3/kv/put", body: #"{"key":"Yg=="}"#.utf8)
+        _ = askHTTP(member.clientPort, "POST /v3/kv/put")
+        let put = #"grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary""#
+        let expected: [(String, Double)] = [
+            ("grpc_server_started_total{\(put)}", 3),
+            (#"grpc_server_handled_total{grpc_code="OK",\#(put)}"#, 2),
+            (#"grpc_server_handled_total{grpc_code="InvalidArgument",\#(put)}"#, 1),
+            (#"grpc_server_handling_seconds_bucket{\#(put),le="+Inf"}"#, 3),
+            ("etcd_mvcc_put_total", 2), ("etcd_debugging_mvcc_keys_total", 2),
+            ("etcd_debugging_mvcc_current_revision", 3), ("etcd_server_is_leader", 1),
+        ]
+        for (series, value) in expected { #expect(Self.sum(series, member) == value, "\(series)") }
+        #expect(Self.sum("etcd_disk_wal_fsync_duration_seconds_count", member) ?? 0 >= 2)
+        #expect(askHTTP(member.clientPort, "GET /debug/vars").contains(#""raft.status":{"id":"#))
+    }
+
+    @Test func `a member tells of its peers, and of what it gave up without them`() async throws {
+        let fixture = try await ternd(2)
+        let member = fixture.members[0]
+        #expect(Self.sum("grpc_server_handling_seconds", member) == nil)
+        for name in ["sent_bytes_total", "received_bytes_total", "round_trip_time_seconds_count"] {
+            #expect(
+                try await eventually { Self.sum("etcd_network_peer_\(name){", member) ?? 0 > 0 }
+            )
+        }
+        fixture.members[1].kill()
+        _ = askHTTP(member.clientPort, "POST /v3/kv/put", body: #"{"key":"Yg=="}"#.utf8)
+        #expect(Self.sum("etcd_server_proposals_failed_total", member) == 1)
+        #expect(Self.sum("etcd_network_active_peers", member) == 0)
+        #expect(try await eventually { Self.sum("etcd_server_has_leader", member) == 0 })
+        #expect(
+            try Files.readText(member.logPath).contains(#""response type":"/etcdserverpb.KV/Put""#)
+        )
+    }
+}
