@@ -29,6 +29,21 @@ extension Ear {
         _ = try? LoggedRequest(decoding: bytes)
     }
 
+    /// What is posted to the gateway, and what it is given to write.
+    static let json = Ear(name: "json") {
+        { random in
+            let (schema, type) = random.pick(gatewayMessages)
+            let (wire, text) = try type.randomJSON(schema, using: &random)
+            let damaged = random.damaged(text)
+            _ = try? schema.encode(json: damaged, random.pick([.before36, .from36]))
+            var splitter = JSONSplitter()
+            for byte in damaged { _ = try? splitter.take(byte) }
+            let answer = random.damaged(wire)
+            var writer = JSONWriter()
+            try? schema.write(answer.span, to: &writer)
+        }
+    }
+
     /// Log segments and snapshot files, damaged or with numbers that no log reaches, and a member that
     /// goes on from what is found in them.
     static let log = Ear(name: "log") {

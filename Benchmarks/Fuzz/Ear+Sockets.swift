@@ -52,14 +52,18 @@ extension Ear {
         return { random in
             let isPeer = random.chance(0.3)
             let bytes =
-                isPeer || random.chance(0.2) ? random.http(isPeer) : random.http2(Self.calls)
+                isPeer || random.chance(0.2)
+                ? random.http(isPeer)
+                : random.chance(0.4) ? try random.posts() : random.http2(Self.calls)
             let port = isPeer ? member.peerPort : member.clientPort
+            // A client that ends its sending is taken to have left.
+            let stays = random.chance(0.3)
             // Some of it leaves the member waiting for more.
             _ = PlainExchange.ask(
                 port: port,
                 bytes,
-                endsSending: true,
-                silenceMax: .milliseconds(500)
+                endsSending: !stays,
+                silenceMax: .milliseconds(stays ? 20 : 500)
             )
             let version = Array("GET /version HTTP/1.0\r\n\r\n".utf8)
             let answer = PlainExchange.ask(port: member.clientPort, version) ?? []
@@ -142,7 +146,11 @@ extension SeededRandom {
                 "/raft", "/raft/snapshot", "/raft/stream/msgapp/1", "/raft/stream/message/1",
                 "/raft/probing", "/members", "/members/hashkv", "/members/promote/1", "/leases",
                 "/leases/internal", "/version", "/downgrade/enabled",
-            ] : ["/", "/health?exclude=NOSPACE", "/version", "/livez", "/readyz?verbose", "*"]
+            ]
+            : [
+                "/", "/health?exclude=NOSPACE", "/version", "/livez", "/readyz?verbose", "/metrics",
+                "*",
+            ]
         var text = ""
         for _ in 0..<(1 + self.below(3)) {
             let body = self.chance(0.5) ? "" : self.chance(0.5) ? #"{"revision":1}"# : self.string()
@@ -154,6 +162,35 @@ extension SeededRandom {
             text += "\r\n\(body)"
         }
         return self.chance(0.6) ? self.damaged(Array(text.utf8)) : Array(text.utf8)
+    }
+
+    /// Requests to the gateway, one behind the other, with bodies that fit them more or less.
+    fileprivate mutating func posts() throws -> [UInt8] {
+        var bytes: [UInt8] = []
+        for _ in 0..<(1 + self.below(3)) {
+            let route = self.pick(GatewayRoute.all)
+            var body: [UInt8] = []
+            for (schema, type) in gatewayMessages.filter({ $0.schema === route.request }).prefix(1)
+            {
+                for _ in 0..<self.pick([0, 1, 1, 1, 3]) {
+                    body += try type.randomJSON(schema, using: &self).text
+                }
+            }
+            if self.chance(0.2) { body = self.damaged(body) }
+            let extra = self.pick([
+                "", "", "Expect: 100-continue\r\n", "Grpc-Timeout: 1n\r\n", "Connection: close\r\n",
+            ])
+            bytes +=
+                "POST \(self.pick(route.paths)) HTTP/1.\(self.pick([0, 1, 1]))\r\nHost: x\r\n\(extra)"
+                .utf8
+            guard self.chance(0.3) else {
+                bytes += Array("Content-Length: \(body.count)\r\n\r\n".utf8) + body
+                continue
+            }
+            bytes += "Transfer-Encoding: chunked\r\n\r\n\(String(body.count, radix: 16))\r\n".utf8
+            bytes += body + self.pick(["\r\n0\r\n\r\n", "\r\n", "\r\nx\r\n"]).utf8
+        }
+        return self.chance(0.1) ? self.damaged(bytes) : bytes
     }
 
     /// HTTP/2 with prior knowledge: calls with messages that fit them, more or less.

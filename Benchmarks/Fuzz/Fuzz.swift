@@ -193,7 +193,8 @@ struct Ear: Sendable {
     let open: @Sendable () async throws -> Case
 
     static let all: [Ear] = [
-        messages, log, database, ownDatabase, membership, requests, peers, streams, configuration,
+        messages, json, log, database, ownDatabase, membership, requests, peers, streams,
+        configuration,
         clusterFile, experiment, history, run, control, answers, start, member,
     ]
 

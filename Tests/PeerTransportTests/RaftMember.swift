@@ -1,5 +1,6 @@
 import Basics
 import Foundation
+import Listening
 import NIOCore
 import PeerTransport
 import Raft

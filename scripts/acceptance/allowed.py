@@ -1,7 +1,8 @@
 """Differences between versions of etcd that are meant, one a row, with the version that made them.
 
 Rows rewrite lines on both sides, and only where the two differ; the run prints which rows it needed.
-`label` and `pattern` are regular expressions: of "scene: command", and of what a line may differ in.
+`label` and `pattern` are regular expressions: of "scene: command", and of what a line may differ in;
+`only_beside`, of a line that the believed side must have said.
 The witnesses are the recorded outputs of 3.5.30 and 3.6.14, which cannot be run here.
 """
 from comparison import Allowance
@@ -57,5 +58,28 @@ ALLOWED = [
     Allowance(
         "3.6", "a learner whose URLs are updated stays a learner (etcd issue 21694)",
         r"member (update|remove).* protobuf", r"^2\.5: 1$", "",
+    ),
+    Allowance(
+        "3.5", "answers about alarms have a header (etcdctl 3.4 crashes without one)",
+        r"POST /v3/maintenance/alarm", r', "header": \{[^}]*\}', "",
+    ),
+    Allowance(
+        "3.5", "the gateway's status for FailedPrecondition is 400, no longer 412",
+        r"gateway-", r"^status 412$", "status 400",
+    ),
+    Allowance(
+        "3.5", "the gateway has a path for HashKV",
+        r"POST /v3/maintenance/hashkv", r'^(status|Content-Type:|"Not Found"|\{).*', "",
+        only_beside=r"^status 404$",
+    ),
+    Allowance(
+        "3.5", "whoever lost its lease while it waited does not get the lock",
+        r'POST /v3/lock/lock .*"lease": 2\}', r"^(status|\{).*", "",
+        only_beside=r'"key": "bC8y"',
+    ),
+    Allowance(
+        "3.6", "a status has the quota and the state of a downgrade, a hash its revision",
+        r"POST /v3/maintenance/(status|hashkv)",
+        r'"(dbSizeQuota|downgradeInfo|hash_revision)": [^,]*, |, "storageVersion": "[^"]*"', "",
     ),
 ]

@@ -35,6 +35,18 @@ MASKS = [
 ]
 
 
+SCENES = {}
+
+
+def scene(name, members=1, flags=(), own_flags=()):
+    """Makes a function a scene, whose members have `flags`, and `own_flags` if they are `ternd` and told no others."""
+    def register(body):
+        SCENES[name] = (body, members, flags, own_flags)
+        return body
+
+    return register
+
+
 @dataclasses.dataclass
 class Record:
     """One command's result, as text that is compared line by line."""
@@ -371,6 +383,7 @@ class Allowance:
     label: str
     pattern: str
     replacement: str = "<allowed>"
+    only_beside: str = ""
 
     @property
     def reason(self):
@@ -378,6 +391,8 @@ class Allowance:
 
     def applied(self, scene, one, other):
         if not re.search(self.label, f"{scene}: {one[0]}"):
+            return one, other
+        if not any(re.search(self.only_beside, line) for line in one):
             return one, other
         return tuple(
             [line for line in (re.sub(self.pattern, self.replacement, line) for line in text) if line]

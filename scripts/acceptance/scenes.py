@@ -7,9 +7,7 @@ import signal
 import time
 
 from cluster import eventually
-from comparison import FORMATS
-
-SCENES = {}
+from comparison import FORMATS, scene
 
 # Commands and flags that no scene covers, and why. Patterns of "command --flag".
 EXCLUDED = {
@@ -23,14 +21,6 @@ EXCLUDED = {
     r"completion .*": "prints a shell script; no server is asked",
     r"help": "prints text; no server is asked",
 }
-
-
-def scene(name, members=1, flags=()):
-    def register(body):
-        SCENES[name] = (body, members, flags)
-        return body
-
-    return register
 
 
 @scene("put")
