@@ -1,0 +1,132 @@
+# Prometheus rules for clusters of ternd, of etcd, or of both; see docs/MONITORING.md.
+# A job is one cluster, and has "tern" or "etcd" in its name.
+groups:
+  - name: tern-members
+    rules:
+      - alert: TernMemberDown
+        expr: |
+          count by (job) (up{job=~".*(tern|etcd).*"} == 0)
+          or count by (job) (
+            sum by (job, To) (rate(etcd_network_peer_sent_failures_total{job=~".*(tern|etcd).*"}[2m])) > 0.01)
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus or their peers cannot reach {{ $value }} of the members of {{ $labels.job }}."
+      - alert: TernQuorumLost
+        expr: |
+          avg by (job) (up{job=~".*(tern|etcd).*"}) <= 0.5
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "Only {{ $value | humanizePercentage }} of the members of {{ $labels.job }} answer; a write needs a majority."
+      - alert: TernNoLeader
+        expr: |
+          etcd_server_has_leader{job=~".*(tern|etcd).*"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} knows no leader and can take no write."
+      - alert: TernLeaderUnsteady
+        expr: |
+          max by (job) (increase(etcd_server_leader_changes_seen_total{job=~".*(tern|etcd).*"}[15m])) >= 4
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} keeps changing its leader; look at its disks and its network."
+      - alert: TernPeerSlow
+        expr: |
+          histogram_quantile(0.99,
+            rate(etcd_network_peer_round_trip_time_seconds_bucket{job=~".*(tern|etcd).*"}[5m])) > 0.15
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Round trips from {{ $labels.instance }} to {{ $labels.To }} take {{ $value | humanizeDuration }} at p99."
+  - name: tern-calls
+    rules:
+      - alert: TernCallsFailing
+        expr: |
+          sum by (job, instance, grpc_service, grpc_method) (
+            rate(grpc_server_handled_total{job=~".*(tern|etcd).*", grpc_code=~"DataLoss|DeadlineExceeded|FailedPrecondition|Internal|ResourceExhausted|Unavailable|Unknown"}[5m]))
+          / sum by (job, instance, grpc_service, grpc_method) (
+            rate(grpc_server_handled_total{job=~".*(tern|etcd).*"}[5m])) > 0.01
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the {{ $labels.grpc_method }} calls fail at {{ $labels.instance }}."
+      - alert: TernCallsFailing
+        expr: |
+          sum by (job, instance, grpc_service, grpc_method) (
+            rate(grpc_server_handled_total{job=~".*(tern|etcd).*", grpc_code=~"DataLoss|DeadlineExceeded|FailedPrecondition|Internal|ResourceExhausted|Unavailable|Unknown"}[5m]))
+          / sum by (job, instance, grpc_service, grpc_method) (
+            rate(grpc_server_handled_total{job=~".*(tern|etcd).*"}[5m])) > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the {{ $labels.grpc_method }} calls fail at {{ $labels.instance }}."
+      # Has data only with --metrics=extensive.
+      - alert: TernCallsSlow
+        expr: |
+          histogram_quantile(0.99,
+            rate(grpc_server_handling_seconds_bucket{job=~".*(tern|etcd).*", grpc_type="unary", grpc_method!="Defragment"}[5m])) > 0.15
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.grpc_method }} takes {{ $value | humanizeDuration }} at p99 at {{ $labels.instance }}."
+      - alert: TernProposalsFailing
+        expr: |
+          rate(etcd_server_proposals_failed_total{job=~".*(tern|etcd).*"}[15m]) > 5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} gives up {{ $value | humanize }} proposals a second."
+  - name: tern-disk
+    rules:
+      - alert: TernLogSyncSlow
+        expr: |
+          histogram_quantile(0.99,
+            rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*(tern|etcd).*"}[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} at p99 to sync its log."
+      - alert: TernLogSyncSlow
+        expr: |
+          histogram_quantile(0.99,
+            rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*(tern|etcd).*"}[5m])) > 1
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} at p99 to sync its log."
+      - alert: TernCommitSlow
+        expr: |
+          histogram_quantile(0.99,
+            rate(etcd_disk_backend_commit_duration_seconds_bucket{job=~".*(tern|etcd).*"}[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} at p99 to commit to its database."
+      - alert: TernQuotaNear
+        expr: |
+          etcd_mvcc_db_total_size_in_bytes{job=~".*(tern|etcd).*"}
+          / etcd_server_quota_backend_bytes{job=~".*(tern|etcd).*"} > 0.95
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has used {{ $value | humanizePercentage }} of its quota; compact and defragment, or raise the quota."
+      - alert: TernQuotaApproaching
+        expr: |
+          predict_linear(etcd_mvcc_db_total_size_in_bytes{job=~".*(tern|etcd).*"}[4h], 4 * 3600)
+          > etcd_server_quota_backend_bytes{job=~".*(tern|etcd).*"}
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "At its present growth {{ $labels.instance }} reaches its quota within four hours."
+      - alert: TernDatabaseFragmented
+        expr: |
+          etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*(tern|etcd).*"}
+          / etcd_mvcc_db_total_size_in_bytes{job=~".*(tern|etcd).*"} < 0.5
+          and etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*(tern|etcd).*"} > 100 * 1024 * 1024
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses only {{ $value | humanizePercentage }} of its database file; defragment it."
