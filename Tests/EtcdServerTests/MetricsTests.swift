@@ -18,13 +18,15 @@ import Testing
         try await member.etcdctl.run(["put", "a", "1"])
         _ = askHTTP(member.clientPort, "POST /v3/kv/put", body: #"{"key":"Yg=="}"#.utf8)
         _ = askHTTP(member.clientPort, "POST /v3/kv/put")
+        try await member.etcdctl.run(["del", "none"])
         let put = #"grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary""#
         let expected: [(String, Double)] = [
             ("grpc_server_started_total{\(put)}", 3),
             (#"grpc_server_handled_total{grpc_code="OK",\#(put)}"#, 2),
             (#"grpc_server_handled_total{grpc_code="InvalidArgument",\#(put)}"#, 1),
             (#"grpc_server_handling_seconds_bucket{\#(put),le="+Inf"}"#, 3),
-            ("etcd_mvcc_put_total", 2), ("etcd_debugging_mvcc_keys_total", 2),
+            ("etcd_mvcc_put_total", 2), ("etcd_mvcc_delete_total", 1),
+            ("etcd_debugging_mvcc_keys_total", 2),
             ("etcd_debugging_mvcc_current_revision", 3), ("etcd_server_is_leader", 1),
         ]
         for (series, value) in expected { #expect(Self.sum(series, member) == value, "\(series)") }

@@ -86,10 +86,10 @@ extension Metric {
             $0.core.keyspace.counts.ranges
         },
         Metric(.counter, "etcd_mvcc_put_total", "Keys put.") { $0.core.keyspace.counts.puts },
-        Metric(.counter, "etcd_mvcc_delete_total", "Keys deleted.") {
+        Metric(.counter, "etcd_mvcc_delete_total", "Deletions.") {
             $0.core.keyspace.counts.deletions
         },
-        Metric(.counter, "etcd_mvcc_txn_total", "Transactions carried out.") {
+        Metric(.counter, "etcd_mvcc_txn_total", "Transactions of several operations.") {
             $0.core.keyspace.counts.transactions
         },
         Metric(

@@ -74,6 +74,7 @@ extension Keyspace {
         header: ResponseHeader,
         into writer: inout WireWriter
     ) {
+        self.counts.deletions &+= 1
         let deleted = self.find(
             request.key,
             request.rangeEnd,

@@ -23,6 +23,7 @@ extension Keyspace {
         self.store.delete(.lease, LeaseRow.key(id).span)
         self.lessor.remove(id)
         self.counts.leasesRevoked &+= 1
+        self.counts.deletions &+= keys.count
     }
 
     /// Notes how many seconds a leader saw left of a lease, for the leader after it.

@@ -28,10 +28,11 @@ extension Keyspace {
         try self.checkPuts(request, path, &step, &check)
         step = 0
         try self.checkRanges(request, path, &step)
-        self.counts.transactions &+= 1
+        let before = self.counts.operations
         var body = WireWriter()
         step = 0
         self.transact { self.apply(request, path, &step, header: header, into: &body) }
+        if self.counts.operations &- before > 1 { self.counts.transactions &+= 1 }
         Self.write(header, at: self.currentRevision, into: &writer)
         writer.raw(body.bytes.span)
     }

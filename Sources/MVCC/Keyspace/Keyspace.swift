@@ -150,7 +150,6 @@ extension Keyspace {
         }
         self.index.delete(handle, revision)
         self.lessor.attach(handle, to: 0)
-        self.counts.deletions &+= 1
         self.store(revision, handle, isDeletion: true)
     }
 

@@ -5,9 +5,12 @@ public struct KeyspaceCounts: Sendable {
     public internal(set) var puts = 0
     /// The bytes of the keys and values that were put.
     public internal(set) var putBytes = 0
-    /// Keys deleted, by requests and with their leases.
+    /// Deletions, however many keys each found, and keys that went with their lease.
     public internal(set) var deletions = 0
+    /// Transactions of more than one operation: etcd counts no others.
     public internal(set) var transactions = 0
     public internal(set) var leasesGranted = 0
     public internal(set) var leasesRevoked = 0
+
+    var operations: Int { self.ranges &+ self.puts &+ self.deletions }
 }
