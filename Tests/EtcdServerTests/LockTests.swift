@@ -11,6 +11,10 @@ import Testing
         return try await client.range(request).kvs.map(\.lease)
     }
 
+    private static func shows(_ series: String, _ member: EtcdMember) -> Bool {
+        askHTTP(member.clientPort, "GET /metrics").contains("\n\(series)\n")
+    }
+
     /// Each adds to a number by reading and writing it, which loses steps unless the lock excludes.
     @Test func `a lock has one holder at a time, through whichever member`() async throws {
         let fixture = try await ternd(3)
@@ -62,21 +66,48 @@ import Testing
             let error = await #expect(throws: EtcdClientError.self) { try await late.value }
             #expect(error?.message == "election: not leader")
         }
-        let port = fixture.members[0].clientPort
-        #expect(askHTTP(port, "GET /metrics").contains("\netcd_debugging_mvcc_watcher_total 0\n"))
+        #expect(Self.shows("etcd_debugging_mvcc_watcher_total 0", fixture.members[0]))
+    }
+
+    @Test func `a call that is given up takes no lock from its repetition`() async throws {
+        let fixture = try await ternd(3)
+        let leader = try await EtcdMember.leader(of: fixture.members)
+        let frozen = try #require(fixture.members.first { $0 !== leader })
+        try await leader.asking { client in
+            for id in Int64(1)...2 {
+                _ = try await client.leaseGrant(LeaseGrantRequest(ttl: 600, id: id))
+            }
+            let held = try await client.lock(LockRequest(name: Self.name, lease: 1))
+            let request = LockRequest(name: Self.name, lease: 2)
+            let first = Task { try await frozen.asking { try await $0.lock(request) } }
+            #expect(
+                try await eventually { Self.shows("etcd_debugging_mvcc_watcher_total 1", frozen) }
+            )
+            frozen.pause()
+            first.cancel()
+            _ = try? await first.value
+            _ = try await client.unlock(UnlockRequest(key: held.key))
+            _ = try await client.lock(request)
+            frozen.resume()
+            #expect(
+                try await eventually { Self.shows("etcd_debugging_mvcc_watcher_total 0", frozen) }
+            )
+            // Behind whatever it has proposed.
+            try await frozen.etcdctl.run(["put", "later", "1"])
+            #expect(try await Self.line(client) == [2])
+        }
     }
 
     @Test func `an observer hears of leaders that come after it`() async throws {
         let fixture = try await ternd()
-        let port = fixture.members[0].clientPort
         try await fixture.members[0].asking { client in
             let first = Task {
                 var leaders = try await client.observe(LeaderRequest(name: Self.name))
                     .makeAsyncIterator()
                 return try await leaders.next()?.kv?.value
             }
-            let watches = "\netcd_debugging_mvcc_watcher_total 1\n"
-            #expect(try await eventually { askHTTP(port, "GET /metrics").contains(watches) })
+            let watches = "etcd_debugging_mvcc_watcher_total 1"
+            #expect(try await eventually { Self.shows(watches, fixture.members[0]) })
             _ = try await client.campaign(CampaignRequest(name: Self.name, value: [7]))
             #expect(try await first.value == [7])
         }

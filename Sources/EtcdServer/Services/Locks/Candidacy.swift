@@ -21,8 +21,8 @@ final class Candidacy {
     private var place: LeaderKey
     /// The header of the answer that gave it its place.
     private var entered: ResponseHeader?
-    /// Whether it found others before it.
-    private var waits = false
+    /// Whether its lease was granted for this call, and so is known to nobody else.
+    private var ownsLease = false
     private var watch: OwnWatch?
     private var isOver = false
 
@@ -43,7 +43,8 @@ final class Candidacy {
         self.ask(.leaseGrant(LeaseGrantRequest(ttl: Self.ownLeaseTTL))) {
             (lease: LeaseGrantResponse) in
             self.place.lease = lease.id
-            if !self.isOver { self.enter() }
+            self.ownsLease = true
+            if self.isOver { self.leave() } else { self.enter() }
         }
     }
 
@@ -65,10 +66,10 @@ final class Candidacy {
             guard let own = answer.key(at: at) else { return self.lose() }
             self.place.rev = own.createRevision
             self.entered = answer.header
-            self.waits = answer.key(at: at + 1)?.createRevision != own.createRevision
             guard !self.isOver else { return self.leave() }
             guard case .lead(let value) = self.aim, value != own.value else {
-                return self.waits ? self.look() : self.win(answer.header)
+                let isFirst = answer.key(at: at + 1)?.createRevision == own.createRevision
+                return isFirst ? self.win(answer.header) : self.look()
             }
             self.ask(.txn(.proclaiming(value, by: self.place))) { (_: TxnResponse) in self.look() }
         }
@@ -128,7 +129,6 @@ final class Candidacy {
 
     /// Its key is gone, with its lease or by somebody's hand.
     private func lose() {
-        self.waits = false
         if case .lock = self.aim { self.fail(.sessionExpired) } else { self.fail(.notElected) }
     }
 
@@ -140,10 +140,11 @@ final class Candidacy {
         self.member.refuse(self.call, error)
     }
 
-    /// Gives up a place in which it has waited.
-    ///
-    /// One that was first at once stays: its client may have asked again, and been told that it has won.
     private func leave() {
-        if self.waits { self.member.ask(.txn(.resigning(self.place))) { _ in } }
+        if self.ownsLease {
+            self.member.ask(.leaseRevoke(LeaseRevokeRequest(id: self.place.lease))) { _ in }
+        } else if self.place.rev != 0 {
+            self.member.ask(.txn(self.line.leaving(self.place))) { _ in }
+        }
     }
 }

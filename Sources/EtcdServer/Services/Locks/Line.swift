@@ -32,6 +32,22 @@ struct Line {
         request.maxCreateRevision = revision - 1
         return request
     }
+
+    /// Takes a key out of the line unless it is first: a client that has asked twice with one lease may
+    /// have been told by the other call that it has won.
+    func leaving(_ place: LeaderKey) -> TxnRequest {
+        let isFirst = Compare(
+            result: .greater,
+            target: .create,
+            key: self.prefix,
+            targetUnion: .createRevision(place.rev - 1),
+            rangeEnd: self.end
+        )
+        return TxnRequest(
+            compare: [isFirst],
+            failure: [RequestOp(request: .requestTxn(.resigning(place)))]
+        )
+    }
 }
 
 extension TxnRequest {
