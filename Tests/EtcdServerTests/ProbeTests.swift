@@ -12,6 +12,19 @@ import Testing
         #expect(askHTTP(port, "GET /nothing") == "404 404 page not found\n")
     }
 
+    @Test func `a client that ends its sending with its request is answered`() async throws {
+        let fixture = try await ternd()
+        let request = Array("GET /version HTTP/1.0\r\n\r\n".utf8)
+        for _ in 0..<20 {
+            let answer = PlainExchange.ask(
+                port: fixture.members[0].clientPort,
+                request,
+                endsSending: true
+            )
+            #expect(String(decoding: answer ?? [], as: UTF8.self).contains("etcdserver"))
+        }
+    }
+
     @Test func `probes are answered where --listen-metrics-urls says, without a leader too`()
         async throws
     {

@@ -15,6 +15,8 @@ final class Gateway {
 
     /// From how many bytes on an answer is long.
     private static let longBytes = 64 << 10
+    /// The longest answer: its text has to fit a buffer of NIO's, which counts in 32 bits.
+    private static let answerBytesMax = 512 << 20
 
     init(_ member: Member) {
         self.member = member
@@ -143,6 +145,11 @@ final class Gateway {
         _ schema: MessageSchema,
         _ isLine: Bool
     ) -> Result<[UInt8], GRPCError> {
+        guard answer.readableBytes <= Self.answerBytesMax else {
+            let words =
+                "the answer has \(answer.readableBytes) bytes, too many for JSON; ask for fewer keys"
+            return .failure(GRPCError(code: .resourceExhausted, message: words))
+        }
         var writer = JSONWriter()
         if isLine {
             writer.open("{")

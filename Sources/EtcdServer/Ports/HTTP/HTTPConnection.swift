@@ -1,3 +1,4 @@
+import Glibc
 import Listening
 import NIOCore
 import NIOHTTP1
@@ -26,6 +27,14 @@ final class HTTPConnection: ChannelInboundHandler {
     private var isFlushScheduled = false
 
     static func serve(_ channel: any Channel, _ router: @escaping Router) throws {
+        // Nothing else tells that the client of a quiet watch has vanished; the seconds are etcd's.
+        try channel.syncOptions?.setOption(.socketOption(.so_keepalive), value: 1)
+        for option in [TCP_KEEPIDLE, TCP_KEEPINTVL] {
+            try channel.syncOptions?.setOption(
+                .tcpOption(NIOBSDSocket.Option(rawValue: option)),
+                value: 30
+            )
+        }
         let operations = channel.pipeline.syncOperations
         // NIO's own handler of errors would answer a request twice whose body breaks behind its response.
         try operations.configureHTTPServerPipeline(withErrorHandling: false)
@@ -67,6 +76,9 @@ final class HTTPConnection: ChannelInboundHandler {
             if self.isLast { context.close(promise: nil) }
         }
     }
+
+    /// A client may end its sending with its request, and the connection is closed right after this.
+    func channelReadComplete(context: ChannelHandlerContext) { context.flush() }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         guard error is HTTPParserError, self.open == nil, !self.isInBody, self.written == nil else {
