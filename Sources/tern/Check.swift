@@ -3,11 +3,12 @@ import Basics
 import Checkers
 import Foundation
 import Histories
+import Lab
 import Reports
 import Verdicts
 
 /// Says whether a recorded history keeps the store's promise.
-struct CheckCommand: ParsableCommand {
+struct CheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
         abstract: "Judges a recorded run or history again and says what it found.",
@@ -16,6 +17,10 @@ struct CheckCommand: ParsableCommand {
             can show: linearizability, and the promises of watches and leases. Ends with 0 when that \
             was kept, 1 when not, 2 when it cannot be told or nothing was answered, 64 when the file \
             cannot be read as a history.
+
+            tern check kubernetes --endpoint HOST:PORT puts a running store through the calls that \
+            kube-apiserver makes instead, below a prefix of its own. Ends with 0 when all of that \
+            holds, 1 when not, 3 when nobody answers.
             """
     )
 
@@ -46,7 +51,25 @@ struct CheckCommand: ParsableCommand {
     @Flag(help: "Hold serializable reads only to the state at their revision.")
     var serializableReadsMayBeStale = false
 
-    func run() throws {
+    @Option(help: "The store that `tern check kubernetes` asks, as host:port.")
+    var endpoint: String?
+
+    func validate() throws {
+        guard self.file == "kubernetes" else {
+            if self.endpoint != nil {
+                throw ValidationError("--endpoint is for tern check kubernetes")
+            }
+            return
+        }
+        // A history or a run may have that name.
+        guard self.endpoint == nil, !FileManager.default.fileExists(atPath: self.file) else {
+            return
+        }
+        throw ValidationError("tern check kubernetes needs --endpoint HOST:PORT")
+    }
+
+    func run() async throws {
+        if let endpoint = self.endpoint { return try await self.tryKubernetes(endpoint) }
         switch self.format {
         case .tern: try self.judge()
         case .jepsen:
@@ -55,6 +78,14 @@ struct CheckCommand: ParsableCommand {
             try self.search { bytes throws(ImportError) in try ValueHistory.porcupineKeyValue(bytes)
             }
         }
+    }
+
+    private func tryKubernetes(_ endpoint: String) async throws {
+        let contract = try await Interruption.whileWatching {
+            try await KubernetesContract(endpoint: endpoint)
+        }
+        print(self.output == .json ? try contract.json() : contract.text)
+        throw ExitCode(contract.holds ? 0 : 1)
     }
 
     /// Histories with revisions: the judge of runs.

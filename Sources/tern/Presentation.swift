@@ -6,10 +6,15 @@ import Platform
 extension OutputOptions {
     /// The value as asked for: its text for people, or JSON.
     func show(_ value: some Encodable, as text: @autoclosure () -> String) throws -> String {
-        guard self.output == .json else { return text() }
+        self.output == .json ? try value.json() : text()
+    }
+}
+
+extension Encodable {
+    func json() throws -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        return String(decoding: try encoder.encode(value), as: UTF8.self)
+        return String(decoding: try encoder.encode(self), as: UTF8.self)
     }
 }
 

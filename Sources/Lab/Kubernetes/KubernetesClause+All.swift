@@ -1,0 +1,173 @@
+import EtcdAPI
+import EtcdClient
+
+extension KubernetesClause {
+    static let all = [
+        Self(text: "its version switches on consistent reads from the cache", check: Self.version),
+        Self(text: "an object is created only once", check: Self.create),
+        Self(
+            text: "an update from a stale revision fails, and reads the object",
+            check: Self.update
+        ),
+        Self(
+            text: "a deletion from a stale revision fails, and reads the object",
+            check: Self.delete
+        ),
+        Self(
+            text: "the pages of a list are of one revision, and count what is left",
+            check: Self.list
+        ),
+        Self(text: "a watch tells changes in order, with previous values", check: Self.watch),
+        Self(
+            text: "a bookmark comes when asked for, and behind all that it covers",
+            check: Self.progress
+        ),
+        Self(text: "an event goes with its lease", check: Self.lease),
+        Self(text: "of two compactors one wins, and the other learns of it", check: Self.compactor),
+    ]
+
+    /// kube-apiserver trusts requests for progress from 3.4.31 and 3.5.13 on.
+    private static func version(_ place: Place) async throws {
+        let text = try await place.client.status(StatusRequest()).version
+        let parts = text.split { !$0.isNumber }.compactMap { Int($0) }
+        let least = parts.starts(with: [3, 4]) ? [3, 4, 31] : [3, 5, 13]
+        try ClauseBreach.unless(
+            !parts.lexicographicallyPrecedes(least),
+            "it says \(text); 3.4.31, 3.5.13 and later do"
+        )
+    }
+
+    private static func create(_ place: Place) async throws {
+        let first = try await place.change(if: .mod, .modRevision(0), place.writing(1))
+        try ClauseBreach.unless(first.isDone, "the first creation failed")
+        let second = try await place.change(if: .mod, .modRevision(0), place.writing(2))
+        try ClauseBreach.unless(!second.isDone, "it was created again")
+        try ClauseBreach.unless(
+            second.found?.modRevision == first.revision,
+            "its revision is not the one that its creation was told"
+        )
+    }
+
+    private static func update(_ place: Place) async throws {
+        try await Self.optimistically(place.writing(3), leaves: [3], place)
+    }
+
+    private static func delete(_ place: Place) async throws {
+        let deletion = DeleteRangeRequest(key: place.key("object"))
+        try await Self.optimistically(.requestDeleteRange(deletion), leaves: nil, place)
+    }
+
+    private static func optimistically(
+        _ change: RequestOp.Request,
+        leaves value: [UInt8]?,
+        _ place: Place
+    ) async throws {
+        let (old, new) = (try await place.put("object", 1), try await place.put("object", 2))
+        let stale = try await place.change(if: .mod, .modRevision(old), change)
+        try ClauseBreach.unless(!stale.isDone, "it was done")
+        try ClauseBreach.unless(
+            stale.found?.modRevision == new && stale.found?.value == [2],
+            "what was read is not the newest"
+        )
+        let fresh = try await place.change(if: .mod, .modRevision(new), change)
+        let left = try await place.client.range(RangeRequest(key: place.key("object"))).kvs.first
+        try ClauseBreach.unless(
+            fresh.isDone && left?.value == value,
+            "it was not done from the newest either"
+        )
+    }
+
+    private static func list(_ place: Place) async throws {
+        let names = ["a", "b", "c", "d", "e"]
+        for name in names { try await place.put(name) }
+        var request = RangeRequest(key: place.key(""), rangeEnd: place.end, limit: 2)
+        var listed: [KeyValue] = []
+        for left: Int64 in [5, 3, 1] {
+            let page = try await place.client.range(request)
+            try ClauseBreach.unless(
+                page.count == left,
+                "a page counts \(page.count) keys, not \(left)"
+            )
+            try ClauseBreach.unless(
+                page.more == (left > 2),
+                "a page is wrong about whether more follows"
+            )
+            listed += page.kvs
+            if request.revision == 0 { request.revision = page.header?.revision ?? 0 }
+            request.key = (page.kvs.last?.key ?? []) + [0]
+            for name in ["d", "f"] { try await place.put(name, 1) }
+        }
+        try ClauseBreach.unless(
+            listed.map(\.key) == names.map(place.key) && listed.allSatisfy { $0.value == [0] },
+            "the pages hold other keys or values than there were at the first"
+        )
+    }
+
+    private static func watch(_ place: Place) async throws {
+        let first = try await place.put("object", 1)
+        let watch = try await place.watch(from: first)
+        try await place.put("object", 2)
+        _ = try await place.client.deleteRange(DeleteRangeRequest(key: place.key("object")))
+        let events = try await watch.events(3)
+        try ClauseBreach.unless(
+            events.map(\.type) == [.put, .put, .delete],
+            "other changes were told"
+        )
+        try ClauseBreach.unless(
+            events.map { $0.prevKV?.value } == [nil, [1], [2]],
+            "other previous values were told"
+        )
+        try await watch.cancel()
+    }
+
+    /// The cache takes a bookmark for having heard everything up to it.
+    ///
+    /// Requests may be dropped while a watcher is behind, so kube-apiserver repeats them ten times a second.
+    private static func progress(_ place: Place) async throws {
+        var revisions: [Int64] = []
+        for name in ["a", "b", "c"] { revisions.append(try await place.put(name)) }
+        let watch = try await place.watch(from: revisions[0])
+        let asker = Task {
+            while true {
+                try await watch.requestProgress()
+                try await Task.sleep(for: .milliseconds(100))
+            }
+        }
+        defer { asker.cancel() }
+        var (heard, bookmark) = (0, Int64(0))
+        while bookmark < revisions[2] {
+            let told = try await watch.expected()
+            heard += told.events.count
+            guard told.events.isEmpty else { continue }
+            bookmark = told.header?.revision ?? 0
+            let covered = revisions.count { $0 <= bookmark }
+            try ClauseBreach.unless(
+                heard >= covered,
+                "one came before \(covered - heard) changes that it covers"
+            )
+        }
+        try await watch.cancel()
+    }
+
+    private static func lease(_ place: Place) async throws {
+        let lease = try await place.client.leaseGrant(LeaseGrantRequest(ttl: 5)).id
+        let watch = try await place.watch(from: try await place.put("event", lease: lease))
+        let events = try await watch.events(2)
+        try ClauseBreach.unless(events.map(\.type) == [.put, .delete], "other changes were told")
+        try ClauseBreach.unless(events[0].kv?.lease == lease, "the key does not name its lease")
+        try await watch.cancel()
+    }
+
+    /// Servers take turns at compacting by the version of one key.
+    private static func compactor(_ place: Place) async throws {
+        for version: Int64 in [0, 1] {
+            let winner = try await place.change(if: .version, .version(version), place.writing(1))
+            let loser = try await place.change(if: .version, .version(version), place.writing(2))
+            try ClauseBreach.unless(winner.isDone && !loser.isDone, "not just the first one won")
+            try ClauseBreach.unless(
+                loser.found?.version == version + 1,
+                "the other was told another version"
+            )
+        }
+    }
+}
