@@ -15,17 +15,19 @@ package enum PeerHTTP {
     /// - Parameters:
     ///   - url: Whom.
     ///   - path: Path and query.
+    ///   - body: What the question is about; etcd asks for hashes so.
     ///   - timeout: How long it may take altogether.
     ///   - loop: The loop that carries the connection.
     /// - Returns: The answer, whatever its status, or `PeerTransportError`.
     package static func get(
         _ url: PeerURL,
         path: String,
+        body: [UInt8] = [],
         timeout: TimeAmount,
         on loop: any EventLoop
     ) -> EventLoopFuture<HTTPResponse> {
         let head = HTTPRequestHead(version: .http1_1, method: .GET, uri: path)
-        return self.ask(url, head, body: [], timeout, loop)
+        return self.ask(url, head, body: body, timeout, loop)
     }
 
     /// Posts a body.

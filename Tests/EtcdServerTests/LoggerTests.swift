@@ -19,6 +19,31 @@ private func lines(
 }
 
 @Suite struct LoggerTests {
+    @Test func `a file that is rotated keeps its newest predecessors, and what is not one`() throws
+    {
+        let directory = try TemporaryDirectory()
+        let others = ["n1-2001-01-01T00-00-00.000.txt", "n2-2001-01-01T00-00-00.000.log"]
+        for name in others + ["n1-2001-01-01T00-00-00.000.log"] {
+            try Files.writeAtomically([], to: "\(directory.path)/\(name)")
+        }
+        let flags = [
+            "--log-outputs=\(directory.path)/n1.log", "--enable-log-rotation",
+            #"--log-rotation-config-json={"MaxSize": 1, "maxbackups": 2, "compress": false}"#,
+        ]
+        let start = try #require(try Startup.read(arguments: flags, environment: [:]))
+        let logger = try Logger(start.configuration.logging)
+        for number in 1...4 {
+            logger.info("line \(number) " + String(repeating: "x", count: 600_000))
+        }
+        let names = try Files.list(directory.path).sorted()
+        #expect(Set(names).isSuperset(of: others))
+        let kept = try names.filter { !others.contains($0) }.map {
+            try Files.readText("\(directory.path)/\($0)").split(separator: "line ").dropFirst().map
+            { $0.prefix(1) }
+        }
+        #expect(kept == [["2"], ["3"], ["4"]])
+    }
+
     @Test func `a line is JSON with zap's keys in zap's order`() throws {
         let written = try lines([]) { logger in
             logger.info(

@@ -136,8 +136,7 @@ enum FlagTable {
             "feature-gates",
             .features,
             "",
-            "Features to switch, as 'Name=true,Other=false'.",
-            .notYet
+            "Features to switch, as 'Name=true'; InitialCorruptCheck and CompactHashCheck have an effect."
         ),
     ]
 
@@ -309,13 +308,12 @@ enum FlagTable {
             "300ms",
             "When to log a slow call; one line a second at most."
         ),
-        Flag("warning-apply-duration", .duration, "100ms", "When to log a slow change.", .notYet),
+        Flag("warning-apply-duration", .duration, "100ms", "When to log a slow change."),
         Flag(
             "experimental-warning-apply-duration",
             .duration,
             "100ms",
-            "When to log a slow change.",
-            .notYet
+            "When to log a slow change."
         ),
     ]
 
@@ -329,13 +327,12 @@ enum FlagTable {
         ),
         Flag("log-level", .text, "info", "Least to log: debug, info, warn, error, panic, fatal."),
         Flag("log-format", .text, "json", "Form of a line: json, console."),
-        Flag("enable-log-rotation", .boolean, "false", "Rotate the log's file.", .notYet),
+        Flag("enable-log-rotation", .boolean, "false", "Rotate the log's file."),
         Flag(
             "log-rotation-config-json",
             .text,
             #"{"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false}"#,
-            "How to rotate the log's file.",
-            .notYet
+            "How to rotate the log's file; old files are not compressed, and named in UTC."
         ),
     ]
 
@@ -389,15 +386,13 @@ enum FlagTable {
                     "\(prefix)corrupt-check-time",
                     .duration,
                     "0s",
-                    "Between checks of hashes.",
-                    .notYet
+                    "Between a leader's comparisons of all members' hashes; 0 for none."
                 ),
                 Flag(
                     "\(prefix)compact-hash-check-time",
                     .duration,
                     "1m",
-                    "Between checks of compaction hashes.",
-                    .notYet
+                    "Between a leader's looks for a compaction whose hashes it has not compared."
                 ),
                 Flag(
                     "\(prefix)compaction-batch-limit",
@@ -446,10 +441,14 @@ enum FlagTable {
                 "experimental-initial-corrupt-check",
                 .boolean,
                 "false",
-                "Check at start.",
-                .notYet
+                "Compare hashes with the others before serving."
             ),
-            Flag("experimental-compact-hash-check-enabled", .boolean, "false", "Check.", .notYet),
+            Flag(
+                "experimental-compact-hash-check-enabled",
+                .boolean,
+                "false",
+                "Compare hashes after each compaction."
+            ),
             Flag(
                 "experimental-enable-v2v3",
                 .text,

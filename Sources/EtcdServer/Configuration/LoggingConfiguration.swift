@@ -9,6 +9,8 @@ package struct LoggingConfiguration: Sendable {
     package var level: LogLevel
     /// Whether lines are JSON rather than columns for people.
     package var isJSON: Bool
+    /// Of the one file that is logged to; nil when files grow for ever.
+    package var rotation: LogRotation?
 
     package static let initial = LoggingConfiguration(
         outputs: [.standardError],
@@ -51,5 +53,7 @@ package struct LoggingConfiguration: Sendable {
             }
         }
         self.init(outputs: outputs, level: level, isJSON: format == "json")
+        guard values.boolean("enable-log-rotation") else { return }
+        self.rotation = try LogRotation(json: values["log-rotation-config-json"])
     }
 }

@@ -73,6 +73,9 @@ extension ServerConfiguration {
         self.peerWriteTimeout = max(Self.peerTimeoutMin, values.nanoseconds("raft-write-timeout"))
         self.watchProgressInterval = Self.watchProgressInterval(values)
         self.autoCompaction = try Self.autoCompaction(values)
+        self.corruptionChecks = CorruptionChecks(values)
+        let slowApply = values.nanoseconds("warning-apply-duration")
+        self.slowApply = slowApply > 0 ? slowApply : 100_000_000
         let slowCall = values.nanoseconds("warning-unary-request-duration")
         self.slowCall = slowCall > 0 ? slowCall : 300_000_000
         self.timesCalls = values["metrics"] == "extensive"

@@ -86,6 +86,9 @@ package struct ServerConfiguration: Sendable {
     /// Nanoseconds of silence after which a watch that asked for it is told the revision.
     package var watchProgressInterval: Int64
     package var autoCompaction: AutoCompaction
+    package var corruptionChecks: CorruptionChecks
+    /// Nanoseconds beyond which a turn that applies entries is told of in the log.
+    package var slowApply: Int64
     /// Nanoseconds beyond which a call with one answer is told of in the log.
     package var slowCall: Int64
     /// Whether the metrics say how long calls take.

@@ -51,7 +51,9 @@ package struct LogField: Sendable, Equatable {
 
 enum LogText {
     /// A moment in UTC with microseconds, as etcd 3.6 writes it.
-    static func timestamp(_ seconds: Int64, microseconds: Int64) -> String {
+    static func timestamp(_ sinceEpoch: Double) -> String {
+        let seconds = Int64(sinceEpoch)
+        let microseconds = Int64((sinceEpoch - Double(seconds)) * 1e6)
         let days = seconds / 86_400
         let second = seconds % 86_400
         let (year, month, day) = self.date(days)

@@ -14,13 +14,14 @@ package final class Logger: Sendable {
     private let level: LogLevel
     private let isJSON: Bool
     private let sinks: [Sink]
-    /// Lines are written one after the other.
-    private let turn = Mutex(())
+    /// Its lock has lines written one after the other, to the sinks too.
+    private let files: Mutex<[LogFile]>
 
     package init(_ configuration: LoggingConfiguration) throws(ProgramError) {
         self.level = configuration.level
         self.isJSON = configuration.isJSON
         var sinks: [Sink] = []
+        var files: [LogFile] = []
         for output in configuration.outputs {
             switch output {
             case .standardError: sinks.append(.descriptor(2, "standard error"))
@@ -28,13 +29,14 @@ package final class Logger: Sendable {
             case .journal: sinks.append(.journal)
             case .file(let path):
                 do throws(PlatformError) {
-                    sinks.append(.descriptor(try Files.openForAppending(path), path))
+                    files.append(try LogFile(path, configuration.rotation))
                 } catch {
                     throw ProgramError("cannot log to \(path): \(error.reason)")
                 }
             }
         }
         self.sinks = sinks
+        self.files = Mutex(files)
     }
 
     /// A logger to standard error, for what happens before anything is configured.
@@ -106,7 +108,8 @@ package final class Logger: Sendable {
             self.isJSON
             ? LogLine.json(level, caller, message, fields)
             : LogLine.console(level, caller, message, fields)
-        self.turn.withLock { _ in
+        self.files.withLock { files in
+            for place in files.indices { files[place].append(Array(text.utf8)) }
             for sink in self.sinks {
                 switch sink {
                 case .descriptor(let descriptor, let path):
@@ -175,9 +178,5 @@ enum LogLine {
         return text
     }
 
-    private static func now() -> String {
-        let now = MonotonicClock.wallSeconds()
-        let seconds = now.rounded(.down)
-        return LogText.timestamp(Int64(seconds), microseconds: Int64((now - seconds) * 1e6))
-    }
+    private static func now() -> String { LogText.timestamp(MonotonicClock.wallSeconds()) }
 }

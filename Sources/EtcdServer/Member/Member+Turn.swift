@@ -14,7 +14,9 @@ extension Member {
     func turn() {
         self.countTicks()
         self.isTurnScheduled = false
+        let applied = self.core.appliedIndex
         self.core.flush(into: &self.effects)
+        if self.core.appliedIndex > applied { self.timeApplying(behind: applied) }
         // The batch must be closed before anything else can reach the core.
         if let number = self.effects.commit { self.commit(number) }
         if let batch = self.effects.disk { self.write(batch) }
@@ -32,6 +34,17 @@ extension Member {
         if self.core.wantsTurn { self.scheduleTurn() }
         if self.effects.hasMore { self.scheduleNextTurn() }
         self.setAlarm()
+    }
+
+    private func timeApplying(behind index: UInt64) {
+        let took = MonotonicClock.sinceBoot() - self.now
+        guard took > self.configuration.slowApply else { return }
+        self.counts.slowApplies += 1
+        self.logger.warn(
+            "apply request took too long",
+            .text("took", "\(took / 1_000_000)ms"),
+            .number("entries", self.core.appliedIndex - index)
+        )
     }
 
     // Answers.

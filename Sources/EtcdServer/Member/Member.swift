@@ -191,9 +191,12 @@ final class Member {
                 self.loop.scheduleTask(in: .milliseconds(100)) { bound.value.awaitReadiness() }
                 return
             }
-            let ready = self.becameReady
-            self.becameReady = nil
-            ready?()
+            self.checkAtStart {
+                let ready = self.becameReady
+                self.becameReady = nil
+                ready?()
+                self.beginCorruptionChecks()
+            }
         }
     }
 

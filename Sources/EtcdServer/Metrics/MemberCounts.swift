@@ -10,6 +10,7 @@ struct MemberCounts {
     var sentBytes = 0
 
     var leaderChanges = 0
+    var slowApplies = 0
     var healthy = 0
     var unhealthy = 0
 

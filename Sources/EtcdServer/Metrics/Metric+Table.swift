@@ -59,6 +59,9 @@ extension Metric {
         Metric(.counter, "etcd_server_proposals_failed_total", "Proposals that were given up.") {
             $0.core.proposalCounts.failed
         },
+        Metric(.counter, "etcd_server_slow_apply_total", "Turns that applied for too long.") {
+            $0.counts.slowApplies
+        },
         Metric(.gauge, "etcd_server_quota_backend_bytes", "The quota of the database.") {
             Int($0.configuration.quotaBytes)
         },

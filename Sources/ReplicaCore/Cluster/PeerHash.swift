@@ -16,6 +16,27 @@ public enum PeerHash {
         return Int64(clamping: revision)
     }
 
+    public static func encodeJSON(revision: Int64) -> [UInt8] {
+        var writer = JSONWriter()
+        writer.object { $0.number("revision", revision) }
+        return writer.bytes
+    }
+
+    /// The hash and the revision compacted at that an answer tells.
+    public static func answer(decodingJSON text: [UInt8]) throws(JSONError) -> HashKVResponse {
+        var reader = JSONReader(text)
+        var answer = HashKVResponse()
+        try reader.object { (reader: inout JSONReader, name) throws(JSONError) in
+            switch name {
+            case "hash": answer.hash = UInt32(truncatingIfNeeded: try reader.uint64())
+            case "compact_revision": answer.compactRevision = Int64(try reader.number()) ?? 0
+            default: try reader.skip()
+            }
+        }
+        try reader.end()
+        return answer
+    }
+
     /// The answer; of its header peers are told the revision alone.
     public static func encodeJSON(_ answer: HashKVResponse) -> [UInt8] {
         var writer = JSONWriter()

@@ -1,0 +1,27 @@
+/// When a member compares its keyspace with the others'.
+package struct CorruptionChecks: Sendable {
+    /// Whether it does before it serves clients.
+    let isAtStart: Bool
+    /// Nanoseconds between a leader's checks; nil for none.
+    let interval: Int64?
+    /// Nanoseconds between its looks for a compaction that has not been checked; nil for none.
+    let compactionInterval: Int64?
+
+    init(_ values: FlagValues) {
+        /// A century is as good as never, and can be added to any clock.
+        func span(_ name: String) -> Int64? {
+            let written = values.nanoseconds(name)
+            return written > 0 ? min(written, 100 * 365 * 86_400_000_000_000) : nil
+        }
+        let gates = FeatureGates(values["feature-gates"])
+        self.isAtStart =
+            gates.isOn("InitialCorruptCheck")
+            ?? values.boolean("experimental-initial-corrupt-check")
+        self.interval = span("corrupt-check-time")
+        let checksCompactions =
+            gates.isOn("CompactHashCheck")
+            ?? values.boolean("experimental-compact-hash-check-enabled")
+        self.compactionInterval =
+            checksCompactions ? span("compact-hash-check-time") ?? 60_000_000_000 : nil
+    }
+}
