@@ -78,13 +78,17 @@ extension ReplicaCore {
     /// It stops when a majority of the other voters has said so. Until then it may be needed: those that
     /// have not heard of the removal ask for its vote, or for its word of what is committed, and could
     /// never elect anybody without. Where voters are gone for good, one's word is enough after a while.
+    ///
+    /// Meanwhile it acknowledges nothing: the peer may have gone on alone by force, and those it left behind
+    /// are a majority of the cluster that they remember.
     public func peerRefused(_ id: UInt64) {
         guard !self.isStopped else { return }
+        let patience = UInt64(Self.refusalElections * self.options.electionTicks)
+        self.refusedUntil = self.now + patience
         if self.refusals.isEmpty { self.refusedSince = self.now }
         if !self.refusals.contains(id) { self.refusals.append(id) }
         let others = self.raft.configuration.allVoters.filter { $0 != self.id }
         let count = others.count { self.refusals.contains($0) }
-        let patience = UInt64(Self.refusalElections * self.options.electionTicks)
         let isLate = count > 0 && self.now - self.refusedSince >= patience
         guard others.isEmpty || 2 * count > others.count || isLate else { return }
         self.out.stop = .removed

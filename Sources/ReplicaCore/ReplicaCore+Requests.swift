@@ -12,6 +12,9 @@ extension ReplicaCore {
     public func request(_ token: UInt64, _ request: ReplicaRequest) {
         self.wantsTurn = true
         if self.isStopped { return self.answer(token, .stopped) }
+        if self.now < self.refusedUntil, !request.isForLearners {
+            return self.answer(token, .stopped)
+        }
         if self.isLearner, !request.isForLearners {
             return self.answer(token, .notSupportedForLearner)
         }

@@ -150,6 +150,8 @@ public final class ReplicaCore<Store: Backend> {
     /// The peers that refuse this member because it was removed, and since when the first does.
     var refusals: [UInt64] = []
     var refusedSince: UInt64 = 0
+    /// Until which tick clients are turned away for the last refusal.
+    var refusedUntil: UInt64 = 0
     /// After how many elections' time one voter's refusal is enough.
     static var refusalElections: Int { 10 }
     /// The removed members whose removal is not durable here.

@@ -251,6 +251,29 @@ import Testing
         try await member.untilHealthy(deadline: .now + .seconds(60))
     }
 
+    @Test func `those who were left behind acknowledge nothing when they return`() async throws {
+        let fixture = try await ternd(3)
+        let (alone, others) = (fixture.members[0], fixture.members.dropFirst())
+        for member in fixture.members { _ = member.terminate() }
+        try alone.launch(adding: ["--force-new-cluster"])
+        try await alone.untilHealthy(deadline: .now + .seconds(60))
+        for other in others { try other.launch() }
+        func isOver(_ member: EtcdMember) -> Bool {
+            member.pid.flatMap(ProcessTable.state(of:))?.isZombie ?? true
+        }
+        var answers: Set<Substring> = []
+        let haveEnded = try await eventually {
+            for other in others {
+                answers.insert(
+                    askHTTP(other.clientPort, "POST /v3/kv/put", body: #"{"key":"eg=="}"#.utf8)
+                        .prefix(3)
+                )
+            }
+            return others.allSatisfy(isOver)
+        }
+        #expect(haveEnded && !answers.contains("200"), "\(answers)")
+    }
+
     @Test func `a file system without locks is refused`() async throws {
         let directory = try TemporaryDirectory()
         let ports = try FreePorts.pick(2)

@@ -47,11 +47,13 @@ extension Member: PeerTransportDelegate {
     }
 
     func wasRemoved(accordingTo id: UInt64) {
-        self.logger.warn(
-            "a peer says that this member was removed from the cluster",
-            .id("local-member-id", self.core.id),
-            .id("remote-peer-id", id)
-        )
+        if self.refusers.insert(id).inserted {
+            self.logger.warn(
+                "a peer says that this member was removed from the cluster; it serves no clients, and ends",
+                .id("local-member-id", self.core.id),
+                .id("remote-peer-id", id)
+            )
+        }
         self.beginTurn()
         self.core.peerRefused(id)
         self.scheduleTurn()

@@ -64,6 +64,8 @@ final class Member {
     var transport: PeerTransport?
     /// How many streams each peer is read from by.
     var readStreams: [UInt64: Int] = [:]
+    /// The peers of whom the log has told that they take this member for removed.
+    var refusers: Set<UInt64> = []
     /// Nil once others have a part in this member's log.
     var founding: Founding?
 
