@@ -45,14 +45,15 @@ public enum StopReason: Equatable, Sendable {
                 + " directory was lost in part or is an older copy; \(Self.replacement)"
         case .diverged(.contradictsCommitted(let index)):
             "entry \(index) is committed here, and the cluster does not have it: the others went on"
-                + " without it from older copies of their data; \(Self.replacement)"
+                + " without it from older copies of their data; keep a copy of this directory, which may"
+                + " be the only one with some writes, then \(Self.replacement)"
         }
     }
 
     /// How an operator replaces a member whose data are of no use.
     public static let replacement =
         "remove this member from the cluster, add it again, and start it with an empty data directory"
-        + " and --initial-cluster-state existing"
+        + " (and --wal-dir, if it has one) and --initial-cluster-state existing"
 }
 
 /// What is worth a line in the member's log.

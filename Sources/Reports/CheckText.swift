@@ -6,6 +6,7 @@ extension Judgement {
     package var lines: [String] {
         var lines = [self.sentence]
         if !self.evidence.isEmpty { lines.append("  \(self.evidence)") }
+        if self.status == .inconclusive { lines += self.doubts.dropFirst().map { "  \($0)" } }
         if let finding = self.outcome.findings.first {
             let words = VerdictText(history: self.course.history, report: self.sweep)
             lines += words.witnesses(finding.witness)
