@@ -73,7 +73,8 @@ class Crowd:
 
 def demo(store, seed, directory):
     """One run: its verdict, why, and its longest outages of writes and of reads in seconds."""
-    place = pathlib.Path(directory) / f"{store}-{seed}"
+    # A place of its own: where another run lies, this one is refused and the other's verdict is read.
+    place = pathlib.Path(tempfile.mkdtemp(prefix=f"{store}-{seed}-", dir=directory)) / "run"
     done = tern(directory, "run", "demo", "--store", store, "--seed", str(seed), "--out", place)
     verdict = place / "verdict.json"
     if not verdict.exists():
