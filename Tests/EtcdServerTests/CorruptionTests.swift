@@ -55,7 +55,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ["--corrupt-check-time=200ms"],
+        ["--corrupt-check-time=1ns"],
         ["--feature-gates=CompactHashCheck=true", "--compact-hash-check-time=200ms"],
     ])
     func `a leader raises the alarm for a member whose values differ`(
@@ -72,5 +72,7 @@ import Testing
         #expect(
             try await eventually { try await sound.etcdctl.run(["alarm", "list"]).contains(alarm) }
         )
+        #expect(askHTTP(sound.clientPort, "GET /livez") == "200 ok\n")
+        #expect(askHTTP(sound.clientPort, "GET /readyz").hasPrefix("503 "))
     }
 }

@@ -19,6 +19,20 @@ private func lines(
 }
 
 @Suite struct LoggerTests {
+    @Test func `a link is not rotated`() throws {
+        let directory = try TemporaryDirectory()
+        try Files.makeLink("\(directory.path)/link", to: "\(directory.path)/file")
+        let flags = [
+            "--log-outputs=\(directory.path)/link", "--enable-log-rotation",
+            #"--log-rotation-config-json={"maxsize": 1}"#,
+        ]
+        let logger = try Logger(
+            try #require(try Startup.read(arguments: flags, environment: [:])).configuration.logging
+        )
+        for _ in 1...2 { logger.info(String(repeating: "x", count: 600_000)) }
+        #expect(try Files.list(directory.path).sorted() == ["file", "link"])
+    }
+
     @Test func `a file that is rotated keeps its newest predecessors, and what is not one`() throws
     {
         let directory = try TemporaryDirectory()
@@ -28,7 +42,7 @@ private func lines(
         }
         let flags = [
             "--log-outputs=\(directory.path)/n1.log", "--enable-log-rotation",
-            #"--log-rotation-config-json={"MaxSize": 1, "maxbackups": 2, "compress": false}"#,
+            #"--log-rotation-config-json={"MaxSize": 1, "maxbackups": 2, "maxage": -1, "compress": false}"#,
         ]
         let start = try #require(try Startup.read(arguments: flags, environment: [:]))
         let logger = try Logger(start.configuration.logging)

@@ -8,10 +8,11 @@ package struct CorruptionChecks: Sendable {
     let compactionInterval: Int64?
 
     init(_ values: FlagValues) {
-        /// A century is as good as never, and can be added to any clock.
+        // Less than 100 ms would keep the loop from its sockets; a century can be added to any clock.
         func span(_ name: String) -> Int64? {
             let written = values.nanoseconds(name)
-            return written > 0 ? min(written, 100 * 365 * 86_400_000_000_000) : nil
+            return written > 0
+                ? min(max(written, 100_000_000), 100 * 365 * 86_400_000_000_000) : nil
         }
         let gates = FeatureGates(values["feature-gates"])
         self.isAtStart =

@@ -44,6 +44,13 @@ struct FeatureGates {
         }
     }
 
+    /// Those that the text names and that switch nothing here.
+    var idle: [String] {
+        Self.all.map(\.name).filter {
+            self.names($0) && !["CompactHashCheck", "InitialCorruptCheck"].contains($0)
+        }
+    }
+
     /// Whether the text names the feature itself.
     func names(_ gate: String) -> Bool { self.switched[gate] != nil }
 

@@ -10,7 +10,10 @@ extension FlagValues {
             case .meaningless: "--\(flag.name) is accepted and has nothing here to act on"
             }
         }
-        return deprecations + idle + self.raisedTimeouts
+        let gates = FeatureGates(self["feature-gates"]).idle.map {
+            "the feature gate \($0) is accepted but has no effect yet"
+        }
+        return deprecations + idle + gates + self.raisedTimeouts
     }
 
     /// What the version shown says about a flag that it wants to be rid of.

@@ -9,6 +9,7 @@ package struct LogRotation: Sendable, Equatable {
 
     /// Reads `--log-rotation-config-json`, whose names are Go's in any case.
     init(json: String) throws(ProgramError) {
+        guard !json.isEmpty else { return }
         var reader = JSONReader(Array(json.utf8))
         do throws(JSONError) {
             try reader.object { (reader: inout JSONReader, name) throws(JSONError) in
@@ -16,7 +17,12 @@ package struct LogRotation: Sendable, Equatable {
                 guard ["maxsize", "maxbackups", "maxage"].contains(name) else {
                     return try reader.skip()
                 }
-                let number = Int(min(try reader.uint64(), 1 << 30))
+                if try reader.null() { return }
+                let start = reader.position
+                guard let written = Int(try reader.number()) else {
+                    throw JSONError(expected: "a whole number", offset: start)
+                }
+                let number = min(max(0, written), 1 << 30)
                 if name == "maxsize", number > 0 { self.bytesMax = number << 20 }
                 if name == "maxbackups" { self.backupsMax = number }
                 if name == "maxage" { self.daysMax = number }

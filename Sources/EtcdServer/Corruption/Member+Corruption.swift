@@ -63,7 +63,9 @@ extension Member {
     /// One that has not come so far, or is compacted otherwise, takes no part. `body` is told the comparison,
     /// nil when this member has no hash, and the revision that it was compacted at.
     private func compareHashes(_ body: @escaping (HashComparison?, Int64) -> Void) {
-        let revision = self.core.revision
+        let (revision, keyspace) = (self.core.revision, self.core.keyspace)
+        // Without a key that lives, etcd hashes the rows that its compaction has not deleted yet.
+        guard keyspace.keyCount > 0 || keyspace.compactRevision <= 0 else { return body(nil, 0) }
         self.ask(.hashKV(HashKVRequest(revision: revision))) { outcome in
             guard case .message(let bytes) = outcome, let own = try? HashKVResponse(decoding: bytes)
             else {

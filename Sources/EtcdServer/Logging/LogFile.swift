@@ -13,8 +13,9 @@ struct LogFile {
 
     init(_ path: String, _ rotation: LogRotation?) throws(PlatformError) {
         self.path = path
-        self.rotation = rotation
         self.descriptor = try Files.openForAppending(path)
+        // A device, a pipe or a link is somebody else's.
+        self.rotation = Files.isFile(path) && !Files.isLink(path) ? rotation : nil
         self.size = Files.size(path) ?? 0
     }
 

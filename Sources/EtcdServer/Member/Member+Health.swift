@@ -54,7 +54,8 @@ extension Member {
         )
         self.ask(.range(request)) { outcome in
             switch outcome {
-            case .message: body(nil)
+            // The alarm is told by itself, and is no reason to restart a member.
+            case .message, .failed(.corrupt): body(nil)
             case .failed(let error): body(error.message)
             case .forward: body(EtcdError.notLeader.message)
             }
