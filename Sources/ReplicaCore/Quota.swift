@@ -43,7 +43,7 @@ extension ReplicaCore {
     func hasRoom(for request: InternalRaftRequest.Request) -> Bool {
         guard self.options.quotaBytes > 0 else { return true }
         let cost = Quota.cost(request, isDeep: self.options.answersAs36)
-        return cost == 0 || self.storeBytes + cost < self.options.quotaBytes
+        return cost == 0 || self.commits.size.all + cost < self.options.quotaBytes
     }
 
     /// Whether an alarm forbids a committed request: the same on every member, whatever it shows.
@@ -61,18 +61,18 @@ extension ReplicaCore {
     }
 
     /// Has the database committed when the quota may be reached: only then its size is known.
-    func noteUncommitted(_ bytes: Int) {
-        self.uncommittedBytes += bytes
+    func commitIfNearQuota() {
         // Rows take more room than their entries do, in pages that are not full.
-        let reckoned = self.storeBytes + 2 * self.uncommittedBytes
+        let reckoned = self.commits.size.all + 2 * self.commits.bytes
         if self.options.quotaBytes > 0, reckoned >= self.options.quotaBytes {
-            self.wantsCommit = true
+            self.commits.isWanted = true
         }
     }
 
     /// Raises the alarm when this member has no room for what was applied; that stays applied.
     func raiseAlarmIfFull(_ request: InternalRaftRequest.Request) {
-        guard self.options.quotaBytes > 0, self.storeBytes * 2 >= self.options.quotaBytes else {
+        guard self.options.quotaBytes > 0, self.commits.size.all * 2 >= self.options.quotaBytes
+        else {
             return
         }
         if !self.hasRoom(for: request) { self.raiseAlarm() }
@@ -84,8 +84,10 @@ extension ReplicaCore {
             $0.type == .noSpace && $0.memberID == self.id
         }
         guard !isRaised else { return }
-        if let since = self.alarmProposed, self.now - since < self.options.requestTicks { return }
-        self.alarmProposed = self.now
+        if let since = self.proposals.alarmTick, self.now - since < self.options.requestTicks {
+            return
+        }
+        self.proposals.alarmTick = self.now
         self.proposeOwn(
             .alarm(AlarmRequest(action: .activate, memberID: self.id, alarm: .noSpace))
         )

@@ -17,8 +17,8 @@ extension ReplicaCore {
             entry.index == self.appliedIndex + 1,
             "entry \(entry.index) is to be applied behind entry \(self.appliedIndex)"
         )
-        let isNew = entry.index > self.consistentIndex
-        if entry.index == self.consistentIndex, let reason = self.mismatch(entry) {
+        let isNew = entry.index > self.commits.index
+        if entry.index == self.commits.index, let reason = self.mismatch(entry) {
             return self.stop(reason)
         }
         switch entry.type {
@@ -31,15 +31,11 @@ extension ReplicaCore {
         self.appliedIndex = entry.index
         self.appliedTerm = entry.term
         if isNew {
-            self.consistentIndex = entry.index
-            self.consistentTerm = entry.term
-            self.isDirty = true
-            // What is not committed is in memory: large values make a commit due sooner.
-            self.changes += 1 + entry.data.count / 4_096
-            self.noteUncommitted(entry.data.count)
+            self.commits.noteApplied(entry)
+            self.commitIfNearQuota()
         }
         // From here on the rows tell of the members, whether or not another entry ever comes.
-        if entry.index == self.consistentIndex { self.replayed = nil }
+        if entry.index == self.commits.index { self.replayed = nil }
         guard entry.type == .normal, entry.data.isEmpty else { return }
         // A member that founded its cluster has waited for this to tell its name.
         self.wantsTurn = true
@@ -59,7 +55,7 @@ extension ReplicaCore {
             )
         }
         // The log lost that one and got another in its place; etcd's older databases do not tell.
-        let isApplied = self.consistentTerm == 0 || entry.term == self.consistentTerm
+        let isApplied = self.commits.term == 0 || entry.term == self.commits.term
         return isApplied ? nil : .diverged(.contradictsCommitted(entry.index))
     }
 
@@ -88,7 +84,7 @@ extension ReplicaCore {
     private func apply(_ logged: InternalRaftRequest, _ entry: Entry) {
         guard let request = logged.request, self.permits(logged, entry) else { return }
         let id = logged.id != 0 ? logged.id : logged.header?.id ?? 0
-        let slot = self.pending.take(id)
+        let slot = self.proposals.pending.take(id)
         if slot == nil { self.scratch.removeAll() }
         let start = self.answers.bytes.count
         do throws(EtcdError) {
@@ -103,7 +99,7 @@ extension ReplicaCore {
             if let token = slot?.token { self.answer(token, error) }
         }
         if case .leaseRevoke = request { self.endRenewals() }
-        self.changes += self.keyspace.changes.count
+        self.commits.changes += self.keyspace.changes.count
     }
 
     private func finish(
@@ -117,7 +113,7 @@ extension ReplicaCore {
             // Another member may lead by now, and have begun to count from the checkpoint.
             self.renew(token, lease)
         case (_, .compaction(let compaction)) where compaction.physical:
-            self.compactionWaiters.append(token)
+            self.chores.compactionWaiters.append(token)
         default: self.answer(token, from: start)
         }
     }
@@ -183,7 +179,7 @@ extension ReplicaCore {
         var alarms: [AlarmMember] = []
         if case .alarms(let told)? = result { alarms = told }
         AlarmResponse(header: self.fullHeader, alarms: alarms).write(to: &writer)
-        if request.memberID == self.id, request.alarm == .noSpace { self.alarmProposed = nil }
+        if request.memberID == self.id, request.alarm == .noSpace { self.proposals.alarmTick = nil }
         guard self.cluster.alarms != before else { return }
         self.out.events.append(.alarmsChanged(self.cluster.alarms.map(\.message)))
     }

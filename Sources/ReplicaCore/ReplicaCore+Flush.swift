@@ -46,7 +46,7 @@ extension ReplicaCore {
             self.noteTerm()
             if let state = ready.softState { self.noteLeader(state) }
             self.send(ready.messages)
-            if let write = ready.write { self.waitingWrites.append(write) }
+            if let write = ready.write { self.log.add(write) }
             self.startBatch()
             if !ready.committedEntries.isEmpty {
                 applications -= 1
@@ -60,10 +60,10 @@ extension ReplicaCore {
 
     /// A member that is alone has nobody to wait for.
     private func campaignAlone() {
-        guard !self.hasCampaigned, self.raft.leader == 0 else { return }
+        guard !self.leadership.hasCampaigned, self.raft.leader == 0 else { return }
         guard self.raft.configuration.allVoters == [self.id] else { return }
         guard self.raft.appliedIndex == self.raft.commitIndex else { return }
-        self.hasCampaigned = true
+        self.leadership.hasCampaigned = true
         self.raft.campaign()
     }
 
@@ -74,7 +74,7 @@ extension ReplicaCore {
         }
         for message in messages {
             if message.type == .snap {
-                self.snapshotTargets.append(message)
+                self.snapshots.targets.append(message)
             } else {
                 self.out.messages.append(message)
             }
@@ -83,15 +83,15 @@ extension ReplicaCore {
 
     private func noteLeader(_ state: SoftState) {
         if state.role != .leader { self.stopLeading() }
-        guard state.leader != self.toldLeader else { return }
-        self.toldLeader = state.leader
+        guard state.leader != self.leadership.told else { return }
+        self.leadership.told = state.leader
         self.out.leaderChanged = true
         self.out.events.append(.leaderChanged(leader: state.leader, term: self.raft.term))
         guard state.leader != 0 else { return }
-        self.leaderSince = self.now
-        guard self.publishTick != nil else { return }
+        self.leadership.since = self.now
+        guard self.peers.publishTick != nil else { return }
         // What an earlier leader was told may be lost with it.
-        self.publishTick = self.now
+        self.peers.publishTick = self.now
         self.wantsTurn = true
     }
 

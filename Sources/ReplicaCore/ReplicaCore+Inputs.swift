@@ -14,7 +14,7 @@ extension ReplicaCore {
         self.raft.catchUp(ticks: Int(clamping: count))
         self.keyspace.lessor.advance(ticks: count)
         self.keyspace.advanceWatches(ticks: count)
-        self.checksLeases = true
+        self.leadership.checksLeases = true
         self.checksDeadlines = true
     }
 
@@ -25,10 +25,11 @@ extension ReplicaCore {
     /// came in may have made it less.
     public var ticksUntilDue: UInt64 {
         let isWaitedFor =
-            self.isDirty || !self.queue.isEmpty || self.pending.openCount > 0
+            self.commits.isDirty || !self.proposals.queue.isEmpty
+            || self.proposals.pending.openCount > 0
             || self.reads.isWaiting
-            || self.transfer != nil || self.keyspace.lessor.count > 0
-            || self.publishTick != nil || self.raft.leader == 0
+            || self.leadership.transfer != nil || self.keyspace.lessor.count > 0
+            || self.peers.publishTick != nil || self.raft.leader == 0
         let longest = isWaitedFor ? self.options.heartbeatTicks : self.options.ticksPerSecond
         return UInt64(max(1, min(longest, self.raft.ticksUntilDue ?? longest)))
     }
@@ -39,10 +40,8 @@ extension ReplicaCore {
         guard !self.isStopped else { return }
         self.wantsTurn = true
         if message.type == .snap, let index = message.snapshot?.metadata.index {
-            self.receivedDatabases.append(index)
-            // Another thread may be about to remove this very file, because an earlier message with
-            // the same snapshot was of no use. The sender will find that it is still needed.
-            if self.doomedDatabases.contains(index) { return }
+            // The sender will find that it is still needed.
+            guard self.log.housekeeping.receive(database: index) else { return }
         }
         let isProposal = message.type == .prop
         if isProposal, message.entries.contains(where: self.isUnreadableChange) { return }
@@ -54,14 +53,12 @@ extension ReplicaCore {
 
     /// Hears that this member reads from another one.
     public func peerConnected(_ id: UInt64) {
-        guard !self.connections.contains(where: { $0.id == id }) else { return }
-        let place = self.connections.firstIndex { $0.id > id } ?? self.connections.count
-        self.connections.insert((id, self.now), at: place)
+        self.peers.connect(id, at: self.now)
     }
 
     /// Hears that this member no longer reads from another one.
     public func peerDisconnected(_ id: UInt64) {
-        self.connections.removeAll { $0.id == id }
+        self.peers.disconnect(id)
         self.noteSilence(of: id)
     }
 
@@ -77,31 +74,26 @@ extension ReplicaCore {
     ///
     /// It stops when a majority of the other voters has said so. Until then it may be needed: those that
     /// have not heard of the removal ask for its vote, or for its word of what is committed, and could
-    /// never elect anybody without. Where voters are gone for good, one's word is enough after a while.
+    /// never elect anybody without. Where voters are gone for good, one's word is enough after ten elections' time.
     ///
     /// Meanwhile it acknowledges nothing: the peer may have gone on alone by force, and those it left behind
     /// are a majority of the cluster that they remember.
     public func peerRefused(_ id: UInt64) {
         guard !self.isStopped else { return }
-        let patience = UInt64(Self.refusalElections * self.options.electionTicks)
-        self.refusedUntil = self.now + patience
-        if self.refusals.isEmpty { self.refusedSince = self.now }
-        if !self.refusals.contains(id) { self.refusals.append(id) }
         let others = self.raft.configuration.allVoters.filter { $0 != self.id }
-        let count = others.count { self.refusals.contains($0) }
-        let isLate = count > 0 && self.now - self.refusedSince >= patience
-        guard others.isEmpty || 2 * count > others.count || isLate else { return }
+        let patience = UInt64(10 * self.options.electionTicks)
+        guard self.peers.refused(by: id, of: others, at: self.now, patience: patience) else {
+            return
+        }
         self.out.stop = .removed
         self.wantsTurn = true
     }
 
     /// Hears which version a member runs; nil when it did not say.
     public func peerVersion(_ id: UInt64, _ version: String?) {
-        self.versions.removeAll { $0.id == id }
-        guard let version = version.flatMap({ ClusterVersion($0) }) else { return }
-        let place = self.versions.firstIndex { $0.id > id } ?? self.versions.count
-        self.versions.insert((id, version), at: place)
-        self.wantsTurn = true
+        let version = version.flatMap { ClusterVersion($0) }
+        self.peers[versionOf: id] = version
+        if version != nil { self.wantsTurn = true }
     }
 
     public func snapshotSent(to id: UInt64, succeeded: Bool) {
@@ -111,8 +103,7 @@ extension ReplicaCore {
     }
 
     public func storeSize(_ bytes: Int, inUse: Int) {
-        self.storeBytes = bytes
-        self.storeBytesInUse = inUse
+        self.commits.size = (bytes, inUse)
     }
 
     /// Stands for election unless something speaks against it; with pre-votes this harms nobody.

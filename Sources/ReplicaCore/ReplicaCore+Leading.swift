@@ -7,23 +7,23 @@ extension ReplicaCore {
     /// Begins to lead when the first entry of the own term is applied: everything from before is,
     /// too, then.
     func startLeading(_ entry: Entry) {
-        guard self.isLeader, entry.term == self.raft.term, self.leadsTerm != entry.term else {
+        guard self.isLeader, entry.term == self.raft.term, self.leadership.term != entry.term else {
             return
         }
-        self.leadsTerm = entry.term
+        self.leadership.term = entry.term
         // The leader before may have prolonged leases without telling, until it was deposed.
         self.keyspace.lessor.promote(extension: UInt64(self.options.electionTicks))
-        self.checksLeases = true
+        self.leadership.checksLeases = true
         // The members' versions should be known within a second.
-        self.versionCheck = self.now + UInt64(self.options.ticksPerSecond)
-        self.hasSetVersion = false
+        self.leadership.versionTick = self.now + UInt64(self.options.ticksPerSecond)
+        self.leadership.hasSetVersion = false
         self.out.events.append(.leads(term: entry.term))
     }
 
     func stopLeading() {
-        guard self.leadsTerm != 0 else { return }
-        self.out.events.append(.stoppedLeading(term: self.leadsTerm))
-        self.leadsTerm = 0
+        guard self.leadership.term != 0 else { return }
+        self.out.events.append(.stoppedLeading(term: self.leadership.term))
+        self.leadership.term = 0
         self.keyspace.lessor.demote()
         // Whether their leases end is now up to another one.
         for read in self.reads.takeEnding() {
@@ -31,12 +31,12 @@ extension ReplicaCore {
         }
     }
 
-    private var leads: Bool { self.isLeader && self.leadsTerm == self.raft.term }
+    private var leads: Bool { self.isLeader && self.leadership.term == self.raft.term }
 
     /// Proposes to revoke leases that are over, if the quorum confirmed this leader since.
     func lookAfterLeases() {
-        guard self.checksLeases else { return }
-        self.checksLeases = false
+        guard self.leadership.checksLeases else { return }
+        self.leadership.checksLeases = false
         #if PlantedBugs
         if PlantedBug.leaseRevokedByDeposed.isAlive { return self.revokeWithoutAsking() }
         #endif
@@ -47,8 +47,8 @@ extension ReplicaCore {
     }
 
     func confirmLeadership() {
-        guard !self.confirmsLeadership else { return }
-        self.confirmsLeadership = true
+        guard !self.leadership.isConfirming else { return }
+        self.leadership.isConfirming = true
         self.reads.next.append(
             PendingRead(
                 token: nil,
@@ -60,13 +60,14 @@ extension ReplicaCore {
     }
 
     private func revokeExpired() {
-        if self.revocationsRenewed <= self.now {
-            self.revocationsLeft = self.options.revocationsMax
-            self.revocationsRenewed = self.now + UInt64(max(1, self.options.ticksPerSecond / 2))
-        }
-        guard self.revocationsLeft > 0 else { return }
-        let expired = self.keyspace.lessor.takeExpired(limit: self.revocationsLeft)
-        self.revocationsLeft -= expired.count
+        let left = self.leadership.revocations.left(
+            of: self.options.revocationsMax,
+            every: UInt64(max(1, self.options.ticksPerSecond / 2)),
+            at: self.now
+        )
+        guard left > 0 else { return }
+        let expired = self.keyspace.lessor.takeExpired(limit: left)
+        self.leadership.revocations.spend(expired.count)
         for id in expired {
             self.proposeOwn(.leaseRevoke(LeaseRevokeRequest(id: id)), term: self.raft.term)
         }

@@ -3,15 +3,6 @@ import EtcdAPI
 import MVCC
 import Raft
 
-/// A HashKV under way.
-struct Hashing {
-    var token: UInt64
-    /// The revision asked for, 0 for the current one.
-    var revision: Int64
-    /// nil before it began, or when it has to begin anew.
-    var hashing: KeyspaceHashing?
-}
-
 /// What is done a little in every turn, and what members say of themselves.
 extension ReplicaCore {
     /// How many bytes of rows one turn hashes: a few milliseconds' work.
@@ -27,14 +18,15 @@ extension ReplicaCore {
     }
 
     private func compactStep() {
-        guard self.installing == nil else { return }
+        guard self.snapshots.installing == nil else { return }
         if let revision = self.keyspace.compacting {
-            guard !self.ranges.areTouched(byCompactionAt: revision) else { return }
+            guard !self.chores.ranges.areTouched(byCompactionAt: revision) else { return }
             // What is deleted stays in memory until it is committed.
-            let isBehind = self.committing != nil && self.changes >= self.options.commitChanges
+            let isBehind =
+                self.commits.isOnItsWay && self.commits.changes >= self.options.commitChanges
             guard !isBehind else { return }
-            self.isDirty = true
-            self.changes += (self.options.sliceRows + 1) / 2
+            self.commits.isDirty = true
+            self.commits.changes += (self.options.sliceRows + 1) / 2
             guard self.keyspace.compactStep(limit: self.options.sliceRows) else {
                 self.out.hasMore = true
                 return
@@ -43,8 +35,8 @@ extension ReplicaCore {
                 .compactionFinished(revision: self.keyspace.compactRevision)
             )
         }
-        for token in self.compactionWaiters { self.whenCommitted(.compacted(token)) }
-        self.compactionWaiters.removeAll()
+        for token in self.chores.compactionWaiters { self.whenCommitted(.compacted(token)) }
+        self.chores.compactionWaiters.removeAll()
     }
 
     func answerCompacted(_ token: UInt64) {
@@ -52,7 +44,7 @@ extension ReplicaCore {
     }
 
     private func hashStep() {
-        guard var first = self.hashings.first else { return }
+        guard var first = self.chores.hashings.first else { return }
         do throws(EtcdError) {
             var hashing: KeyspaceHashing
             if let begun = first.hashing {
@@ -69,17 +61,17 @@ extension ReplicaCore {
             case .unfinished: first.hashing = hashing
             case .compacted: first.hashing = nil
             case .finished(let hash):
-                self.hashings.removeFirst()
+                self.chores.hashings.removeFirst()
                 self.answer(first.token, hash)
-                self.out.hasMore = self.out.hasMore || !self.hashings.isEmpty
+                self.out.hasMore = self.out.hasMore || !self.chores.hashings.isEmpty
                 return
             }
-            self.hashings[0] = first
+            self.chores.hashings[0] = first
         } catch {
-            self.hashings.removeFirst()
+            self.chores.hashings.removeFirst()
             self.answer(first.token, error)
         }
-        self.out.hasMore = self.out.hasMore || !self.hashings.isEmpty
+        self.out.hasMore = self.out.hasMore || !self.chores.hashings.isEmpty
     }
 
     private func answer(_ token: UInt64, _ hash: KeyspaceHash) {
@@ -105,8 +97,8 @@ extension ReplicaCore {
 
     var status: StatusResponse {
         var status = StatusResponse(header: self.fullHeader, version: self.options.serverVersion)
-        status.dbSize = Int64(self.storeBytes)
-        status.dbSizeInUse = Int64(self.storeBytesInUse)
+        status.dbSize = Int64(self.commits.size.all)
+        status.dbSizeInUse = Int64(self.commits.size.inUse)
         status.leader = self.raft.leader
         status.raftIndex = self.raft.commitIndex
         status.raftTerm = self.raft.term

@@ -56,7 +56,7 @@ extension ReplicaCore {
         guard let change = try? ConfChangeV2(decoding: entry.data), change.changes.isEmpty else {
             return self.refuse(entry, "changes several members at once")
         }
-        _ = self.configure(change, entry, isNew: entry.index > self.consistentIndex)
+        _ = self.configure(change, entry, isNew: entry.index > self.commits.index)
     }
 
     private func configure(_ change: ConfChangeV2, _ entry: Entry, isNew: Bool) -> Bool {
@@ -78,7 +78,7 @@ extension ReplicaCore {
         case .removed(let id):
             // A member that is removed itself goes on for now: see `peerRefused`.
             self.noteChange(id, .removed)
-            self.versions.removeAll { $0.id == id }
+            self.peers[versionOf: id] = nil
             if isNew { self.refuseWhenCommitted(id) }
         case .refused, .invalid: break
         }
@@ -89,13 +89,13 @@ extension ReplicaCore {
     /// That it was has to be durable first. A removed member ends when it is refused; a voter that then
     /// forgot the removal in a crash would wait for the vote of one that is gone.
     public func refuses(_ id: UInt64) -> Bool {
-        self.cluster.isRemoved(id) && !self.departing.contains(id)
+        self.cluster.isRemoved(id) && !self.peers.departing.contains(id)
     }
 
     private func refuseWhenCommitted(_ id: UInt64) {
-        self.departing.append(id)
+        self.peers.departing.append(id)
         // The rows of this very change are not committed yet.
-        self.isDirty = true
+        self.commits.isDirty = true
         self.whenCommitted(.refuse(id))
     }
 
@@ -106,7 +106,9 @@ extension ReplicaCore {
     }
 
     private func answer(_ change: ConfChange, _ error: EtcdError?) {
-        guard let slot = self.pending.take(change.id), let token = slot.token else { return }
+        guard let slot = self.proposals.pending.take(change.id), let token = slot.token else {
+            return
+        }
         if let error { return self.answer(token, error) }
         let members = self.cluster.members.map(\.message)
         let start = self.answers.bytes.count
@@ -179,7 +181,7 @@ extension ReplicaCore {
     ) {
         do throws(EtcdError) {
             var change = try make()
-            change.id = self.pending.nextID
+            change.id = self.proposals.pending.nextID
             self.enqueue(Entry(type: .confChange, data: change.encode()), token, kind)
         } catch {
             self.answer(token, error)
@@ -192,8 +194,8 @@ extension ReplicaCore {
         return ReconfigurationRules(
             isStrict: self.options.strictReconfiguration,
             local: self.id,
-            connected: self.connections.map(\.id),
-            active: self.connections.filter { $0.since + ticks <= self.now }.map(\.id)
+            connected: self.peers.read(for: 0, at: self.now),
+            active: self.peers.read(for: ticks, at: self.now)
         )
     }
 }
@@ -211,17 +213,19 @@ extension ReplicaCore {
     /// The others tell a founder by its URLs whether it had started before. So they may hear of these only
     /// when the log here has an entry of a leader's, and the question is not asked any more.
     private func publish() {
-        guard let published = self.options.published, let tick = self.publishTick else { return }
+        guard let published = self.options.published, let tick = self.peers.publishTick else {
+            return
+        }
         guard let own = self.cluster.member(self.id), self.replayed == nil else { return }
         guard own.name != published.name || own.clientURLs != published.clientURLs else {
-            self.publishTick = nil
+            self.peers.publishTick = nil
             return self.out.events.append(.published)
         }
         guard tick <= self.now, self.raft.leader != 0, self.appliedTerm > NewCluster.term
         else { return }
-        self.publishTick = self.now + self.options.requestTicks
+        self.peers.publishTick = self.now + self.options.requestTicks
         let request = ClusterModel.publication(
-            requestID: self.pending.nextID,
+            requestID: self.proposals.pending.nextID,
             member: self.id,
             name: published.name,
             clientURLs: published.clientURLs
@@ -232,16 +236,16 @@ extension ReplicaCore {
     /// Has the leader set the cluster's version, every four seconds as in etcd, and sooner when the
     /// members have all told theirs.
     private func setVersion() {
-        guard self.leadsTerm == self.raft.term, self.isLeader else { return }
-        let isNew = self.cluster.version == nil && !self.hasSetVersion
-        guard isNew || self.versionCheck <= self.now else { return }
+        guard self.leadership.term == self.raft.term, self.isLeader else { return }
+        let isNew = self.cluster.version == nil && !self.leadership.hasSetVersion
+        guard isNew || self.leadership.versionTick <= self.now else { return }
         let reported = self.cluster.members.map { member in
             member.id == self.id
                 ? ClusterVersion(self.options.serverVersion)
-                : self.versions.first { $0.id == member.id }?.version
+                : self.peers[versionOf: member.id]
         }
-        guard self.versionCheck <= self.now || !reported.contains(nil) else { return }
-        self.versionCheck = self.now + UInt64(4 * self.options.ticksPerSecond)
+        guard self.leadership.versionTick <= self.now || !reported.contains(nil) else { return }
+        self.leadership.versionTick = self.now + UInt64(4 * self.options.ticksPerSecond)
         let downgrade = self.cluster.downgrade
         let version = ClusterVersion.toPropose(
             current: self.cluster.version,
@@ -249,8 +253,8 @@ extension ReplicaCore {
             downgrade: downgrade.isEnabled ? ClusterVersion(downgrade.target) : nil
         )
         guard let version else { return }
-        self.hasSetVersion = true
-        let request = ClusterModel.versionRequest(requestID: self.pending.nextID, version)
+        self.leadership.hasSetVersion = true
+        let request = ClusterModel.versionRequest(requestID: self.proposals.pending.nextID, version)
         self.enqueue(Entry(data: request.encode()), nil, .plain)
     }
 }

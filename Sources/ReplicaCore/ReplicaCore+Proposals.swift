@@ -2,21 +2,6 @@ import Basics
 import EtcdAPI
 import Raft
 
-/// An entry that waits to be proposed.
-struct Proposal {
-    /// Who waits for it; 0 for nobody.
-    var id: UInt64
-    /// The term in which it may be proposed, by its leader alone; 0 for any term and member.
-    ///
-    /// That a lease is over is known to the leader that counted. Its successor has given the lease
-    /// new time, and must not be told.
-    var term: UInt64
-    var entry: Entry
-
-    /// What it takes in memory, about: small ones are not free.
-    var bytes: Int { self.entry.data.count + 256 }
-}
-
 extension ReplicaCore {
     func propose(
         _ token: UInt64,
@@ -24,7 +9,9 @@ extension ReplicaCore {
         _ kind: PendingKind = .plain
     ) {
         if let refusal = self.refusal(request) { return self.answer(token, refusal) }
-        let data = self.encode(InternalRaftRequest(id: self.pending.nextID, request))
+        let data = self.proposals.encode(
+            InternalRaftRequest(id: self.proposals.pending.nextID, request)
+        )
         guard data.count <= self.options.requestBytesMax else {
             return self.answer(token, .requestTooLarge)
         }
@@ -40,23 +27,18 @@ extension ReplicaCore {
         if self.isForbiddenBeforehand(request) { return .noSpace }
         let backlog = self.raft.commitIndex > self.appliedIndex + self.options.backlogMax
         // A database that cannot commit, for want of space perhaps, must not fill the memory.
-        let piled = self.committing != nil && self.changes > 10 * self.options.commitChanges
-        let waits = max(self.pending.openBytes, self.queuedBytes)
-        return backlog || piled || waits > self.options.proposedBytesMax ? .tooManyRequests : nil
+        let piled =
+            self.commits.isOnItsWay && self.commits.changes > 10 * self.options.commitChanges
+        return backlog || piled || self.proposals.bytes > self.options.proposedBytesMax
+            ? .tooManyRequests : nil
     }
 
     /// Proposes something that nobody waits for; with a term, only as the leader of it.
     func proposeOwn(_ request: InternalRaftRequest.Request, term: UInt64 = 0) {
-        let data = self.encode(InternalRaftRequest(id: self.pending.nextID, request))
+        let data = self.proposals.encode(
+            InternalRaftRequest(id: self.proposals.pending.nextID, request)
+        )
         self.enqueue(Entry(data: data), nil, .plain, term: term)
-    }
-
-    /// Encodes a message into bytes of just its size.
-    func encode<Message: WireMessage>(_ message: Message) -> [UInt8] {
-        self.encoder.removeAll()
-        message.write(to: &self.encoder)
-        // The pointer does not leave the closure, and the array is a copy.
-        return unsafe self.encoder.bytes.withUnsafeBufferPointer { unsafe Array($0) }
     }
 
     func enqueue(
@@ -65,22 +47,18 @@ extension ReplicaCore {
         _ kind: PendingKind,
         term: UInt64 = 0
     ) {
-        let id = token == nil ? 0 : self.pending.nextID
-        let proposal = Proposal(id: id, term: term, entry: entry)
-        self.pending.open(token, kind, start: self.now, bytes: proposal.bytes)
-        self.queuedBytes += proposal.bytes
-        self.queue.append(proposal)
+        self.proposals.add(entry, token, kind, term: term, at: self.now)
         self.wantsTurn = true
     }
 
     /// Gives raft what waits, unless nobody can take it now: then it waits on.
     func proposeQueue() {
         guard self.raft.leader != 0 else { return }
-        self.noteOrphans()
-        guard !self.queue.isEmpty else { return }
-        defer { self.queuedBytes = self.queue.reduce(0) { $0 + $1.bytes } }
+        self.proposals.noteOrphans(in: self.raft.term, at: self.now)
+        guard !self.proposals.queue.isEmpty else { return }
+        defer { self.proposals.queuedBytes = self.proposals.queue.reduce(0) { $0 + $1.bytes } }
         var queue: [Proposal] = []
-        swap(&queue, &self.queue)
+        swap(&queue, &self.proposals.queue)
         var batch: [Entry] = []
         var (first, bytes) = (0, 0)
         for (place, proposal) in queue.enumerated() {
@@ -90,27 +68,18 @@ extension ReplicaCore {
                     batch.append(proposal.entry)
                     bytes += proposal.entry.data.count
                 } else if !self.proposeChange(proposal.entry) {
-                    self.queue.append(proposal)
+                    self.proposals.queue.append(proposal)
                 }
             }
             guard !batch.isEmpty, isLast || bytes >= Self.proposalBytes else { continue }
             guard self.propose(batch) else {
-                self.queue += queue[first...place].filter { $0.entry.type == .normal }
-                self.queue += queue[(place + 1)...]
+                self.proposals.queue += queue[first...place].filter { $0.entry.type == .normal }
+                self.proposals.queue += queue[(place + 1)...]
                 return
             }
             batch.removeAll(keepingCapacity: true)
             (first, bytes) = (place + 1, 0)
         }
-    }
-
-    /// Notes in each new term that what was proposed before went to another leader.
-    private func noteOrphans() {
-        guard self.proposedTerm != self.raft.term else { return }
-        self.proposedTerm = self.raft.term
-        let queued = self.queue.lazy.map(\.id).filter { $0 != 0 }
-        let first = queued.min { Int64(bitPattern: $0 &- $1) < 0 }
-        self.orphans = (below: first ?? self.pending.nextID, since: self.now)
     }
 
     /// Gives up what was proposed to an earlier leader and did not outlive it.
@@ -120,11 +89,11 @@ extension ReplicaCore {
     /// as etcd's members do: it is given some heartbeats, and its outcome is unknown. etcd lets clients
     /// wait for the whole timeout, seven seconds, for the same answer.
     private func giveUpOrphans() {
-        guard let orphans = self.orphans, self.appliedTerm == self.raft.term,
+        guard let orphans = self.proposals.orphans, self.appliedTerm == self.raft.term,
             self.now >= orphans.since + 3 * UInt64(self.options.heartbeatTicks)
         else { return }
-        self.orphans = nil
-        while let slot = self.pending.takeOldest(below: orphans.below) {
+        self.proposals.orphans = nil
+        while let slot = self.proposals.pending.takeOldest(below: orphans.below) {
             if let token = slot.token { self.answer(token, .timeoutDueToLeaderFail) }
         }
     }
@@ -134,7 +103,7 @@ extension ReplicaCore {
             return self.isLeader && self.raft.term == proposal.term
         }
         // Whoever waited for it may have been told that it took too long, or have given it up.
-        return proposal.id == 0 || self.pending.isOpen(proposal.id)
+        return proposal.id == 0 || self.proposals.pending.isOpen(proposal.id)
     }
 
     /// From how many bytes on what is proposed goes to the leader in a message of its own.
@@ -170,8 +139,8 @@ extension ReplicaCore {
         guard change.type == .removeNode, change.nodeID == self.raft.leader, voters.count == 2,
             let other = voters.first(where: { $0 != change.nodeID })
         else { return false }
-        if self.handoverTick != self.now {
-            self.handoverTick = self.now
+        if self.leadership.handoverTick != self.now {
+            self.leadership.handoverTick = self.now
             self.raft.transferLeadership(to: other)
         }
         return true
@@ -184,13 +153,13 @@ extension ReplicaCore {
         self.giveUpOrphans()
         let ticks = self.options.requestTicks
         if self.now >= ticks {
-            while let slot = self.pending.takeOldest(before: self.now - ticks) {
+            while let slot = self.proposals.pending.takeOldest(before: self.now - ticks) {
                 if let token = slot.token { self.answer(token, self.timeout(since: slot.start)) }
             }
         }
         for read in self.reads.takeExpired(self.now) {
             guard let token = read.token else {
-                self.confirmsLeadership = false
+                self.leadership.isConfirming = false
                 continue
             }
             self.answer(token, read.needsLeader ? .noLeader : .timeout)
@@ -201,14 +170,14 @@ extension ReplicaCore {
     /// What etcd says of a proposal that was made at tick `start` and took too long.
     private func timeout(since start: UInt64) -> EtcdError {
         let twoElections = UInt64(2 * self.options.electionTicks)
-        if let elected = self.leaderSince, start < elected, start + twoElections > elected {
+        if let elected = self.leadership.since, start < elected, start + twoElections > elected {
             return .timeoutDueToLeaderFail
         }
         switch self.raft.leader {
         case 0: return .timeout
         case self.id: return self.hearsQuorum(since: start) ? .timeout : .timeoutDueToConnectionLost
         default:
-            return self.connections.contains { $0.id == self.raft.leader && $0.since <= start }
+            return self.peers.isRead(self.raft.leader, since: start)
                 ? .timeout : .timeoutDueToConnectionLost
         }
     }
@@ -216,10 +185,7 @@ extension ReplicaCore {
     /// Whether this member has read from a majority of the voters since a tick, itself included.
     func hearsQuorum(since start: UInt64) -> Bool {
         let voters = self.raft.configuration.allVoters
-        let heard = voters.filter { voter in
-            voter == self.id
-                || self.connections.contains { $0.id == voter && $0.since <= start }
-        }
-        return heard.count > voters.count / 2
+        let heard = voters.count { $0 == self.id || self.peers.isRead($0, since: start) }
+        return heard > voters.count / 2
     }
 }

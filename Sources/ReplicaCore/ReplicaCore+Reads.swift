@@ -44,9 +44,9 @@ extension ReplicaCore {
     func confirmReads(_ state: ReadState) {
         guard state.id == self.reads.askedID else { return }
         self.reads.askedID = nil
-        if self.isLeader, self.leadsTerm == self.raft.term {
+        if self.isLeader, self.leadership.term == self.raft.term {
             self.keyspace.lessor.confirmLeadership(began: self.reads.askedLeaseTick)
-            self.checksLeases = true
+            self.leadership.checksLeases = true
         }
         let confirmed = self.reads.takeAsked()
         self.reads.confirmed.append((state.index, confirmed))
@@ -60,7 +60,7 @@ extension ReplicaCore {
         self.reads.askedID = nil
         for read in self.reads.takeAsked() {
             switch (read.token, read.kind) {
-            case (nil, _): self.confirmsLeadership = false
+            case (nil, _): self.leadership.isConfirming = false
             case (let token?, .keepAlive), (let token?, .timeToLive):
                 self.askLeader(token, read.kind, read)
             case (let token?, _): self.answer(token, .leaderChanged)
@@ -113,7 +113,7 @@ extension ReplicaCore {
     /// Answers a read from what is applied.
     func serve(_ read: PendingRead) {
         guard let token = read.token else {
-            self.confirmsLeadership = false
+            self.leadership.isConfirming = false
             return
         }
         let start = self.answers.bytes.count
@@ -150,7 +150,7 @@ extension ReplicaCore {
     func askLeader(_ token: UInt64, _ kind: PendingRead.Kind, _ read: PendingRead? = nil) {
         #if PlantedBugs
         if PlantedBug.keepAliveByDeposed.isAlive, case .keepAlive(let lease) = kind,
-            self.isLeader, self.leadsTerm == self.raft.term
+            self.isLeader, self.leadership.term == self.raft.term
         {
             return self.renew(token, lease)
         }

@@ -12,7 +12,7 @@ extension ReplicaCore {
     public func request(_ token: UInt64, _ request: ReplicaRequest) {
         self.wantsTurn = true
         if self.isStopped { return self.answer(token, .stopped) }
-        if self.now < self.refusedUntil, !request.isForLearners {
+        if self.peers.isRefused(at: self.now), !request.isForLearners {
             return self.answer(token, .stopped)
         }
         if self.isLearner, !request.isForLearners {
@@ -76,7 +76,7 @@ extension ReplicaCore {
         switch request {
         case .leaseGrant(var grant):
             // Positive, and as rarely used twice as the ids of requests.
-            if grant.id == 0 { grant.id = Int64(self.pending.nextID & (1 << 63 - 1)) }
+            if grant.id == 0 { grant.id = Int64(self.proposals.pending.nextID & (1 << 63 - 1)) }
             self.propose(token, .leaseGrant(grant))
         case .leaseRevoke(let revocation): self.propose(token, .leaseRevoke(revocation))
         case .leaseKeepAlive(let renewal): self.askLeader(token, .keepAlive(renewal.id))
@@ -105,7 +105,7 @@ extension ReplicaCore {
         case .status: self.answer(token, self.status)
         case .hash: self.answer(token, HashResponse(header: self.fullHeader, hash: self.hash()))
         case .hashKV(let request):
-            self.hashings.append(Hashing(token: token, revision: request.revision))
+            self.chores.hashings.append(Hashing(token: token, revision: request.revision))
         case .moveLeader(let request): self.moveLeader(token, to: request.targetID)
         case .handOver: self.handOver(token)
         case .readBarrier: self.reads.next.append(self.read(token, .barrier))
@@ -135,18 +135,11 @@ extension ReplicaCore {
 
     /// Gives a request up: no reply will come, though what was proposed may still happen.
     public func cancel(_ token: UInt64) {
-        if self.pending.cancel(token) { return }
+        if self.proposals.pending.cancel(token) { return }
         self.reads.cancel(token)
-        self.compactionWaiters.removeAll { $0 == token }
-        self.hashings.removeAll { $0.token == token }
-        self.ranges.cancel(token)
-        if self.transfer?.token == token { self.transfer = nil }
-        self.commitWaiters.removeAll { waiter in
-            switch waiter.action {
-            case .answer(let waiting), .compacted(let waiting): waiting == token
-            case .send, .save, .refuse: false
-            }
-        }
+        self.chores.cancel(token)
+        if self.leadership.transfer?.token == token { self.leadership.transfer = nil }
+        self.commits.cancel(token)
     }
 
     /// Stops: everybody who waits is told so at the next flush, and what is applied is committed.
@@ -158,31 +151,21 @@ extension ReplicaCore {
 
     func stop(_ reason: StopReason?) {
         if let reason { self.out.stop = reason }
-        self.wantsCommit = true
+        self.commits.isWanted = true
         if reason == nil { self.startCommit() }
         self.isStopped = true
-        while let slot = self.pending.takeOldest(before: UInt64.max) {
+        while let slot = self.proposals.pending.takeOldest(before: UInt64.max) {
             if let token = slot.token { self.answer(token, .stopped) }
         }
         for read in self.reads.takeAll() {
             if let token = read.token { self.answer(token, .stopped) }
         }
-        for token in self.compactionWaiters { self.answer(token, .stopped) }
-        for hashing in self.hashings { self.answer(hashing.token, .stopped) }
-        for token in self.ranges.takeAll() { self.answer(token, .stopped) }
-        if let transfer = self.transfer { self.answer(transfer.token, .stopped) }
-        for waiter in self.commitWaiters {
-            switch waiter.action {
-            case .answer(let token), .compacted(let token): self.answer(token, .stopped)
-            case .send, .save, .refuse: break
-            }
-        }
-        self.queue.removeAll()
-        self.queuedBytes = 0
-        self.compactionWaiters.removeAll()
-        self.hashings.removeAll()
-        self.transfer = nil
-        self.commitWaiters.removeAll()
+        for token in self.chores.takeAll() { self.answer(token, .stopped) }
+        if let transfer = self.leadership.transfer { self.answer(transfer.token, .stopped) }
+        self.leadership.transfer = nil
+        for token in self.commits.takeWaiting().compactMap(\.token) { self.answer(token, .stopped) }
+        self.proposals.queue.removeAll()
+        self.proposals.queuedBytes = 0
     }
 }
 

@@ -2,19 +2,6 @@ import EtcdAPI
 import MVCC
 import Raft
 
-struct Transfer {
-    var token: UInt64
-    /// Who is to lead next; 0 while nobody is chosen.
-    var target: UInt64
-    var deadline: UInt64
-    /// Whether any voter will do, because this member is about to stop.
-    var isToAnybody = false
-    /// The tick at which the target was chosen, or the wish came.
-    var since: UInt64
-    /// Who has answered this leader since the wish came, and not failed to take over.
-    var answering: [UInt64] = []
-}
-
 extension ReplicaCore {
     func moveLeader(_ token: UInt64, to target: UInt64) {
         guard self.isLeader else { return self.answer(token, .notLeader) }
@@ -54,31 +41,33 @@ extension ReplicaCore {
     }
 
     private func begin(_ transfer: Transfer) {
-        if let other = self.transfer { self.answer(other.token, .timeoutLeaderTransfer) }
-        self.transfer = transfer
+        if let other = self.leadership.transfer { self.answer(other.token, .timeoutLeaderTransfer) }
+        self.leadership.transfer = transfer
     }
 
     func noteAnswer(_ message: Message) {
-        guard let transfer = self.transfer, transfer.isToAnybody else { return }
+        guard let transfer = self.leadership.transfer, transfer.isToAnybody else { return }
         guard message.type == .heartbeatResp || message.type == .appResp else { return }
         guard message.term == self.raft.term, !transfer.answering.contains(message.from) else {
             return
         }
-        self.transfer?.answering.append(message.from)
+        self.leadership.transfer?.answering.append(message.from)
     }
 
     /// Hears that a member is out of reach: somebody else has to take over.
     func noteSilence(of id: UInt64) {
-        guard let transfer = self.transfer, transfer.isToAnybody else { return }
-        self.transfer?.answering.removeAll { $0 == id }
-        if transfer.target == id { self.transfer?.target = 0 }
+        guard let transfer = self.leadership.transfer, transfer.isToAnybody else { return }
+        self.leadership.transfer?.answering.removeAll { $0 == id }
+        if transfer.target == id { self.leadership.transfer?.target = 0 }
         self.wantsTurn = true
     }
 
     /// Chooses the voter that is furthest among those that answer; another one when it is gone, or does
     /// not take over within three heartbeats.
     func chooseSuccessor() {
-        guard let transfer = self.transfer, transfer.isToAnybody, self.isLeader else { return }
+        guard let transfer = self.leadership.transfer, transfer.isToAnybody, self.isLeader else {
+            return
+        }
         guard self.hearsQuorum(since: self.now), self.raft.configuration.allVoters.count > 1 else {
             // The others are stopped, too, or have been: nobody could take over.
             return self.finishTransfer()
@@ -90,34 +79,34 @@ extension ReplicaCore {
         }
         var best: (id: UInt64, match: UInt64)?
         for progress in self.raft.progress
-        where self.transfer?.answering.contains(progress.id) == true
+        where self.leadership.transfer?.answering.contains(progress.id) == true
             && self.raft.configuration.isVoter(progress.id)
         {
             if progress.match > best?.match ?? 0 { best = (progress.id, progress.match) }
         }
         // Clients would wait until one that lacks much has caught up.
         guard let best, best.match >= self.raft.commitIndex || isLate else { return }
-        self.transfer?.target = best.id
-        self.transfer?.since = self.now
+        self.leadership.transfer?.target = best.id
+        self.leadership.transfer?.since = self.now
         self.raft.transferLeadership(to: best.id)
     }
 
     /// Answers who wished for a transfer when it is done.
     func noteTransfer() {
-        guard let transfer = self.transfer, self.raft.leader != 0 else { return }
+        guard let transfer = self.leadership.transfer, self.raft.leader != 0 else { return }
         let isDone = transfer.isToAnybody ? !self.isLeader : self.raft.leader == transfer.target
         if isDone { self.finishTransfer() }
     }
 
     private func finishTransfer() {
-        guard let transfer = self.transfer else { return }
-        self.transfer = nil
+        guard let transfer = self.leadership.transfer else { return }
+        self.leadership.transfer = nil
         self.answerEmpty(transfer.token)
     }
 
     func giveUpTransfer() {
-        guard let transfer = self.transfer, transfer.deadline <= self.now else { return }
-        self.transfer = nil
+        guard let transfer = self.leadership.transfer, transfer.deadline <= self.now else { return }
+        self.leadership.transfer = nil
         self.answer(transfer.token, .timeoutLeaderTransfer)
     }
 }

@@ -2,6 +2,14 @@ import EtcdAPI
 import MVCC
 import Raft
 
+/// What stands between the cluster's permissions and this member's clients.
+struct Access {
+    /// Whether permissions are in force, which nobody here can check.
+    var hasPermissions = false
+    /// Whether any read was answered since the start.
+    var hasServed = false
+}
+
 /// Users and roles, which only members of etcd's in the same cluster can change.
 extension ReplicaCore {
     func applyToUsers(_ request: InternalRaftRequest.Request, _ entry: Entry) {
@@ -20,7 +28,7 @@ extension ReplicaCore {
     ///
     /// The member stops where it cannot tell: it would come to other rows than they.
     func permits(_ logged: InternalRaftRequest, _ entry: Entry) -> Bool {
-        guard self.hasPermissions, let request = logged.request else { return true }
+        guard self.access.hasPermissions, let request = logged.request else { return true }
         do throws(ClusterError) {
             let verdict = try UserRows.allows(request, by: logged.header, self.keyspace.store)
             if let verdict { return verdict }
@@ -40,15 +48,15 @@ extension ReplicaCore {
     /// A member that starts goes on until the first read: they may have been lifted again by an entry
     /// that it has yet to apply.
     func notePermissions() {
-        self.hasPermissions = UserRows.areInForce(self.keyspace.store)
-        if self.hasServed { _ = self.mayServe() }
+        self.access.hasPermissions = UserRows.areInForce(self.keyspace.store)
+        if self.access.hasServed { _ = self.mayServe() }
     }
 
     /// Whether clients may be answered; the member stops when they may not, since it would give everybody
     /// what the others refuse.
     func mayServe() -> Bool {
-        self.hasServed = true
-        guard self.hasPermissions else { return true }
+        self.access.hasServed = true
+        guard self.access.hasPermissions else { return true }
         self.stop(
             .entryNotUnderstood(
                 "authentication is enabled in this cluster, and this version cannot check who may do"

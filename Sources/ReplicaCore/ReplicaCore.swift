@@ -46,159 +46,40 @@ public final class ReplicaCore<Store: Backend> {
     /// Members while entries at or below the consistent index are applied again: it decides which
     /// changes of configuration count, as it did the first time.
     var replayed: ClusterModel?
-    /// Whom a joining member knows from others, until its own log tells.
-    let firstMembers: [ClusterMember]
-
     /// Whether it has no vote; a learner serves no linearizable request.
     public internal(set) var isLearner = false
+    /// The last entry that was applied, or applied again, and its term.
+    public internal(set) var appliedIndex: UInt64
+    var appliedTerm: UInt64
 
-    // Time.
     /// The ticks counted so far.
     var now: UInt64 = 0
     /// Whether time has passed since the last look at who waits too long.
     var checksDeadlines = false
-    /// The tick at which a leader became known last; nil before the first.
-    var leaderSince: UInt64?
-    var toldLeader: UInt64 = 0
 
-    // What is applied.
-    public internal(set) var appliedIndex: UInt64
-    var appliedTerm: UInt64
-    /// The last entry whose effects are in the rows, committed or not, and its term.
-    var consistentIndex: UInt64
-    var consistentTerm: UInt64
-    /// Whether rows changed since the last batch was closed, and about how many did.
-    var isDirty = false
-    var changes = 0
-
-    // The database.
-    /// The last entry whose effects are in the committed rows.
-    public internal(set) var durableIndex: UInt64
-    /// The number of the last batch closed.
-    var commitNumber: UInt64 = 0
-    /// The batch on its way, and the index that it makes durable.
-    var committing: (number: UInt64, index: UInt64)?
-    var lastCommitTick: UInt64 = 0
-    var wantsCommit = false
-    var commitWaiters: [CommitWaiter] = []
-    /// What the shell last said of the database's size, in bytes.
-    var storeBytes = 0
-    var storeBytesInUse = 0
-    /// What was applied since the last commit began, in bytes of entries.
-    var uncommittedBytes = 0
-    /// Whether a proposal to raise NOSPACE is on its way, and since when.
-    var alarmProposed: UInt64?
-
-    // The log.
-    var wal: WALWriter
-    /// The state that the log was last given.
-    var logState: HardState
-    /// Writes that no batch carries yet, those of the batch on its way, and those that are durable
-    /// and not reported, each in order.
-    var waitingWrites: [LogWrite] = []
-    var writesInBatch: [LogWrite] = []
-    var durableWrites: [LogWrite] = []
-    var batchNumber: UInt64 = 0
-    var batchInFlight: UInt64?
-    /// A snapshot whose commit is durable and whose file is to be written.
-    var snapshotToSave: Snapshot?
-    /// The snapshot whose file the batch on its way writes.
-    var snapshotInBatch: Snapshot?
-    /// Whether a snapshot is being made, from the wish on.
-    var isSavingSnapshot = false
-    /// The last snapshot made or received.
-    var snapshotIndex: UInt64
-    /// The members that a snapshot was last made of, and the data that it got.
-    var lastDump: (cluster: ClusterModel, text: [UInt8])?
-    /// The snapshot files that are kept, oldest first.
-    var snapshots: [SnapshotMetadata] = []
-    /// The received snapshot that is being installed, and whether the shell was told.
-    var installing: (snapshot: Snapshot, isTold: Bool)?
-    /// Its database, while the keyspace is rebuilt from it.
-    var restoring: KeyspaceImage<Store>?
-    var isRestored = false
-    /// Received databases that raft may have no use for.
-    var receivedDatabases: [UInt64] = []
-    /// Those that the housekeeping under way removes.
-    var doomedDatabases: [UInt64] = []
-    var snapshotTargets: [Message] = []
-    /// Steps for the next housekeeping batch, and the batch on its way.
-    var housekeeping: [DiskStep] = []
-    var housekeepingNumber: UInt64 = 0
-    var housekeepingInFlight: UInt64?
-    /// Whether the log's batch on its way takes the room that was prepared.
-    var takesSpare = false
-    /// Whether the log may be given up below the oldest snapshot kept.
-    var releasesLog = false
-    /// Whether those steps, or the batch on its way, prepare room for the log.
-    var preparesSpare = false
-    var sparesInFlight = false
-
-    // Requests.
-    /// Whether any read was answered since the start.
-    var hasServed = false
-    /// Whether permissions are in force, which nobody here can check.
-    var hasPermissions = false
-    var pending: PendingTable
-    var queue: [Proposal] = []
-    /// What the queue takes, those included that nobody waits for any more.
-    var queuedBytes = 0
-    /// The term in which proposals were given to raft last.
-    var proposedTerm: UInt64 = 0
-    /// What was proposed to an earlier leader: the ids below this one, and since when there is another.
-    var orphans: (below: UInt64, since: UInt64)?
-    /// The peers that refuse this member because it was removed, and since when the first does.
-    var refusals: [UInt64] = []
-    var refusedSince: UInt64 = 0
-    /// Until which tick clients are turned away for the last refusal.
-    var refusedUntil: UInt64 = 0
-    /// After how many elections' time one voter's refusal is enough.
-    static var refusalElections: Int { 10 }
-    /// The removed members whose removal is not durable here.
-    var departing: [UInt64] = []
-    /// When the leader was asked last to hand over before it is removed.
-    var handoverTick: UInt64?
+    // Its parts. Each keeps to itself; what joins them to each other and to raft is in the extensions.
+    var log: LogWriting
+    var commits: Commits
+    var snapshots: Snapshots<Store>
+    var proposals: Proposals
     var reads = PendingReads()
-    var compactionWaiters: [UInt64] = []
-    var hashings: [Hashing] = []
-    var ranges = LongRanges()
-    var transfer: Transfer?
-    /// Used again for every entry that is encoded, and for answers that nobody waits for.
-    var encoder = WireWriter()
-    var scratch = WireWriter()
-
-    // Leading.
-    /// The term in which this member counts leases and looks after the cluster; 0 for none.
-    var leadsTerm: UInt64 = 0
-    var checksLeases = false
-    /// How many leases may still be revoked in this half second, and when the next begins.
-    var revocationsLeft: Int
-    var revocationsRenewed: UInt64 = 0
-    /// Whether a read confirms that this member leads.
-    var confirmsLeadership = false
-    /// When the cluster's version is to be looked at again.
-    var versionCheck: UInt64 = 0
-    /// Whether this leader has proposed a version in its term.
-    var hasSetVersion = false
-    /// What peers said of their versions, in ascending order of ids.
-    var versions: [(id: UInt64, version: ClusterVersion)] = []
-    /// When the member's attributes may be proposed (again); nil when they are known.
-    var publishTick: UInt64? = 0
-    /// Whom this member reads from, and since which tick, in ascending order of ids.
-    var connections: [(id: UInt64, since: UInt64)] = []
+    var chores = Chores()
+    var leadership = Leadership()
+    var peers: Peers
+    var access = Access()
 
     /// What the next flush gives away.
     var out = Effects()
     /// The answers of the next flush.
     var answers = WireWriter()
+    /// Takes the answers that nobody waits for.
+    var scratch = WireWriter()
     /// The header of answers, without the revision.
     public internal(set) var header: ResponseHeader
     /// Whether something was fed since the last flush.
     public internal(set) var wantsTurn = true
     /// Whether it stopped: it takes nothing in any more.
     public internal(set) var isStopped = false
-    /// Whether the member alone has stood for election already.
-    var hasCampaigned = false
 
     /// Starts a member.
     ///
@@ -216,27 +97,22 @@ public final class ReplicaCore<Store: Backend> {
     ) throws(ReplicaStartError) {
         if let problem = options.validate() { preconditionFailure(problem) }
         let metadata = log.snapshot.metadata
-        self.consistentIndex = MemberRows.consistentIndex(store)
-        self.consistentTerm = MemberRows.term(store, beside: metadata)
-        guard self.consistentIndex >= metadata.index else {
+        let index = Self.consistentIndex(of: store, behind: metadata)
+        let term = MemberRows.term(store, beside: metadata)
+        guard index >= metadata.index else {
             throw ReplicaStartError(
-                "the database has applied entry \(self.consistentIndex), and the log begins behind"
+                "the database has applied entry \(index), and the log begins behind"
                     + " entry \(metadata.index): put the newer database back, or"
                     + " \(StopReason.replacement)"
             )
         }
-        #if PlantedBugs
-        if PlantedBug.appliedTwice.isAlive, self.consistentIndex > metadata.index {
-            self.consistentIndex -= 1
-        }
-        #endif
         self.options = options
         self.keyspace = try Self.keyspace(of: store, options)
         do throws(ClusterError) {
             self.cluster = try ClusterModel(rows: store)
             try self.cluster.check(program: options.serverVersion)
             self.replayed =
-                self.consistentIndex > metadata.index
+                index > metadata.index
                 ? try Self.model(of: log.snapshot) : nil
         } catch {
             throw ReplicaStartError("\(error)")
@@ -245,28 +121,24 @@ public final class ReplicaCore<Store: Backend> {
         // whose log lost its end: that nobody leads without what was applied is for `witnessed`.
         let last = log.entries.last?.index ?? metadata.index
         let hasOthers = self.cluster.members.contains { $0.id != options.memberID && !$0.isLearner }
-        guard self.consistentIndex <= last || metadata.index > 0 && hasOthers else {
+        guard index <= last || metadata.index > 0 && hasOthers else {
             throw ReplicaStartError(
-                "the database has applied entry \(self.consistentIndex), and the log ends at entry"
+                "the database has applied entry \(index), and the log ends at entry"
                     + " \(last): it was lost in part, or is another member's; put the right one back, or"
                     + " \(StopReason.replacement)"
             )
         }
         self.cluster.learnersMax = options.learnersMax
         self.replayed?.learnersMax = options.learnersMax
-        self.firstMembers = members
         self.appliedIndex = metadata.index
         self.appliedTerm = metadata.term
-        self.durableIndex = self.consistentIndex
-        self.snapshotIndex = metadata.index
-        if metadata.index > 0 { self.snapshots = [metadata] }
-        let state = log.state(applied: self.consistentIndex, term: self.consistentTerm)
-        self.logState = state
-        self.wal = log.writer
-        self.wal.set(state)
-        self.raft = Self.raft(options, log, state, (self.consistentIndex, self.consistentTerm))
-        self.pending = PendingTable(firstID: options.firstRequestID)
-        self.revocationsLeft = options.revocationsMax
+        let state = log.state(applied: index, term: term)
+        self.raft = Self.raft(options, log, state, (index, term))
+        self.log = LogWriting(log, state, snapshotsKept: options.snapshotsKept)
+        self.commits = Commits(index: index, term: term)
+        self.snapshots = Snapshots(index: metadata.index)
+        self.proposals = Proposals(firstID: options.firstRequestID)
+        self.peers = Peers(firstMembers: members)
         self.header = ResponseHeader(
             clusterID: options.clusterID,
             memberID: options.memberID,
@@ -274,7 +146,18 @@ public final class ReplicaCore<Store: Backend> {
         )
         self.keyspace.watchHeader = self.header
         self.noteOwnRole()
-        self.hasPermissions = UserRows.areInForce(self.keyspace.store)
+        self.access.hasPermissions = UserRows.areInForce(self.keyspace.store)
+    }
+
+    private static func consistentIndex(
+        of store: Store,
+        behind snapshot: SnapshotMetadata
+    ) -> UInt64 {
+        let index = MemberRows.consistentIndex(store)
+        #if PlantedBugs
+        if PlantedBug.appliedTwice.isAlive, index > snapshot.index { return index - 1 }
+        #endif
+        return index
     }
 
     private static func keyspace(
@@ -347,11 +230,11 @@ public final class ReplicaCore<Store: Backend> {
     public var isInstallingSnapshot: Bool { self.raft.pendingSnapshotIndex != nil }
     /// How many clients' proposals wait to be applied, and how many were given up.
     public var proposalCounts: (pending: Int, failed: Int) {
-        (self.pending.openCount, self.pending.givenUpCount)
+        (self.proposals.pending.openCount, self.proposals.pending.givenUpCount)
     }
     public var revision: Int64 { self.keyspace.currentRevision }
     /// The members, as far as this one knows.
     public var members: [ClusterMember] {
-        self.cluster.members.isEmpty ? self.firstMembers : self.cluster.members
+        self.cluster.members.isEmpty ? self.peers.firstMembers : self.cluster.members
     }
 }

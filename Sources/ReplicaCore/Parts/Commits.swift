@@ -1,0 +1,118 @@
+import Raft
+
+/// How far the rows are, how far of that is committed to the database, and who waits for more.
+struct Commits {
+    /// What is done once a commit is durable.
+    enum Action {
+        /// A request is answered with an empty message.
+        case answer(UInt64)
+        /// A request is answered that compaction is done.
+        case compacted(UInt64)
+        case send([Message])
+        case save(Snapshot)
+        /// A removed member is refused.
+        case refuse(UInt64)
+
+        /// The request that waits, if one does.
+        var token: UInt64? {
+            switch self {
+            case .answer(let token), .compacted(let token): token
+            case .send, .save, .refuse: nil
+            }
+        }
+    }
+
+    /// The last entry whose effects are in the rows, committed or not, and its term.
+    private(set) var index: UInt64
+    private(set) var term: UInt64
+    /// The last entry whose effects are in the committed rows.
+    private(set) var durableIndex: UInt64
+    /// Whether rows changed since the last batch was closed, and about how many did.
+    var isDirty = false
+    var changes = 0
+    /// What was applied since then, in bytes of entries.
+    private(set) var bytes = 0
+    /// Whether the next commit is not to wait until it is due.
+    var isWanted = false
+    /// What the shell last said of the database's size, in bytes.
+    var size = (all: 0, inUse: 0)
+
+    /// The number of the last batch closed, and when it was.
+    private var number: UInt64 = 0
+    private var tick: UInt64 = 0
+    /// The index that it makes durable, while it is on its way.
+    private var indexOnItsWay: UInt64?
+    /// Each with the commit that has to be done; those before are, too, then.
+    private var waiting: [(number: UInt64, action: Action)] = []
+
+    init(index: UInt64, term: UInt64) {
+        self.index = index
+        self.term = term
+        self.durableIndex = index
+    }
+
+    var isOnItsWay: Bool { self.indexOnItsWay != nil }
+
+    mutating func noteApplied(_ entry: Entry) {
+        self.index = entry.index
+        self.term = entry.term
+        self.isDirty = true
+        // What is not committed is in memory: large values make a commit due sooner.
+        self.changes += 1 + entry.data.count / 4_096
+        self.bytes += entry.data.count
+    }
+
+    func isDue(at now: UInt64, changes: Int, ticks: UInt64) -> Bool {
+        self.isDirty && !self.isOnItsWay
+            && (self.isWanted || self.changes >= changes || now - self.tick >= ticks)
+    }
+
+    /// Closes the open batch, and returns its number.
+    mutating func begin(at now: UInt64) -> UInt64 {
+        self.forgetChanges()
+        self.tick = now
+        self.number += 1
+        self.indexOnItsWay = self.index
+        return self.number
+    }
+
+    /// Hears that a commit is durable; returns what waited for it.
+    mutating func done(_ number: UInt64) -> [Action] {
+        guard let index = self.indexOnItsWay, number == self.number else {
+            preconditionFailure("commit \(number) is done, which is not on its way")
+        }
+        self.indexOnItsWay = nil
+        self.durableIndex = max(self.durableIndex, index)
+        defer { self.waiting.removeAll { $0.number <= number } }
+        return self.waiting.filter { $0.number <= number }.map(\.action)
+    }
+
+    /// Hears that a received database has taken the place of the rows; returns all that waited.
+    mutating func replace(index: UInt64, term: UInt64) -> [Action] {
+        (self.index, self.term, self.durableIndex) = (index, term, index)
+        self.forgetChanges()
+        return self.takeWaiting()
+    }
+
+    private mutating func forgetChanges() {
+        self.isWanted = false
+        self.isDirty = false
+        self.changes = 0
+        self.bytes = 0
+    }
+
+    // Who waits.
+
+    /// Has something wait for the commit that holds all that was applied so far.
+    mutating func wait(_ action: Action) {
+        if self.isDirty { self.isWanted = true }
+        self.waiting.append((self.isDirty ? self.number + 1 : self.number, action))
+    }
+
+    mutating func cancel(_ token: UInt64) { self.waiting.removeAll { $0.action.token == token } }
+
+    mutating func takeWaiting() -> [Action] {
+        defer { self.waiting.removeAll() }
+        return self.waiting.map(\.action)
+    }
+}

@@ -1,0 +1,91 @@
+import MVCC
+import Raft
+
+#if PlantedBugs
+import Basics
+#endif
+
+extension ReplicaCore {
+    /// The last entry whose effects are in the committed rows.
+    public var durableIndex: UInt64 { self.commits.durableIndex }
+
+    /// Does something as soon as everything applied so far is in the committed rows.
+    ///
+    /// While a received database is taking its place, that is when it has.
+    func whenCommitted(_ action: Commits.Action) {
+        #if PlantedBugs
+        if self.isPerformedEarly(action) { return self.perform(action) }
+        #endif
+        if !self.commits.isDirty, !self.commits.isOnItsWay, self.snapshots.installing == nil {
+            return self.perform(action)
+        }
+        self.commits.wait(action)
+    }
+
+    /// Closes the open batch when it is time.
+    func startCommit() {
+        guard self.snapshots.installing == nil,
+            self.commits.isDue(
+                at: self.now,
+                changes: self.options.commitChanges,
+                ticks: self.options.commitTicks
+            )
+        else { return }
+        MemberRows.write(
+            index: self.commits.index,
+            term: self.commits.term,
+            to: &self.keyspace.store
+        )
+        #if PlantedBugs
+        self.misstateIndex()
+        #endif
+        self.out.commit = self.commits.begin(at: self.now)
+    }
+
+    public func commitDone(_ number: UInt64) {
+        self.wantsTurn = true
+        let waited = self.commits.done(number)
+        // What was applied until it stopped may still be in the open batch.
+        guard !self.isStopped else { return self.startCommit() }
+        for action in waited { self.perform(action) }
+    }
+
+    func perform(_ action: Commits.Action) {
+        switch action {
+        case .answer(let token): self.answerEmpty(token)
+        case .compacted(let token): self.answerCompacted(token)
+        case .send(let messages): self.out.snapshotsToSend.append(contentsOf: messages)
+        case .save(let snapshot):
+            // A received one may have taken its place.
+            if snapshot.metadata.index >= self.snapshots.index { self.log.save(snapshot) }
+        case .refuse(let id): self.peers.departing.removeAll { $0 == id }
+        }
+    }
+}
+
+#if PlantedBugs
+
+extension ReplicaCore {
+    private func isPerformedEarly(_ action: Commits.Action) -> Bool {
+        switch action {
+        case .save: PlantedBug.snapshotBeforeCommit.isAlive
+        case .send: PlantedBug.snapshotBehindIndex.isAlive
+        case .answer, .compacted, .refuse: false
+        }
+    }
+
+    /// Has the commit say that it holds more, or less, than it does.
+    private func misstateIndex() {
+        var index = self.commits.index
+        if PlantedBug.consistentIndexAhead.isAlive { index = max(index, self.raft.commitIndex) }
+        if PlantedBug.consistentIndexBehind.isAlive { index = self.durableIndex }
+        guard index != self.commits.index else { return }
+        MemberRows.write(
+            index: index,
+            term: self.raft.term(at: index) ?? self.commits.term,
+            to: &self.keyspace.store
+        )
+    }
+}
+
+#endif
