@@ -74,7 +74,7 @@ extension ReplicaCore {
     ///
     /// It stops when a majority of the other voters has said so. Until then it may be needed: those that
     /// have not heard of the removal ask for its vote, or for its word of what is committed, and could
-    /// never elect anybody without. Where voters are gone for good, one's word is enough after ten elections' time.
+    /// never elect anybody without. Where voters are gone for good, any member's word is enough after ten elections' time.
     ///
     /// Meanwhile it acknowledges nothing: the peer may have gone on alone by force, and those it left behind
     /// are a majority of the cluster that they remember.

@@ -150,6 +150,22 @@ import Testing
         #expect(simulation[other].stopReason == .removed)
     }
 
+    /// A learner that has gone on alone is no voter for those it left behind.
+    @Test func `a member that no voter refuses serves nobody, and ends after a while`() throws {
+        let simulation = try Simulation(3, seed: 8)
+        let leader = try simulation.waitForQuiet()
+        simulation[leader].core?.peerRefused(9)
+        guard case .failed(.stopped) = try simulation.call(leader, .put(PutRequest(key: [1])))
+        else {
+            Issue.record("it took a write")
+            return
+        }
+        try simulation.run(turns: 440)
+        simulation[leader].core?.peerRefused(9)
+        try simulation.run(turns: 1)
+        #expect(simulation[leader].stopReason == .removed)
+    }
+
     /// The removed one ends then, and nobody could say again that its vote is not needed.
     @Test func `a removed member is refused only by who will remember it`() throws {
         for seed: UInt64 in 30..<36 {

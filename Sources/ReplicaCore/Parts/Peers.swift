@@ -48,7 +48,7 @@ struct Peers {
 
     // This member's removal.
 
-    /// Notes a refusal; returns whether most of the other voters have refused, or one has for `patience`.
+    /// Notes a refusal; returns whether most of the other voters have refused, or anybody has for `patience`.
     mutating func refused(
         by id: UInt64,
         of others: [UInt64],
@@ -60,7 +60,7 @@ struct Peers {
         if !self.refusers.contains(id) { self.refusers.append(id) }
         let count = others.count { self.refusers.contains($0) }
         return others.isEmpty || 2 * count > others.count
-            || count > 0 && now - self.refusedSince >= patience
+            || now - self.refusedSince >= patience
     }
 
     func isRefused(at now: UInt64) -> Bool { now < self.refusedUntil }
