@@ -6,45 +6,57 @@ public import NIOCore
 /// cancellation or deadline, is dropped.
 public struct GRPCResponder: Sendable {
     public let context: GRPCCallContext
-    let call: ServerCallReference
-
-    /// Whether somebody still waits for the answer; for the event loop only.
-    package var isOpen: Bool {
-        self.call.handler.value.call(self.call.key)?.isAnswered == false
-    }
+    /// The responder without its context, for whoever keeps many of them.
+    package let call: ServerCallReference
 
     public func succeed(_ response: ByteBuffer, trailers: GRPCMetadata = []) {
+        self.call.succeed(response, trailers: trailers)
+    }
+
+    /// Ends the call with an error; its origin is not looked at.
+    public func fail(_ error: GRPCError) { self.call.fail(error) }
+
+    /// Has `body` called on the event loop if the call is over before it is answered.
+    public func onCancel(_ body: @escaping @Sendable () -> Void) { self.call.onCancel(body) }
+}
+
+/// A call of a server's connection, as other threads hold it.
+package struct ServerCallReference: Sendable {
+    let handler: NIOLoopBound<ServerHandler>
+    let loop: any EventLoop
+    let key: StreamKey
+
+    // For the event loop only.
+
+    /// Whether somebody still waits for the answer.
+    package var isOpen: Bool { self.handler.value.call(self.key)?.isAnswered == false }
+    package var peer: String { self.handler.value.peer }
+
+    // For any thread.
+
+    package func succeed(_ response: ByteBuffer, trailers: GRPCMetadata = []) {
         // On the loop no closure need be made, which a busy server would notice.
-        guard self.call.loop.inEventLoop else {
-            self.call.withCall { $0.answer($1, with: response, trailers: trailers) }
+        guard self.loop.inEventLoop else {
+            self.withCall { $0.answer($1, with: response, trailers: trailers) }
             return
         }
-        let handler = self.call.handler.value
-        if let call = handler.call(self.call.key) {
+        let handler = self.handler.value
+        if let call = handler.call(self.key) {
             handler.answer(call, with: response, trailers: trailers)
         }
     }
 
-    /// Ends the call with an error; its origin is not looked at.
-    public func fail(_ error: GRPCError) {
-        self.call.withCall { $0.end($1, error) }
+    package func fail(_ error: GRPCError) {
+        self.withCall { $0.end($1, error) }
     }
 
-    /// Has `body` called on the event loop if the call is over before it is answered.
-    public func onCancel(_ body: @escaping @Sendable () -> Void) {
-        self.call.withCall { _, call in
+    package func onCancel(_ body: @escaping @Sendable () -> Void) {
+        self.withCall { _, call in
             call.onCancel = body
         } orElse: {
             body()
         }
     }
-}
-
-/// A call of a server's connection, as other threads hold it.
-struct ServerCallReference: Sendable {
-    let handler: NIOLoopBound<ServerHandler>
-    let loop: any EventLoop
-    let key: StreamKey
 
     /// Runs `body` on the event loop, at once when already there, if the call is still open.
     func withCall(

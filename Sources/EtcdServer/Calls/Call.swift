@@ -5,45 +5,50 @@ import NIOCore
 typealias CallContext = GRPCCallContext
 
 /// A call with one answer, from its admission until the member replies, whatever port it came by.
+///
+/// It is copied several times on its way, so it keeps of its context only what costs no reference.
 struct Call {
     /// Its method's place in `Method.all`.
     let method: Int
     /// When it came, on the member's clock.
     let began: Int64
+    let deadline: NIODeadline
+    let demandsLeader: Bool
     let way: CallWay
 }
 
 /// The way back of a call with one answer.
 enum CallWay {
     /// Stands for itself, because a box would cost every gRPC call an allocation.
-    case grpc(GRPCResponder)
+    case grpc(ServerCallReference)
     case other(any CallOutlet)
 
-    var context: CallContext {
+    /// The caller's address.
+    var peer: String {
         switch self {
-        case .grpc(let responder): responder.context
-        case .other(let outlet): outlet.context
+        case .grpc(let call): call.peer
+        case .other(let outlet): outlet.context.peer
         }
     }
 
     /// Whether somebody still waits for the answer.
     var isOpen: Bool {
         switch self {
-        case .grpc(let responder): responder.isOpen
+        case .grpc(let call): call.isOpen
         case .other(let outlet): outlet.isOpen
         }
     }
 
     func succeed(_ answer: ByteBuffer) {
         switch self {
-        case .grpc(let responder): responder.succeed(answer)
+        case .grpc(let call): call.succeed(answer)
         case .other(let outlet): outlet.finish(.success(answer))
         }
     }
 
     func fail(_ error: GRPCError) {
         switch self {
-        case .grpc(let responder): responder.fail(error)
+        case .grpc(let call): call.fail(error)
         case .other(let outlet): outlet.finish(.failure(error))
         }
     }
@@ -51,9 +56,9 @@ enum CallWay {
     /// Has `body` called if the caller leaves, or its time is over, before it has its answer.
     func onCancel(on loop: any EventLoop, _ body: @escaping () -> Void) {
         switch self {
-        case .grpc(let responder):
+        case .grpc(let call):
             let bound = NIOLoopBound(body, eventLoop: loop)
-            responder.onCancel { bound.value() }
+            call.onCancel { bound.value() }
         case .other(let outlet): outlet.onCancel(body)
         }
     }

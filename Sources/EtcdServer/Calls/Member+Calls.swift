@@ -9,14 +9,20 @@ import ReplicaCore
 /// A call with one answer makes no task and crosses no thread: it is decoded, noted by the core, and
 /// answered in the turn in which the core has its answer.
 extension Member {
-    func call(_ method: Method, _ request: ByteBuffer, _ way: CallWay) {
+    func call(_ method: Method, _ request: ByteBuffer, _ context: CallContext, _ way: CallWay) {
         guard case .unary(let serve) = method.serving else {
             preconditionFailure("\(method.shape.name) is a stream")
         }
         self.beginTurn()
         self.counts.methods[method.number].started &+= 1
         self.countReceived(request, method.number)
-        let call = Call(method: method.number, began: self.now, way: way)
+        let call = Call(
+            method: method.number,
+            began: self.now,
+            deadline: context.deadline ?? .distantFuture,
+            demandsLeader: context.metadata.demandsLeader,
+            way: way
+        )
         do throws(GRPCError) {
             try serve(self, request, call)
         } catch {
@@ -31,7 +37,10 @@ extension Member {
         self.beginTurn()
         let stream = CountedStream(self, method, outlet)
         do throws(GRPCError) {
-            try self.admit(outlet.context.metadata, servesLearner: servesLearner)
+            try self.admit(
+                demandsLeader: outlet.context.metadata.demandsLeader,
+                servesLearner: servesLearner
+            )
             stream.handler = make(self, stream)
         } catch {
             outlet.fail(error)
@@ -42,11 +51,9 @@ extension Member {
     /// Refuses what this member does not take as it stands, in etcd's order.
     ///
     /// Alarms and limits are the core's to judge, which knows what a request costs.
-    func admit(_ metadata: GRPCMetadata, servesLearner: Bool) throws(GRPCError) {
+    func admit(demandsLeader: Bool, servesLearner: Bool) throws(GRPCError) {
         if self.core.isLearner, !servesLearner { throw self.status(.notSupportedForLearner) }
-        // Many calls come without metadata.
-        guard !metadata.isEmpty, self.core.leader == 0, metadata.demandsLeader else { return }
-        throw self.status(.noLeader)
+        if demandsLeader, self.core.leader == 0 { throw self.status(.noLeader) }
     }
 
     /// Has the core answer a call; `forwarded` is what to send to the leader if only it can.
@@ -90,7 +97,7 @@ extension Member {
 
     private func noteEnd(of call: Call, _ code: GRPCStatusCode) {
         self.countEnd(
-            call.way.isOpen ? code : call.way.context.abandonment,
+            call.way.isOpen ? code : call.abandonment,
             call.method,
             began: call.began
         )
@@ -104,21 +111,20 @@ extension Member {
             self.slowCalls.untold += 1
             return
         }
-        let context = call.way.context
         self.logger.warn(
             "request stats",
             .text("time spent", "\(took / 1_000_000)ms"),
-            .text("remote", context.peer),
-            .text("response type", context.path),
+            .text("remote", call.way.peer),
+            .text("response type", Method.all[call.method].shape.path),
             .number("slow calls since the last line", self.slowCalls.untold)
         )
         self.slowCalls = (toldAt: self.now, untold: 0)
     }
 }
 
-extension CallContext {
+extension Call {
     /// Why a caller did not wait for its answer.
     fileprivate var abandonment: GRPCStatusCode {
-        self.deadline.map { $0 <= .now() } == true ? .deadlineExceeded : .cancelled
+        self.deadline <= .now() ? .deadlineExceeded : .cancelled
     }
 }

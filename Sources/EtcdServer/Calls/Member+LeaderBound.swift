@@ -35,5 +35,5 @@ extension Member {
 }
 
 extension GRPCMetadata {
-    var demandsLeader: Bool { self.first("hasleader") == "true" }
+    var demandsLeader: Bool { !self.isEmpty && self.first("hasleader") == "true" }
 }

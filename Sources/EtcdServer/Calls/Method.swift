@@ -46,7 +46,10 @@ extension Method.Serving {
     ) -> Self {
         .unary { (member, bytes, call) throws(GRPCError) in
             let request: Request = try bytes.message()
-            try member.admit(call.way.context.metadata, servesLearner: servesLearner(request))
+            try member.admit(
+                demandsLeader: call.demandsLeader,
+                servesLearner: servesLearner(request)
+            )
             body(member, request, call)
         }
     }

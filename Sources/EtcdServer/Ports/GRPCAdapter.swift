@@ -8,7 +8,7 @@ enum GRPCAdapter {
         Method.all.map { method in
             guard case .stream = method.serving else {
                 return .deferredUnary(method.shape.path) { request, responder in
-                    member.value.call(method, request, .grpc(responder))
+                    member.value.call(method, request, responder.context, .grpc(responder.call))
                 }
             }
             return .stream(method.shape.path) { member.value.open(method, $0) }

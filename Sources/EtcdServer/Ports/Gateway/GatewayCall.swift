@@ -46,7 +46,7 @@ final class GatewayCall: HTTPReader, CallOutlet {
         guard self.isOpen else { return }
         do throws(GRPCError) {
             let request = try self.gateway.request(try self.takeText(), self.route.request)
-            self.gateway.member.call(self.method, request, .other(self))
+            self.gateway.member.call(self.method, request, self.context, .other(self))
         } catch {
             self.finish(.failure(error))
         }
