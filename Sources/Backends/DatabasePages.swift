@@ -74,7 +74,9 @@ final class DatabasePages {
             let root = try Self.words(19, of: descriptor, at: number * pageBytes)
             if number == 0 { pageBytes = Int(root[5] & 0xFFFF_FFFF) }
             guard root[1] >> 16 & UInt64(Kind.all) == UInt64(Kind.root),
-                root[2] == 1 << 32 | 0xBEEF_C0DE, (512...65_536).contains(pageBytes)
+                root[2] == 1 << 32 | 0xBEEF_C0DE, (512...65_536).contains(pageBytes),
+                // LMDB takes the size of pages from the newer one.
+                root[5] & 0xFFFF_FFFF == pageBytes
             else { throw .damaged(page: UInt64(number)) }
             roots.append(root)
         }

@@ -304,6 +304,23 @@ private func smallMap(_ bytes: Int) -> LMDBOptions {
         #expect(refused > 30)
     }
 
+    @Test func `is refused when its roots differ about the size of pages`() throws {
+        for commits in 1...2 {
+            var subject = try LMDBStore()
+            for number in 1...commits {
+                subject.store.put(.key, revision(number), [1])
+                subject.seal()
+                try subject.commit()
+            }
+            var damaged = try Files.read(subject.path)
+            damaged[4096 + 42] = 0x20
+            let directory = try TemporaryDirectory()
+            let path = "\(directory.path)/db"
+            try Files.writeAtomically(damaged, to: path, mode: 0o600)
+            #expect(throws: LMDBError.self) { try LMDBDatabase.open(path) }
+        }
+    }
+
     @Test func `is made when there is none, and inspecting it is fine`() throws {
         let directory = try TemporaryDirectory()
         let path = "\(directory.path)/db"
