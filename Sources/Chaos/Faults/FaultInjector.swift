@@ -186,7 +186,8 @@ package actor FaultInjector {
 
     private func wait(for id: Int, while isBusy: (ActiveFault) -> Bool) async {
         while let fault = self.fault(id), isBusy(fault) {
-            try? await Task.sleep(for: .milliseconds(2))
+            // In a task of its own: an expiry that was cancelled would not sleep, but spin.
+            await Task { try? await Task.sleep(for: .milliseconds(2)) }.value
         }
     }
 

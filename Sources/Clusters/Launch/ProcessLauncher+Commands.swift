@@ -124,8 +124,7 @@ extension ProcessLauncher {
 
     /// Waits until the end of that process has also been entered here.
     private func untilForgotten(_ name: String, _ child: ChildProcess) async {
-        while self.members[name]?.child === child {
-            await Task.yield()
-        }
+        guard let managed = self.members[name], managed.child === child else { return }
+        await managed.watching?.value
     }
 }

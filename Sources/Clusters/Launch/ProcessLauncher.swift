@@ -17,6 +17,8 @@ package actor ProcessLauncher {
         var isHeld = false
         /// The execution under way, which every other command waits for.
         var launching: Task<Void, any Error>?
+        /// The wait for the end of `child`, which enters that end here.
+        var watching: Task<Void, Never>?
         /// The wait for `RestartSec=` under way.
         var restarting: Task<Void, Never>?
         /// When it was started lately, for the start limit; monotonic nanoseconds.
@@ -176,7 +178,7 @@ extension ProcessLauncher {
         self.members[name]?.child = child
         self.tell(.started, name)
         if managed.service.unit.type != .notify { self.becomeReady(name) }
-        Task {
+        self.members[name]?.watching = Task {
             let exit = await child.wait()
             self.ended(name, child, exit)
         }
