@@ -51,6 +51,7 @@ package struct StreamEncoder {
     private func continues(_ message: Message) -> Bool {
         self.index == message.index && self.term == message.logTerm
             && message.logTerm == message.term
+            && UInt64(message.entries.count) <= .max - message.index
     }
 
     private mutating func writeMessage(_ message: Message, into buffer: inout ByteBuffer) {

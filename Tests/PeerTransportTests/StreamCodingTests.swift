@@ -88,6 +88,15 @@ struct StreamCodingTests {
     }
 
     @Test
+    func `an append that goes past the last index is written in full`() throws {
+        let messages = [
+            Self.append(index: .max),
+            Self.append(index: .max, entries: [Entry(term: 5, index: 0, data: [0xaa])]),
+        ]
+        #expect(try Self.decode(.append, [Self.encode(.append, messages)]) == messages)
+    }
+
+    @Test
     func `appends that continue in their term leave out what the reader can tell`() throws {
         let first = Self.append(
             term: 5,
