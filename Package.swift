@@ -131,7 +131,7 @@ let package = Package(
         // Edges: the only targets that touch the operating system or the network.
         edge("Platform", ["Basics", "CGcrypt", "CPlatform", "CSystemd"]),
         edge("Backends", ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage"]),
-        edge("Listening", nio),
+        edge("Listening", ["Basics"] + nio),
         edge("PeerTransport", ["Basics", "Listening", "Raft", nioHTTP] + nio),
         edge("GRPCTransport", ["Basics", "CNGHTTP2"] + nio),
         edge("EtcdClient", ["Basics", "EtcdAPI", "GRPCTransport"] + nio),
@@ -158,7 +158,8 @@ let package = Package(
         .executableTarget(
             name: "tern",
             dependencies: [
-                "Basics", "Chaos", "Checkers", "Clusters", "Faults", "Histories", "Lab", "Platform",
+                "Basics", "Chaos", "Basics", "Checkers", "Clusters", "Faults", "Histories", "Lab",
+                "Platform",
                 "Reports", "Simulator", "Verdicts", arguments,
             ],
             path: "Sources/tern",
@@ -189,7 +190,7 @@ let package = Package(
 
         .executableTarget(
             name: "tern-bench-peers",
-            dependencies: ["PeerTransport", "Raft"] + nio,
+            dependencies: ["Basics", "PeerTransport", "Raft"] + nio,
             path: "Benchmarks/Peers",
             swiftSettings: strict
         ),

@@ -140,7 +140,7 @@ extension Ear {
                 decodingJSON: random.damaged(Array(#"{"revision":12}"#.utf8))
             )
             let text = random.damaged("http://127.0.0.1:2380")
-            _ = try? PeerURL(text)
+            _ = try? MemberURL(peer: text)
             _ = try? PeerURLs.check([text])
             _ = ServerVersion(random.damaged("3.6.14"))
             _ = ClusterVersion(random.damaged("3.6.14"))

@@ -1,3 +1,4 @@
+import Basics
 import Glibc
 import NIOCore
 import NIOPosix
@@ -56,13 +57,13 @@ enum PeerBench {
 
     static func run(batch: Int, rounds: Int) async throws {
         let groups = (0..<2).map { _ in MultiThreadedEventLoopGroup(numberOfThreads: 1) }
-        let any = try PeerURL("http://127.0.0.1:0")
+        let any = try MemberURL(peer: "http://127.0.0.1:0")
         var listeners: [PeerListener] = []
         for group in groups {
             listeners.append(try await PeerListener.bind([any], on: group.next()).get())
         }
         let urls = try listeners.map {
-            try PeerURL("http://127.0.0.1:\($0.addresses.first?.port ?? 0)")
+            try MemberURL(peer: "http://127.0.0.1:\($0.addresses.first?.port ?? 0)")
         }
         var members: [Bound] = []
         for place in 0..<2 {
@@ -115,7 +116,7 @@ enum PeerBench {
         _ loop: any EventLoop,
         _ listener: PeerListener,
         _ other: Peer,
-        _ url: PeerURL,
+        _ url: MemberURL,
         _ batch: Int
     ) async throws -> Bound {
         try await loop.submit {

@@ -1,3 +1,4 @@
+import Basics
 import GRPCTransport
 import NIOCore
 import NIOPosix
@@ -33,10 +34,9 @@ struct Connections: Sendable {
     }
 
     static func address(_ endpoint: String) throws -> (String, Int) {
-        let parts = endpoint.split(separator: ":")
-        guard parts.count == 2, let port = Int(parts[1]) else {
+        guard let address = try? MemberURL.split(endpoint[...]) else {
             throw BenchError("\(endpoint) is no host:port")
         }
-        return (String(parts[0]), port)
+        return address
     }
 }

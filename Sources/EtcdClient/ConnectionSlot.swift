@@ -110,17 +110,23 @@ final class ConnectionSlot: Sendable {
         }
     }
 
+    private func connect() async throws(GRPCError) -> GRPCConnection {
+        let (endpoint, group, options) = (self.endpoint, self.group, self.options)
+        if let path = endpoint.path {
+            return try await .connect(path: path, group: group, options: options)
+        }
+        return try await .connect(
+            host: endpoint.host,
+            port: endpoint.port,
+            group: group,
+            options: options
+        )
+    }
+
     private func attempt() async {
         let result: Result<GRPCConnection, GRPCError>
         do throws(GRPCError) {
-            result = .success(
-                try await GRPCConnection.connect(
-                    host: self.endpoint.host,
-                    port: self.endpoint.port,
-                    group: self.group,
-                    options: self.options
-                )
-            )
+            result = .success(try await self.connect())
         } catch {
             result = .failure(error)
         }

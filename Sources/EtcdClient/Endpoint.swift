@@ -1,9 +1,13 @@
+import Basics
+
 /// Where a member listens for clients.
 public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
-    /// A name or an IP address; an IPv6 address without its brackets.
+    /// A name or an IP address; an IPv6 address without its brackets; empty for a Unix socket.
     public var host: String
-    /// The TCP port.
+    /// The TCP port; 0 for a Unix socket.
     public var port: Int
+    /// The file of a Unix socket; nil for a TCP port.
+    public var path: String?
 
     /// Makes an endpoint of its parts.
     public init(host: String, port: Int) {
@@ -11,59 +15,28 @@ public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
         self.port = port
     }
 
-    /// Reads `http://host:port` or `host:port`; the port is 2379 when there is none.
+    /// Reads `http://host:port`, `host:port` or `unix://path`; the port is 2379 when there is none.
     ///
     /// - Throws: `EndpointError`, which says what is wrong with the text.
     public init(parsing text: String) throws(EndpointError) {
-        var rest = text[...]
-        if rest.hasPrefix("http://") {
-            rest = rest.dropFirst("http://".count)
-        } else if text.contains("://") {
-            throw EndpointError(text: text, problem: "only http:// is supported")
-        }
-        if rest.hasSuffix("/") { rest.removeLast() }
-        let (host, port) = try Self.split(rest, of: text)
-        guard !host.isEmpty, !host.contains("/") else {
-            throw EndpointError(text: text, problem: "expected http://HOST:PORT")
-        }
-        self.host = String(host)
-        guard let port else {
-            self.port = 2379
-            return
-        }
-        guard let number = Int(port), (1...65_535).contains(number) else {
-            throw EndpointError(text: text, problem: "the port must be a number from 1 to 65535")
-        }
-        self.port = number
-    }
-
-    private static func split(
-        _ rest: Substring,
-        of text: String
-    ) throws(EndpointError) -> (host: Substring, port: Substring?) {
-        if rest.hasPrefix("[") {
-            guard let close = rest.firstIndex(of: "]") else {
-                throw EndpointError(text: text, problem: "the bracket of the address is not closed")
-            }
-            let host = rest[rest.index(after: rest.startIndex)..<close]
-            let after = rest[rest.index(after: close)...]
-            guard after.isEmpty || after.hasPrefix(":") else {
-                throw EndpointError(text: text, problem: "expected a colon and a port after ]")
-            }
-            return (host, after.isEmpty ? nil : after.dropFirst())
-        }
-        let parts = rest.split(separator: ":", omittingEmptySubsequences: false)
-        switch parts.count {
-        case 1: return (parts[0], nil)
-        case 2: return (parts[0], parts[1])
-        default: throw EndpointError(text: text, problem: "an IPv6 address belongs in brackets")
+        do throws(MemberURL.Flaw) {
+            let whole = text.contains("://") ? text : "http://\(text)"
+            let url = try MemberURL(parsing: whole, defaultPort: 2379)
+            guard !url.isSecure else { throw .scheme }
+            guard url.isUnix || url.isBare && !url.host.isEmpty else { throw .more }
+            guard url.isUnix || url.port > 0 else { throw .port }
+            self.host = url.host
+            self.port = url.port
+            self.path = url.isUnix ? url.path : nil
+        } catch {
+            let problem = error == .scheme ? "only http:// and unix:// are supported" : "\(error)"
+            throw EndpointError(text: text, problem: problem)
         }
     }
 
-    /// `http://host:port`.
+    /// `http://host:port` or `unix://path`.
     public var description: String {
-        self.host.contains(":")
-            ? "http://[\(self.host)]:\(self.port)" : "http://\(self.host):\(self.port)"
+        self.path.map { "unix://\($0)" } ?? MemberURL(.http, self.host, self.port).text
     }
 }
 

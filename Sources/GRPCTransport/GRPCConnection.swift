@@ -1,8 +1,9 @@
+import Basics
 public import NIOCore
 import NIOPosix
 import Synchronization
 
-/// One TCP connection to a gRPC server; it never reconnects by itself.
+/// One connection to a gRPC server; it never reconnects by itself.
 ///
 /// Calls from any task or thread share it. After the connection is lost, or the server said
 /// GOAWAY, `isActive` is false and every new call fails at once.
@@ -12,7 +13,7 @@ public final class GRPCConnection: Sendable {
     private let activity: ConnectionActivity
     private let options: GRPCClientOptions
 
-    /// "host:port", as errors name it.
+    /// "host:port" or a socket's path, as errors name it.
     public let endpoint: String
 
     private init(
@@ -50,9 +51,35 @@ public final class GRPCConnection: Sendable {
         group: any EventLoopGroup,
         options: GRPCClientOptions = GRPCClientOptions()
     ) async throws(GRPCError) -> GRPCConnection {
-        let endpoint = host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+        try await Self.connect(MemberURL.authority(host, port), group, options) {
+            $0.connect(host: host, port: port)
+        }
+    }
+
+    /// Connects to the file of a Unix socket, and waits for the server's SETTINGS.
+    public static func connect(
+        path: String,
+        group: any EventLoopGroup,
+        options: GRPCClientOptions = GRPCClientOptions()
+    ) async throws(GRPCError) -> GRPCConnection {
+        var options = options
+        options.authority = options.authority ?? "localhost"
+        options.localAddress = nil
+        return try await Self.connect(path, group, options) {
+            $0.connect(unixDomainSocketPath: path)
+        }
+    }
+
+    private typealias Dial = (ClientBootstrap) -> EventLoopFuture<any Channel>
+
+    private static func connect(
+        _ endpoint: String,
+        _ group: any EventLoopGroup,
+        _ options: GRPCClientOptions,
+        _ dial: Dial
+    ) async throws(GRPCError) -> GRPCConnection {
         do {
-            return try await Self.open(host, port, endpoint, group.next(), options)
+            return try await Self.open(dial, endpoint, group.next(), options)
         } catch {
             throw GRPCError(
                 code: .unavailable,
@@ -63,8 +90,7 @@ public final class GRPCConnection: Sendable {
     }
 
     private static func open(
-        _ host: String,
-        _ port: Int,
+        _ dial: Dial,
         _ endpoint: String,
         _ loop: any EventLoop,
         _ options: GRPCClientOptions
@@ -88,7 +114,7 @@ public final class GRPCConnection: Sendable {
         }
         let channel: any Channel
         do {
-            channel = try await bootstrap.connect(host: host, port: port).get()
+            channel = try await dial(bootstrap).get()
         } catch {
             ready.fail(error)
             throw error

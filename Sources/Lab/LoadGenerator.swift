@@ -1,3 +1,4 @@
+import Basics
 import Clusters
 import EtcdClient
 import NIOCore

@@ -1,14 +1,21 @@
+package import Basics
 import Glibc
 package import NIOCore
 package import NIOPosix
 
 extension ServerBootstrap {
-    /// Binds a port on an address of this machine, as etcd reads the host of a listening URL.
+    /// Binds a port on an address of this machine, or a Unix socket, as etcd reads a listening URL.
     ///
     /// `0.0.0.0`, `::` and no host at all stand for every address of both families, so that whoever
     /// resolves a name to IPv6 is served as well; `localhost` is 127.0.0.1.
-    package func bind(listeningOn host: String, port: Int) -> EventLoopFuture<any Channel> {
-        guard ["", "0.0.0.0", "::"].contains(host) else {
+    /// A socket's file goes when the channel is closed.
+    package func bind(listeningOn url: MemberURL) -> EventLoopFuture<any Channel> {
+        guard !url.isUnix else {
+            SocketFile.removeIfStale(url.path)
+            return self.bind(unixDomainSocketPath: url.path)
+        }
+        let (host, port) = (url.host, url.port)
+        guard host.isEmpty || url.isWildcard else {
             return self.bind(host: host == "localhost" ? "127.0.0.1" : host, port: port)
         }
         guard Self.hasIPv6 else { return self.bind(host: "0.0.0.0", port: port) }

@@ -1,3 +1,4 @@
+import Basics
 import NIOCore
 import NIOHTTP1
 import NIOPosix
@@ -30,12 +31,12 @@ enum PeerChannels {
     ///   - handler: What speaks HTTP.
     /// - Returns: The connection, or what the system said.
     static func connect(
-        _ url: PeerURL,
+        _ url: MemberURL,
         timeout: TimeAmount,
         on loop: any EventLoop,
         handler: some ChannelInboundHandler
     ) -> EventLoopFuture<any Channel> {
-        guard url.scheme == .http else {
+        guard !url.isSecure else {
             return loop.makeFailedFuture(
                 PeerTransportError(operation: "dialling \(url)", reason: "TLS is not supported yet")
             )
@@ -56,7 +57,9 @@ enum PeerChannels {
                     )
                 }
             }
-        guard let address = url.literalAddress else {
+        guard !url.isUnix else { return bootstrap.connect(unixDomainSocketPath: url.path) }
+        // Names are looked up each time they are dialled.
+        guard let address = try? SocketAddress(ipAddress: url.host, port: url.port) else {
             return bootstrap.connect(host: url.host, port: url.port)
         }
         return bootstrap.connect(to: address)

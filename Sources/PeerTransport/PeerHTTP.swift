@@ -1,3 +1,4 @@
+package import Basics
 package import Listening
 package import NIOCore
 import NIOHTTP1
@@ -20,7 +21,7 @@ package enum PeerHTTP {
     ///   - loop: The loop that carries the connection.
     /// - Returns: The answer, whatever its status, or `PeerTransportError`.
     package static func get(
-        _ url: PeerURL,
+        _ url: MemberURL,
         path: String,
         body: [UInt8] = [],
         timeout: TimeAmount,
@@ -42,7 +43,7 @@ package enum PeerHTTP {
     ///   - loop: The loop that carries the connection.
     /// - Returns: The answer, whatever its status, or `PeerTransportError`.
     package static func post(
-        _ url: PeerURL,
+        _ url: MemberURL,
         path: String,
         body: [UInt8],
         contentType: String = "application/protobuf",
@@ -64,9 +65,9 @@ package enum PeerHTTP {
     ///   - ask: Asks one.
     /// - Returns: The first answer, or the last error.
     package static func first(
-        of urls: [PeerURL],
+        of urls: [MemberURL],
         on loop: any EventLoop,
-        _ ask: @escaping @Sendable (PeerURL) -> EventLoopFuture<HTTPResponse>
+        _ ask: @escaping @Sendable (MemberURL) -> EventLoopFuture<HTTPResponse>
     ) -> EventLoopFuture<HTTPResponse> {
         guard let url = urls.first else {
             let error = PeerTransportError(operation: "asking a peer", reason: "no URL is known")
@@ -80,7 +81,7 @@ package enum PeerHTTP {
     }
 
     private static func ask(
-        _ url: PeerURL,
+        _ url: MemberURL,
         _ head: HTTPRequestHead,
         body: [UInt8],
         _ timeout: TimeAmount,

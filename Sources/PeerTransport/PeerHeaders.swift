@@ -1,3 +1,4 @@
+import Basics
 import NIOHTTP1
 
 enum PeerHeaders {
@@ -8,7 +9,7 @@ enum PeerHeaders {
     static let minClusterVersion = "X-Min-Cluster-Version"
     static let urls = "X-PeerURLs"
 
-    static func request(to url: PeerURL, _ options: PeerOptions) -> HTTPHeaders {
+    static func request(to url: MemberURL, _ options: PeerOptions) -> HTTPHeaders {
         var headers = HTTPHeaders()
         headers.add(name: "Host", value: url.authority)
         headers.add(name: Self.from, value: MemberID.text(options.localID))
@@ -41,9 +42,9 @@ enum PeerHeaders {
     }
 
     /// Where the sender of a request listens, as far as it says so in a form that can be dialled.
-    static func senderURLs(_ headers: HTTPHeaders) -> [PeerURL] {
+    static func senderURLs(_ headers: HTTPHeaders) -> [MemberURL] {
         (headers.first(name: Self.urls) ?? "").split(separator: ",").compactMap {
-            try? PeerURL(String($0))
+            try? MemberURL(peer: String($0))
         }
     }
 }

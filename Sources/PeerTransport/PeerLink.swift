@@ -1,3 +1,4 @@
+import Basics
 import Listening
 import NIOCore
 import Raft
@@ -5,7 +6,7 @@ import Raft
 final class PeerLink {
     let id: UInt64
     let transport: PeerTransport
-    private var urls: [PeerURL]
+    private var urls: [MemberURL]
     /// Which URL is in favour; the next one when it failed.
     private var picked = 0
     /// The streams that the peer dialled and this member writes.
@@ -47,20 +48,20 @@ final class PeerLink {
         self.activeSince = nil
     }
 
-    func setURLs(_ urls: [PeerURL]) {
+    func setURLs(_ urls: [MemberURL]) {
         guard urls != self.urls else { return }
         self.urls = urls
         self.picked = 0
     }
 
     /// All of them in the order in which they are to be tried.
-    var urlsInTurn: [PeerURL] { Array(self.urls[self.picked...] + self.urls[..<self.picked]) }
+    var urlsInTurn: [MemberURL] { Array(self.urls[self.picked...] + self.urls[..<self.picked]) }
 
     /// The URL to try now; nil while none is known.
-    var url: PeerURL? { self.urls.isEmpty ? nil : self.urls[self.picked % self.urls.count] }
+    var url: MemberURL? { self.urls.isEmpty ? nil : self.urls[self.picked % self.urls.count] }
 
     /// Turns to the next URL, unless someone else has done so.
-    func failed(_ url: PeerURL) {
+    func failed(_ url: MemberURL) {
         guard url == self.url else { return }
         self.picked = (self.picked + 1) % max(1, self.urls.count)
     }

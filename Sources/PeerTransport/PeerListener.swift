@@ -1,3 +1,4 @@
+package import Basics
 import Listening
 package import NIOCore
 import NIOPosix
@@ -24,7 +25,7 @@ package final class PeerListener: Sendable {
     ///   - loop: The loop that serves the connections; the transport's.
     /// - Returns: The listener, or `PeerTransportError` with the URL and the system's reason.
     package static func bind(
-        _ urls: [PeerURL],
+        _ urls: [MemberURL],
         on loop: any EventLoop
     ) -> EventLoopFuture<PeerListener> {
         let server = NIOLoopBoundBox<PeerTransport?>.makeBoxSendingValue(nil, eventLoop: loop)
@@ -67,11 +68,11 @@ package final class PeerListener: Sendable {
     }
 
     private static func bind(
-        _ url: PeerURL,
+        _ url: MemberURL,
         _ loop: any EventLoop,
         _ server: NIOLoopBoundBox<PeerTransport?>
     ) -> EventLoopFuture<any Channel> {
-        guard url.scheme == .http else {
+        guard !url.isSecure else {
             let reason = "TLS is not supported yet"
             return loop.makeFailedFuture(
                 PeerTransportError(operation: "listening on \(url)", reason: reason)
@@ -89,7 +90,7 @@ package final class PeerListener: Sendable {
                     try PeerChannels.accept(channel, for: transport)
                 }
             }
-        return bootstrap.bind(listeningOn: url.host, port: url.port).flatMapErrorThrowing { error in
+        return bootstrap.bind(listeningOn: url).flatMapErrorThrowing { error in
             throw PeerTransportError(operation: "listening on \(url)", cause: error)
         }
     }

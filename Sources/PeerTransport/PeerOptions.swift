@@ -1,3 +1,4 @@
+package import Basics
 package import NIOCore
 
 package struct PeerOptions: Sendable {
@@ -10,7 +11,7 @@ package struct PeerOptions: Sendable {
     package var minClusterVersion = ServerVersion(3, 0, 0)
     /// Where the others reach this member, told in every request, so that a member that does not
     /// know this one yet can answer it.
-    package var advertisedURLs: [PeerURL]
+    package var advertisedURLs: [MemberURL]
     /// How long a connection may take to come about; etcd: a second and an election timeout.
     package var dialTimeout: TimeAmount = .seconds(2)
     /// After how long without a byte a stream counts as broken.
@@ -31,7 +32,7 @@ package struct PeerOptions: Sendable {
         localID: UInt64,
         clusterID: UInt64,
         serverVersion: ServerVersion,
-        advertisedURLs: [PeerURL]
+        advertisedURLs: [MemberURL]
     ) {
         self.localID = localID
         self.clusterID = clusterID

@@ -1,12 +1,13 @@
+package import Basics
 package import NIOCore
 package import Raft
 
 package struct Peer: Hashable, Sendable {
     package var id: UInt64
     /// Where it listens for its peers; tried in turn.
-    package var urls: [PeerURL]
+    package var urls: [MemberURL]
 
-    package init(id: UInt64, urls: [PeerURL]) {
+    package init(id: UInt64, urls: [MemberURL]) {
         self.id = id
         self.urls = urls
     }
@@ -123,7 +124,7 @@ package final class PeerTransport {
 
     /// Where a member is reached that is a peer or introduced itself, the URL in favour first; nothing for
     /// anybody else.
-    package func urls(of id: UInt64) -> [PeerURL] {
+    package func urls(of id: UInt64) -> [MemberURL] {
         (self.link(id) ?? self.stranger(id))?.urlsInTurn ?? []
     }
 
@@ -203,7 +204,7 @@ package final class PeerTransport {
     private func stranger(_ id: UInt64) -> PeerLink? { self.strangers.first { $0.id == id } }
 
     /// Remembers the sender of a request who is in no configuration known here.
-    func introduce(_ id: UInt64, urls: [PeerURL]) {
+    func introduce(_ id: UInt64, urls: [MemberURL]) {
         guard id != self.options.localID, !urls.isEmpty, self.link(id) == nil else { return }
         if let known = self.stranger(id) {
             known.setURLs(urls)

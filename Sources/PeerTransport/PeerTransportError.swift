@@ -45,6 +45,7 @@ enum FailureText {
 
     /// In words that do not depend on the C library's locale.
     private static let words: [CInt: String] = [
+        2: "no such file or directory",
         13: "permission denied",
         24: "too many open files",
         32: "broken pipe",

@@ -9,7 +9,7 @@ final class Pipeline {
     private struct Connection {
         let exchange: HTTPExchange
         /// Whom it was dialled to; the peer's URLs may change meanwhile.
-        let url: PeerURL
+        let url: MemberURL
         var idleBeats = 0
     }
 
@@ -99,7 +99,7 @@ final class Pipeline {
         }
     }
 
-    private func ended(_ result: Result<HTTPResponse, PeerTransportError>, _ url: PeerURL) {
+    private func ended(_ result: Result<HTTPResponse, PeerTransportError>, _ url: MemberURL) {
         guard !self.isStopped else { return }
         switch result {
         case .success(let response) where response.status == 204:
@@ -137,7 +137,7 @@ final class Pipeline {
 
     private func dialled(
         _ exchange: HTTPExchange,
-        _ url: PeerURL,
+        _ url: MemberURL,
         _ result: Result<any Channel, any Error>
     ) {
         self.dialling -= 1

@@ -13,7 +13,7 @@ final class SnapshotSender {
     private let message: Message
     private let body: any SnapshotSource
     private let exchange: HTTPExchange
-    private let url: PeerURL?
+    private let url: MemberURL?
     /// Gives a peer up that takes nothing.
     private var watchdog: Scheduled<Void>?
     private var isSourceDone = false
@@ -60,7 +60,7 @@ final class SnapshotSender {
     /// Ends without a word to the owner.
     func stop() { self.finish() }
 
-    private func begin(_ url: PeerURL, _ channel: any Channel) {
+    private func begin(_ url: MemberURL, _ channel: any Channel) {
         guard !self.isEnded else { return self.exchange.fail("stopped") }
         channel.setOption(.socketOption(.so_keepalive), value: 1).whenFailure { _ in
             channel.close(promise: nil)

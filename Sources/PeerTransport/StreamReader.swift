@@ -1,3 +1,4 @@
+import Basics
 import NIOCore
 import NIOHTTP1
 import Raft
@@ -80,7 +81,7 @@ final class StreamReader {
             .whenFailure { self.failed(attempt, url, FailureText.describe($0)) }
     }
 
-    func request(_ url: PeerURL) -> HTTPRequestHead {
+    func request(_ url: MemberURL) -> HTTPRequestHead {
         var headers = PeerHeaders.request(to: url, self.options)
         headers.add(name: PeerHeaders.to, value: MemberID.text(self.link.id))
         let uri = "/raft/stream/\(self.kind.rawValue)/\(MemberID.text(self.options.localID))"
@@ -98,8 +99,12 @@ final class StreamReader {
 
     var answerTimeout: TimeAmount { self.options.readTimeout }
 
-    func answered(_ attempt: Int, _ url: PeerURL, _ head: HTTPResponseHead, _ channel: any Channel)
-    {
+    func answered(
+        _ attempt: Int,
+        _ url: MemberURL,
+        _ head: HTTPResponseHead,
+        _ channel: any Channel
+    ) {
         guard attempt == self.attempt, case .dialling = self.state else {
             channel.close(promise: nil)
             return
@@ -147,7 +152,7 @@ final class StreamReader {
     }
 
     /// Hears that a connection is gone, before or after it was open.
-    func closed(_ attempt: Int, _ url: PeerURL?, _ reason: String) {
+    func closed(_ attempt: Int, _ url: MemberURL?, _ reason: String) {
         guard attempt == self.attempt else { return }
         switch self.state {
         case .waiting, .stopped: return
@@ -158,7 +163,7 @@ final class StreamReader {
         }
     }
 
-    private func failed(_ attempt: Int, _ url: PeerURL?, _ reason: String) {
+    private func failed(_ attempt: Int, _ url: MemberURL?, _ reason: String) {
         guard attempt == self.attempt, case .dialling = self.state else { return }
         if let url { self.link.failed(url) }
         self.dialLater()
@@ -185,13 +190,13 @@ final class StreamReaderHandler: ChannelInboundHandler {
 
     private let reader: StreamReader
     private let attempt: Int
-    private let url: PeerURL
+    private let url: MemberURL
     private var decoder: StreamDecoder
     private var timer: Scheduled<Void>?
     private var isOpen = false
     private var reason = "closed by the peer"
 
-    init(reader: StreamReader, attempt: Int, url: PeerURL) {
+    init(reader: StreamReader, attempt: Int, url: MemberURL) {
         self.reader = reader
         self.attempt = attempt
         self.url = url

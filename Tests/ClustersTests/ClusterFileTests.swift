@@ -1,3 +1,4 @@
+import Basics
 import Clusters
 import Platform
 import TestSupport
@@ -391,15 +392,17 @@ import Testing
         ("http://a:0", "its port must be a number from 1 to 65535"),
         ("http://a:1x", "its port must be a number from 1 to 65535"),
         ("http://:1", "it must be a scheme, a host and a port, nothing more"),
-        ("http://a/b:1", "it must be a scheme, a host and a port, nothing more"),
+        ("unix://a:1", "it must begin with http:// or https://"),
+        ("http://a/b:1", "it must name a port, as in http://127.0.0.1:2379"),
+        ("http://a:1/b", "it must be a scheme, a host and a port, nothing more"),
         ("http://[x]:1", "its host is no IPv6 address"),
     ]
 
     @Test(arguments: Self.urls)
     func `a member's URL is a scheme, a host and a port`(_ text: String, _ problem: String?) throws
     {
-        do throws(MemberURL.ParseError) {
-            #expect(try MemberURL(parsing: text).description == text)
+        do throws(MemberURL.Flaw) {
+            #expect(try MemberURL(member: text).description == text)
             #expect(problem == nil)
         } catch {
             #expect(error.description == problem)

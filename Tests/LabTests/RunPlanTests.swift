@@ -1,3 +1,4 @@
+import Basics
 import Clusters
 import Lab
 import Platform

@@ -1,3 +1,4 @@
+import Basics
 import Clusters
 import Faults
 import Glibc

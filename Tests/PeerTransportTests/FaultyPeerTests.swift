@@ -25,7 +25,7 @@ struct FaultyPeerTests {
     ) async throws -> (node: PeerNode, server: RawServer) {
         let server = try await RawServer.start(self.group)
         let node = try await PeerNode.start(id: 1, tune: tune)
-        let url = try PeerURL("http://127.0.0.1:\(server.port)")
+        let url = try MemberURL(peer: "http://127.0.0.1:\(server.port)")
         try await node.on { $1.setPeers([Peer(id: 2, urls: [url])]) }
         return (node, server)
     }
@@ -176,7 +176,7 @@ struct FaultyPeerTests {
             $0.readTimeout = .milliseconds(300)
             $0.writeTimeout = .milliseconds(600)
         }
-        let nobody = try PeerURL("http://127.0.0.1:9")
+        let nobody = try MemberURL(peer: "http://127.0.0.1:9")
         try await node.on { $1.setPeers([Peer(id: 2, urls: [nobody])]) }
         let slow = try await RawConnection.connect(port: node.url.port, group: Self.group)
         try await slow.read(false)

@@ -1,3 +1,4 @@
+import Basics
 import NIOCore
 import NIOPosix
 import PeerTransport
@@ -97,7 +98,7 @@ struct LinkTests {
     func `a member that is dialled dials back without waiting for its turn`() async throws {
         let first = try await PeerNode.start(id: 1) { $0.redialInterval = .minutes(10) }
         // Nobody listens where the second is expected.
-        let url = try PeerURL("http://127.0.0.1:1")
+        let url = try MemberURL(peer: "http://127.0.0.1:1")
         try await first.on { $1.setPeers([Peer(id: 2, urls: [url])]) }
         #expect(
             try await eventually {
@@ -122,7 +123,7 @@ struct LinkTests {
     func `the next URL is tried when one fails`() async throws {
         let first = try await PeerNode.start(id: 1)
         let second = try await PeerNode.start(id: 2)
-        let nobody = try PeerURL("http://127.0.0.1:1")
+        let nobody = try MemberURL(peer: "http://127.0.0.1:1")
         let there = second.url
         try await second.knows([first])
         try await first.on { $1.setPeers([Peer(id: 2, urls: [nobody, there])]) }
@@ -246,7 +247,7 @@ struct LinkTests {
     @Test
     func `messages to a member that is not there are reported once per call`() async throws {
         let first = try await PeerNode.start(id: 1)
-        let nobody = try PeerURL("http://127.0.0.1:1")
+        let nobody = try MemberURL(peer: "http://127.0.0.1:1")
         try await first.on { $1.setPeers([Peer(id: 2, urls: [nobody])]) }
         let beat = Message(type: .heartbeat, to: 2, from: 1, term: 1)
         try await first.send([beat])

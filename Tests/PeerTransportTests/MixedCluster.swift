@@ -45,8 +45,11 @@ final class MixedCluster: Sendable {
     private init(isAlone: Bool, flags: [String]) async throws {
         self.directory = try TemporaryDirectory()
         let loop = self.group.next()
-        self.listener = try await PeerListener.bind([try PeerURL("http://127.0.0.1:0")], on: loop)
-            .get()
+        self.listener = try await PeerListener.bind(
+            [try MemberURL(peer: "http://127.0.0.1:0")],
+            on: loop
+        )
+        .get()
         let ours = self.listener.addresses.first?.port ?? 0
         self.member = .makeBoxSendingValue(nil, eventLoop: loop)
         let ports = try FreePorts.pick(2)
@@ -97,7 +100,7 @@ final class MixedCluster: Sendable {
 
     /// Asks the process who the members are, as soon as it answers.
     func members() async throws -> Members {
-        let url = try PeerURL("http://127.0.0.1:\(self.peerPort)")
+        let url = try MemberURL(peer: "http://127.0.0.1:\(self.peerPort)")
         let deadline = ContinuousClock.now + .seconds(60)
         while true {
             do {
@@ -109,7 +112,7 @@ final class MixedCluster: Sendable {
         }
     }
 
-    private func askMembers(_ url: PeerURL) async throws -> Members {
+    private func askMembers(_ url: MemberURL) async throws -> Members {
         struct Row: Decodable {
             var id: UInt64
             var peerURLs: [String]
@@ -123,7 +126,7 @@ final class MixedCluster: Sendable {
         var members = Members()
         members.clusterID = UInt64(answer.header("X-Etcd-Cluster-ID") ?? "", radix: 16) ?? 0
         for row in try JSONDecoder().decode([Row].self, from: Data(answer.body)) {
-            for text in row.peerURLs { members.ids[try PeerURL(text).port] = row.id }
+            for text in row.peerURLs { members.ids[try MemberURL(peer: text).port] = row.id }
         }
         return members
     }
@@ -139,8 +142,8 @@ final class MixedCluster: Sendable {
         guard let ours = members.ids[self.ourPort], let theirs = members.ids[self.peerPort] else {
             throw FixtureError("the process does not know both members: \(members)")
         }
-        let advertised = try PeerURL("http://127.0.0.1:\(self.ourPort)")
-        let target = try PeerURL("http://127.0.0.1:\(self.relay.port)")
+        let advertised = try MemberURL(peer: "http://127.0.0.1:\(self.ourPort)")
+        let target = try MemberURL(peer: "http://127.0.0.1:\(self.relay.port)")
         let ids = [ours, theirs].sorted()
         let listener = self.listener
         let member = self.member

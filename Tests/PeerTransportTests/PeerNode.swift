@@ -1,3 +1,4 @@
+import Basics
 import Listening
 import NIOCore
 import NIOPosix
@@ -48,14 +49,14 @@ final class Recorder: PeerTransportDelegate {
 /// A transport on a real socket and a loop of its own, with its recorder.
 final class PeerNode: Sendable {
     let id: UInt64
-    let url: PeerURL
+    let url: MemberURL
     private let group: MultiThreadedEventLoopGroup
     let loop: any EventLoop
     private let parts: NIOLoopBound<(recorder: Recorder, transport: PeerTransport)>
 
     private init(
         id: UInt64,
-        url: PeerURL,
+        url: MemberURL,
         group: MultiThreadedEventLoopGroup,
         parts: NIOLoopBound<(recorder: Recorder, transport: PeerTransport)>
     ) {
@@ -77,11 +78,11 @@ final class PeerNode: Sendable {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         let loop = group.next()
         let listener = try await PeerListener.bind(
-            [try PeerURL("http://127.0.0.1:\(port)")],
+            [try MemberURL(peer: "http://127.0.0.1:\(port)")],
             on: loop
         ).get()
         let bound = listener.addresses.first?.port ?? 0
-        let url = try PeerURL("http://127.0.0.1:\(bound)")
+        let url = try MemberURL(peer: "http://127.0.0.1:\(bound)")
         let parts = try await loop.submit {
             var options = PeerOptions(
                 localID: id,

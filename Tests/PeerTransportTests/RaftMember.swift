@@ -90,7 +90,7 @@ final class RaftMember: PeerTransportDelegate {
         let context = try? JSONDecoder().decode(Context.self, from: Data(change.context))
         guard change.nodeID != self.raft.id, !self.peers.contains(where: { $0.id == change.nodeID })
         else { return }
-        let urls = (context?.peerURLs ?? []).compactMap { try? PeerURL($0) }
+        let urls = (context?.peerURLs ?? []).compactMap { try? MemberURL(peer: $0) }
         self.peers.append(Peer(id: change.nodeID, urls: urls))
         self.transport?.setPeers(self.peers)
     }

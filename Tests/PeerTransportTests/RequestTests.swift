@@ -48,7 +48,7 @@ struct RequestTests {
         let node = try await PeerNode.start(id: self.local, cluster: self.cluster) {
             $0.readTimeout = .minutes(2)
         }
-        let nobody = try PeerURL("http://127.0.0.1:9")
+        let nobody = try MemberURL(peer: "http://127.0.0.1:9")
         try await node.on { recorder, transport in
             transport.setPeers([Peer(id: self.remote, urls: [nobody])])
             recorder.removed = [0xdead]
@@ -391,7 +391,7 @@ struct RequestTests {
         let node = try await Self.node()
         let silent = try await RawServer.start(Self.group)
         let loop = Self.group.next()
-        let deaf = try PeerURL("http://127.0.0.1:\(silent.port)")
+        let deaf = try MemberURL(peer: "http://127.0.0.1:\(silent.port)")
         let silence = await #expect(throws: PeerTransportError.self) {
             try await PeerHTTP.get(deaf, path: "/members", timeout: .milliseconds(200), on: loop)
                 .get()
@@ -427,7 +427,7 @@ struct RequestTests {
     @Test
     func `a port in use is found when it is bound`() async throws {
         let node = try await Self.node()
-        let free = try PeerURL("http://127.0.0.1:0")
+        let free = try MemberURL(peer: "http://127.0.0.1:0")
         do {
             _ = try await PeerListener.bind([free, node.url], on: Self.group.next()).get()
             Issue.record("the port was bound twice")

@@ -1,3 +1,4 @@
+import Basics
 import PeerTransport
 import Testing
 
@@ -5,9 +6,9 @@ import Testing
 struct URLTests {
     @Test
     func `a URL has a scheme, a host and a port`() throws {
-        let plain = try PeerURL("http://10.0.0.1:2380")
+        let plain = try MemberURL(peer: "http://10.0.0.1:2380")
         #expect(plain.scheme == .http && plain.host == "10.0.0.1" && plain.port == 2380)
-        let secure = try PeerURL("https://[::1]:2380/")
+        let secure = try MemberURL(peer: "https://[::1]:2380/")
         #expect(secure.scheme == .https && secure.host == "::1" && secure.port == 2380)
         #expect(secure.description == "https://[::1]:2380/")
     }
@@ -17,7 +18,7 @@ struct URLTests {
         "http://[::1]", "http://::1:2380", "http://u@h:1",
     ])
     func `what cannot be dialled is refused`(_ text: String) {
-        #expect(throws: PeerTransportError.self) { try PeerURL(text) }
+        #expect(throws: PeerTransportError.self) { try MemberURL(peer: text) }
     }
 
     @Test

@@ -1,4 +1,4 @@
-package import Clusters
+package import Basics
 
 /// Where something listens: a numeric or resolvable host, and a port.
 package struct LinkAddress: Hashable, Sendable, CustomStringConvertible {
@@ -17,7 +17,5 @@ package struct LinkAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// `127.0.0.1:2380`, or `[::1]:2380`.
-    package var description: String {
-        self.host.contains(":") ? "[\(self.host)]:\(self.port)" : "\(self.host):\(self.port)"
-    }
+    package var description: String { MemberURL.authority(self.host, self.port) }
 }

@@ -1,3 +1,4 @@
+import Basics
 package import Clusters
 
 /// One listening address of a member, and the proxy in front of it.

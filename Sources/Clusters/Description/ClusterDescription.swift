@@ -94,7 +94,7 @@ package enum ClusterDescription {
             ),
             YAMLField(
                 "scheme",
-                .choice(MemberURL.Scheme.allCases.map(\.rawValue)),
+                .choice(["http", "https"]),
                 "The scheme of all derived URLs. Default: http. With https, store.flags names the"
                     + " certificates."
             ),

@@ -1,3 +1,5 @@
+import Basics
+
 extension ClusterSpec {
     /// What cannot be true at once, seen only after everything was derived.
     func contradictions(in cluster: ResolvedCluster) -> [YAMLProblem] {

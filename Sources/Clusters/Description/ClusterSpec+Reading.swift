@@ -1,3 +1,5 @@
+import Basics
+
 extension ClusterSpec {
     /// Reads a cluster file; throws everything that is wrong in it, with its places.
     package static func load(_ path: String) throws(YAMLError) -> ClusterSpec {
@@ -163,8 +165,8 @@ extension MemberSpec {
 
     private static func url(_ value: YAMLValue?, _ problems: inout [YAMLProblem]) -> MemberURL? {
         guard let value, let text = value.string else { return nil }
-        do throws(MemberURL.ParseError) {
-            return try MemberURL(parsing: text)
+        do throws(MemberURL.Flaw) {
+            return try MemberURL(member: text)
         } catch {
             problems.append(value.problem("\"\(text)\" is no URL of a member: \(error)"))
             return nil

@@ -1,3 +1,5 @@
+package import Basics
+
 /// A cluster file as it was written: everything it says, and nothing it does not.
 ///
 /// `resolve` derives the rest. Places in the file are kept, so that what turns out contradictory

@@ -1,3 +1,5 @@
+import Basics
+
 /// Decides the four URLs of every member of a cluster.
 ///
 /// A URL that the file writes wins; then a port that it writes; then the cluster's base ports,

@@ -1,3 +1,5 @@
+import Basics
+
 extension ResolvedCluster {
     /// Throws one sentence when the lab cannot launch and watch this cluster from here.
     package func checkIsLaunchable() throws(ClustersError) {

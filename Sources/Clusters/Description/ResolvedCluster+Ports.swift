@@ -1,3 +1,4 @@
+import Basics
 import Platform
 
 /// Where a cluster's ports come from, and so what can be done when one of them is taken.

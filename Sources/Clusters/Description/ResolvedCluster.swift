@@ -1,3 +1,5 @@
+package import Basics
+
 /// A cluster in which nothing is left to derive: what is rendered, launched, recorded and printed.
 package struct ResolvedCluster: Codable, Hashable, Sendable {
     /// The cluster's name, unique among the clusters of a user.

@@ -1,3 +1,5 @@
+import Basics
+
 /// Works out which URLs others are given for this member.
 struct Advertising {
     private let values: FlagValues
@@ -47,7 +49,7 @@ struct Advertising {
             )
             return urls
         }
-        let url = MemberURL(scheme: urls[0].scheme, host: host, port: listener.port)
+        let url = MemberURL(urls[0].scheme, host, listener.port)
         self.remarks.append("--\(flag) is \(url.text), from this machine's default route")
         return [url]
     }

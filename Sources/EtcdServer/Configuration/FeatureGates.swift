@@ -1,3 +1,5 @@
+import Basics
+
 /// The features of etcd 3.6 that `--feature-gates` switches, as in "CompactHashCheck=true".
 struct FeatureGates {
     /// One feature, and the flag that switched it before there were gates.

@@ -1,3 +1,5 @@
+import Basics
+
 /// One command-line flag: its name, what it takes, its default, and what becomes of it here.
 ///
 /// The names are etcd's, so that its users, its units and its configuration files are at home. The

@@ -1,3 +1,5 @@
+import Basics
+
 /// The flags as they were given, each value still text; what was not given has its default.
 struct FlagValues: Sendable {
     private var given: [String: String] = [:]

@@ -1,3 +1,4 @@
+package import Basics
 import ReplicaCore
 
 package struct InitialCluster: Sendable, Equatable {

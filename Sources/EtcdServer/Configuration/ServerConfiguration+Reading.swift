@@ -1,3 +1,4 @@
+import Basics
 import Platform
 
 extension ServerConfiguration {
@@ -155,9 +156,8 @@ extension ServerConfiguration {
             ("initial-advertise-peer-urls", self.advertisePeerURLs),
         ]
         for (name, urls) in places {
-            guard let url = urls.first(where: { $0.scheme != "http" }) else { continue }
-            let what = url.isSecure ? "TLS" : "Unix sockets"
-            throw ProgramError("--\(name) has \(url.text), but ternd cannot serve \(what) yet")
+            guard let url = urls.first(where: \.isSecure) else { continue }
+            throw ProgramError("--\(name) has \(url.text), but ternd cannot serve TLS yet")
         }
     }
 }

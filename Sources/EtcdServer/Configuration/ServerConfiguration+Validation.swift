@@ -1,3 +1,4 @@
+import Basics
 import NIOCore
 
 extension ServerConfiguration {
@@ -20,13 +21,13 @@ extension ServerConfiguration {
     }
 
     private static func checkBinding(_ urls: [MemberURL]) throws(ProgramError) {
-        for url in urls where url.host != "localhost" && !url.isAddress {
+        for url in urls where !url.isUnix && url.host != "localhost" && !url.isAddress {
             throw ProgramError("expected IP in URL for binding (\(url.text))")
         }
     }
 
     private static func checkHosts(_ urls: [MemberURL], _ flag: String) throws(ProgramError) {
-        for url in urls where url.host.isEmpty {
+        for url in urls where !url.isUnix && url.host.isEmpty {
             let list = urls.map(\.text).joined(separator: ",")
             throw ProgramError(
                 #"--\#(flag) "\#(list)" must be "host:port" (unexpected empty host (\#(url.text)))"#
@@ -99,12 +100,12 @@ extension MemberURL {
     }
 
     /// The URL with its host's address for its name, for comparing; as written if it has none.
-    package var resolved: String {
-        if self.isAddress { return self.text }
+    var resolved: String {
+        if self.isUnix || self.isAddress { return self.text }
         guard
             let address = try? SocketAddress.makeAddressResolvingHost(self.host, port: self.port),
             let ip = address.ipAddress
         else { return self.text }
-        return "\(self.scheme)://\(ip):\(self.port)"
+        return MemberURL(self.scheme, ip, self.port).text
     }
 }

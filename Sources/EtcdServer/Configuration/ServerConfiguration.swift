@@ -1,3 +1,5 @@
+package import Basics
+
 package struct ServerConfiguration: Sendable {
     /// The version of etcd whose behaviour is shown where versions differ.
     package enum Compatibility: Sendable {

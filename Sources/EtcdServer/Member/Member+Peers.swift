@@ -11,7 +11,7 @@ extension Member: PeerTransportDelegate {
         var peers: [Peer] = []
         for member in self.core.members where member.id != self.core.id {
             do {
-                let urls = try member.peerURLs.map { try PeerURL($0) }
+                let urls = try member.peerURLs.map { try MemberURL(peer: $0) }
                 peers.append(Peer(id: member.id, urls: urls))
             } catch {
                 self.logger.warn(
@@ -111,7 +111,7 @@ extension Member: PeerTransportDelegate {
         }
     }
 
-    func urls(of id: UInt64) -> [PeerURL] { self.transport?.urls(of: id) ?? [] }
+    func urls(of id: UInt64) -> [MemberURL] { self.transport?.urls(of: id) ?? [] }
 
     func answer(_ request: PeerRequest, _ reply: PeerReply) {
         switch request.route {

@@ -1,4 +1,5 @@
 import Backends
+import Basics
 import EtcdAPI
 import NIOCore
 import PeerTransport

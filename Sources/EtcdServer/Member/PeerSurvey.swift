@@ -1,3 +1,4 @@
+import Basics
 import Listening
 import NIOCore
 import PeerTransport
@@ -6,7 +7,7 @@ import ReplicaCore
 /// What members say of their cluster to one that does not take part in it yet.
 struct PeerSurvey {
     struct Answer: Sendable {
-        let url: PeerURL
+        let url: MemberURL
         let clusterID: UInt64
         let members: [ClusterMember]
     }
@@ -17,10 +18,10 @@ struct PeerSurvey {
     ///
     /// A member that reads its data does so until it serves. One that is about to found a cluster, or
     /// none at all, refuses or closes the connection.
-    var silent: [PeerURL] = []
+    var silent: [MemberURL] = []
 
     /// Asks all of them at once, each for `timeout` at most.
-    init(_ urls: [PeerURL], timeout: TimeAmount, _ loop: any EventLoop) throws {
+    init(_ urls: [MemberURL], timeout: TimeAmount, _ loop: any EventLoop) throws {
         let asked = urls.map {
             PeerHTTP.get($0, path: "/members", timeout: timeout, on: loop)
         }
@@ -47,7 +48,7 @@ struct PeerSurvey {
 }
 
 extension PeerSurvey.Answer {
-    fileprivate init?(_ url: PeerURL, _ response: HTTPResponse) {
+    fileprivate init?(_ url: MemberURL, _ response: HTTPResponse) {
         guard let members = PeerSurvey.members(response),
             let id = response.header("X-Etcd-Cluster-ID").flatMap({ UInt64($0, radix: 16) })
         else { return nil }

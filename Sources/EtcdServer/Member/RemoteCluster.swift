@@ -1,3 +1,4 @@
+import Basics
 import Listening
 import NIOCore
 import NIOHTTP1
@@ -20,7 +21,7 @@ struct RemoteCluster {
     ) throws -> RemoteCluster {
         let own = configuration.advertisePeerURLs.map(\.text)
         let others = configuration.initialCluster.peerURLs(besides: configuration.name)
-        let urls = try others.filter { !own.contains($0) }.map { try PeerURL($0) }
+        let urls = try others.filter { !own.contains($0) }.map { try MemberURL(peer: $0) }
         let survey = try PeerSurvey(urls, timeout: .seconds(5), loop)
         guard let answer = survey.answers.first else {
             throw ProgramError(
@@ -68,7 +69,7 @@ struct RemoteCluster {
 
     /// A member must not be older than the cluster it joins.
     private static func checkVersion(
-        _ url: PeerURL,
+        _ url: MemberURL,
         _ configuration: ServerConfiguration,
         _ loop: any EventLoop
     ) throws {

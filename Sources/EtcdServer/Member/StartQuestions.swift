@@ -1,3 +1,4 @@
+import Basics
 import NIOCore
 import PeerTransport
 import Platform
@@ -27,7 +28,7 @@ struct StartQuestions {
         let own = self.configuration.advertisePeerURLs.map(\.text)
         let others = self.configuration.initialCluster.peerURLs(besides: self.configuration.name)
         let timeout = min(Self.founderPatience, self.configuration.peerTimeoutMilliseconds)
-        let urls = others.compactMap { try? PeerURL($0) }
+        let urls = others.compactMap { try? MemberURL(peer: $0) }
         let silent = try self.ask(urls, timeout) { answer in
             let known =
                 answer.members.first { $0.id == founded.nodeID }
@@ -63,7 +64,7 @@ struct StartQuestions {
     /// cluster's name.
     func mayGoOnAlone(_ own: WALMetadata, _ members: [ClusterMember]) throws {
         let others = members.filter { $0.id != own.nodeID }.flatMap(\.peerURLs)
-        var urls = others.compactMap { try? PeerURL($0) }
+        var urls = others.compactMap { try? MemberURL(peer: $0) }
         let timeout = self.configuration.peerTimeoutMilliseconds
         for attempt in 0...(Self.patience / timeout) where !urls.isEmpty {
             urls = try self.ask(urls, timeout) { answer in
@@ -89,10 +90,10 @@ struct StartQuestions {
     ///
     /// - Returns: Those who took the connection and said nothing for `timeout` milliseconds.
     private func ask(
-        _ urls: [PeerURL],
+        _ urls: [MemberURL],
         _ timeout: Int,
         _ refusal: (PeerSurvey.Answer) -> String?
-    ) throws -> [PeerURL] {
+    ) throws -> [MemberURL] {
         let survey = try PeerSurvey(urls, timeout: .milliseconds(Int64(timeout)), self.loop)
         for answer in survey.answers {
             if let sentence = refusal(answer) { throw ProgramError(sentence) }

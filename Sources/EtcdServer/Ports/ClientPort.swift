@@ -1,3 +1,4 @@
+import Basics
 import GRPCTransport
 import Glibc
 import Listening
@@ -38,14 +39,14 @@ final class ClientPort: Sendable {
         var listeners: [any Channel] = []
         for url in urls.sockets {
             do {
-                let channel = try Self.bootstrap(loop, reusesPort, served)
-                    .bind(listeningOn: url.host, port: url.port).wait()
+                let channel = try Self.bootstrap(loop, reusesPort && !url.isUnix, served)
+                    .bind(listeningOn: url).wait()
                 listeners.append(channel)
             } catch {
-                for listener in listeners { listener.close(promise: nil) }
+                ClientPort(listeners: listeners).close()
                 throw ProgramError(
-                    "listen tcp \(url.address): bind: \(Self.reason(error)); see"
-                        + " --\(flag)"
+                    "listen \(url.isUnix ? "unix" : "tcp") \(url.address): bind:"
+                        + " \(Self.reason(error)); see --\(flag)"
                 )
             }
         }
@@ -79,6 +80,11 @@ final class ClientPort: Sendable {
         for listener in self.listeners {
             listener.setOption(.autoRead, value: true).whenSuccess { listener.read() }
         }
+    }
+
+    /// Stops listening, which removes the files of Unix sockets; not for the loop's thread.
+    func close() {
+        for listener in self.listeners { try? listener.close().wait() }
     }
 
     /// The system's words, in lower case as Go prints them.
@@ -126,12 +132,5 @@ final class ClientService {
     ) {
         let grpc = self.grpc
         loop.makeFutureWithTask { await grpc.shutDown(grace: grace) }.whenComplete { _ in done() }
-    }
-}
-
-extension MemberURL {
-    /// "host:port", with brackets around IPv6.
-    var address: String {
-        self.host.contains(":") ? "[\(self.host)]:\(self.port)" : "\(self.host):\(self.port)"
     }
 }

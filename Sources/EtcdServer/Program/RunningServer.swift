@@ -1,3 +1,4 @@
+import Basics
 import GRPCTransport
 import Glibc
 import NIOCore
@@ -37,21 +38,25 @@ final class RunningServer: Sendable {
         // A start that is refused drops it otherwise, at which a debug build of NIO traps.
         defer { self.ended.succeed(0) }
         let listener = try self.bindPeerPort()
+        defer { try? listener.close().wait() }
         let port = try self.bind(
             self.configuration.listenClientURLs,
             flag: "listen-client-urls",
             self.clients
         )
+        defer { port.close() }
         let httpPort = try self.bind(
             self.configuration.listenClientHTTPURLs,
             flag: "listen-client-http-urls",
             self.httpClients
         )
+        defer { httpPort.close() }
         let probePort = try self.bind(
             self.configuration.listenMetricsURLs,
             flag: "listen-metrics-urls",
             self.probes
         )
+        defer { probePort.close() }
         let start = MemberStart(
             configuration: self.configuration,
             logger: self.logger,
@@ -90,7 +95,7 @@ final class RunningServer: Sendable {
 
     private func bindPeerPort() throws(ProgramError) -> PeerListener {
         do {
-            let urls = try self.configuration.listenPeerURLs.sockets.map { try PeerURL($0.text) }
+            let urls = self.configuration.listenPeerURLs.sockets
             return try PeerListener.bind(urls, on: self.loop).wait()
         } catch {
             throw ProgramError("\(error); see --listen-peer-urls")
@@ -172,7 +177,7 @@ final class RunningServer: Sendable {
             localID: parts.options.memberID,
             clusterID: parts.options.clusterID,
             serverVersion: version,
-            advertisedURLs: try configuration.advertisePeerURLs.map { try PeerURL($0.text) }
+            advertisedURLs: try configuration.advertisePeerURLs.map { try MemberURL(peer: $0.text) }
         )
         options.readTimeout = .nanoseconds(configuration.peerReadTimeout)
         options.writeTimeout = .nanoseconds(configuration.peerWriteTimeout)

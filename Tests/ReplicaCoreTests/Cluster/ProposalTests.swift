@@ -207,6 +207,7 @@ struct ProposalTests {
             [], [""], ["127.0.0.1:2380"], ["ftp://a:1"], ["http://a"], ["http://a:1/"],
             ["http://a:1/x"], ["http://:1"], ["http://a:"], ["http://a:x"], ["http://a:70000"],
             ["http://::1:2380"], ["http://a:1", "nonsense"], ["http://[]:1"], ["http://u@a:1"],
+            ["unix://"],
         ]
     )
     func `URLs that are none are refused`(urls: [String]) throws {
@@ -220,8 +221,10 @@ struct ProposalTests {
 
     @Test
     func `URLs are trimmed and sorted by their bytes`() throws {
-        let urls = [" http://b:1 ", "HTTPS://[::1]:2380", "http://B:1", "http://é:1"]
-        let expected = ["http://B:1", "http://b:1", "http://é:1", "https://[::1]:2380"]
+        let urls = [" http://b:1 ", "HTTPS://[::1]:2380", "http://B:1", "http://é:1", "unix:///a"]
+        let expected = [
+            "http://B:1", "http://b:1", "http://é:1", "https://[::1]:2380", "unix:///a",
+        ]
         #expect(try PeerURLs.check(urls) == expected)
     }
 

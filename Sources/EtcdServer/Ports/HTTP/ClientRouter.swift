@@ -1,3 +1,4 @@
+import Basics
 import Listening
 import NIOHTTP1
 
@@ -27,7 +28,7 @@ struct ClientRouter {
     /// (CVE-2018-5702).
     private func refusal(ofHost authority: String) -> HTTPResponse? {
         guard let hosts = self.member.configuration.hosts else { return nil }
-        let host = MemberURL.split(authority[...])?.host ?? authority
+        let host = (try? MemberURL.split(authority[...]))?.host ?? authority
         guard !hosts.contains(host) else { return nil }
         return .text(421, "the Host header \(GoValue.quoted(host)) is not in --host-whitelist")
     }

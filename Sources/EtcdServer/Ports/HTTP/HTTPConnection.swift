@@ -29,7 +29,7 @@ final class HTTPConnection: ChannelInboundHandler {
     static func serve(_ channel: any Channel, _ router: @escaping Router) throws {
         // Nothing else tells that the client of a quiet watch has vanished; the seconds are etcd's.
         try channel.syncOptions?.setOption(.socketOption(.so_keepalive), value: 1)
-        for option in [TCP_KEEPIDLE, TCP_KEEPINTVL] {
+        for option in [TCP_KEEPIDLE, TCP_KEEPINTVL] where channel.localAddress?.port != nil {
             try channel.syncOptions?.setOption(
                 .tcpOption(NIOBSDSocket.Option(rawValue: option)),
                 value: 30
