@@ -158,8 +158,7 @@ let package = Package(
         .executableTarget(
             name: "tern",
             dependencies: [
-                "Basics", "Chaos", "Basics", "Checkers", "Clusters", "Faults", "Histories", "Lab",
-                "Platform",
+                "Basics", "Chaos", "Checkers", "Clusters", "Faults", "Histories", "Lab", "Platform",
                 "Reports", "Simulator", "Verdicts", arguments,
             ],
             path: "Sources/tern",
@@ -302,7 +301,7 @@ let package = Package(
         tests(
             "LabTests",
             [
-                "Checkers", "Clusters", "Faults", "Histories", "Lab", "Platform",
+                "Basics", "Checkers", "Clusters", "Faults", "Histories", "Lab", "Platform",
                 "Reports", "Simulator", "Verdicts", "Workloads",
             ]
         ),
