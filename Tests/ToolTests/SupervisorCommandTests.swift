@@ -141,6 +141,37 @@ private struct Shell: Sendable {
         }
     }
 
+    /// Members dial each other again until they are heard: a lab that pays for each dial with a look
+    /// at all the machine's sockets falls behind them, and never catches up.
+    @Test func `Seven members start on one busy core, beside many sockets`() async throws {
+        let crowded = """
+            import os, resource, socket, struct, subprocess, sys
+            os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
+            resource.setrlimit(resource.RLIMIT_NOFILE, [resource.getrlimit(resource.RLIMIT_NOFILE)[1]] * 2)
+            listener, held = socket.create_server(("127.0.0.1", 0)), []
+            while len(held) < 3000:
+                held += [socket.create_connection(listener.getsockname()), listener.accept()[0]]
+            for end in held:  # Reset at the end, so that none of them lingers for the next tests.
+                end.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+            command = subprocess.Popen(sys.argv[1:])
+            while command.poll() is None: pass
+            sys.exit(command.returncode)
+            """
+        try await Shell.use { shell in
+            let up = try await BuiltTool.run(
+                "/usr/bin/env",
+                ["python3", "-c", crowded, try BuiltTool.path("tern")]
+                    + ["up", "--nodes", "7", "--name", "seven", "--store", "tern"],
+                environment: shell.environment,
+                directory: shell.scratch.path,
+                limit: .seconds(180)
+            )
+            try #require(up.status == 0, "\(up.errors)")
+            let status = try shell.json(await shell.tern("status", "-o", "json"))
+            #expect((status["members"] as? [Any])?.count == 7)
+        }
+    }
+
     @Test func `A shipped cluster is found by its name from any directory`() async throws {
         try await Shell.use { shell in
             let up = try await shell.tern("up", "one", "-o", "json")
