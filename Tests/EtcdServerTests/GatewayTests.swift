@@ -7,10 +7,9 @@ import Testing
     private static let put = #"{"key":"Zm9v","value":"YmFy"}"#
 
     @Test func `every path answers as Debian's etcd does`() async throws {
-        let scenes = ["kv", "http", "watch", "lease", "locks", "cluster"].map { "gateway-\($0)" }
         let result = try await BuiltTool.run(
             "\(BuiltTool.repository())/scripts/differential",
-            ["--right", try BuiltTool.path("ternd")] + scenes,
+            ["--right", try BuiltTool.path("ternd"), "gateway-*"],
             limit: .seconds(600)
         )
         #expect(result.status == 0, "\(result.output.suffix(3_000)) \(result.errors)")
@@ -56,6 +55,27 @@ import Testing
             #expect(askHTTP(port, "POST /v3/\(path)", body: endless).hasPrefix("429 "))
         }
         #expect(askHTTP(port, "POST /v3/auth/user/add").contains("Auth.UserAdd is not provided"))
+    }
+
+    @Test
+    func `a WebSocket is refused, and no wish for another protocol holds up the next request`()
+        async throws
+    {
+        let fixture = try await ternd()
+        /// Asks twice, on one connection unless the member ends it.
+        func twice(_ path: String, _ arguments: String...) async throws -> String {
+            let url = fixture.members[0].clientURL + path
+            let common = ["-s", "--max-time", "20", "-w", " %{http_code}\n", url, url]
+            return try await BuiltTool.run("/usr/bin/curl", common + arguments).output
+        }
+        let words =
+            "WebSocket is not provided by ternd; post the request, a stream answers in lines"
+        let refusal = #"{"code":12,"message":"\#(words)"} 501\#n"#
+        let refused = try await twice("/v3/watch", "-HConnection: Upgrade", "-HUpgrade: WebSocket")
+        #expect(refused == refusal + refusal)
+        // So Java's HttpClient asks by default.
+        let served = try await twice("/v3/kv/put", "--http2", "-d", Self.put)
+        #expect(served.split(separator: "\n").map { $0.suffix(3) } == ["200", "200"])
     }
 
     @Test func `a call ends at its deadline, or at once when it demands a leader`() async throws {

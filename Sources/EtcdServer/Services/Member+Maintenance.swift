@@ -26,7 +26,8 @@ extension Member {
                     .number("bytes-before", before),
                     .number("bytes-after", self.database.sizeOnDisk)
                 )
-                self.reply(to: call, with: DefragmentResponse(header: self.header))
+                // No version of etcd gives this answer a header.
+                self.reply(to: call, with: DefragmentResponse())
             }
         }
     }

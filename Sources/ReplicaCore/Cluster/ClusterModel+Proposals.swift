@@ -91,8 +91,9 @@ extension ClusterModel {
     /// - Throws: etcd's refusal.
     public func updateChange(id: UInt64, peerURLs: [String]) throws(EtcdError) -> ConfChange {
         // A member that does not exist is refused when the change is applied.
-        let isLearner = self.member(id)?.isLearner ?? false
-        _ = try Self.checked(peerURLs)
+        let known = self.member(id)
+        do { _ = try Self.checked(peerURLs) } catch { throw known == nil ? .memberNotFound : error }
+        let isLearner = known?.isLearner ?? false
         let member = ClusterMember(id: id, peerURLs: peerURLs, isLearner: isLearner)
         return ConfChange(type: .updateNode, nodeID: id, context: member.encodeJSON())
     }

@@ -37,6 +37,14 @@ final class Gateway {
         guard let (route, method) = self.routes["/v3/" + request.path.dropFirst(root.count)] else {
             return BodilessReader { reply.send(self.dialect.notFound) }
         }
+        if request.headers[canonicalForm: "Upgrade"].contains(where: {
+            $0.lowercased() == "websocket"
+        }) {
+            let words =
+                "WebSocket is not provided by ternd; post the request, a stream answers in lines"
+            let refusal = self.dialect.response(to: GRPCError(code: .unimplemented, message: words))
+            return BodilessReader { reply.send(refusal) }
+        }
         guard request.method == .POST else {
             return BodilessReader { reply.send(self.dialect.notPosted) }
         }

@@ -1,6 +1,7 @@
 import Basics
 import EtcdAPI
 import GRPCTransport
+import Listening
 import NIOCore
 
 /// A stream that came as JSON: requests are objects that follow each other, answers are lines.
@@ -44,7 +45,7 @@ final class GatewayStream: HTTPReader, StreamOutlet {
             }
             try self.gateway.check(textBytes: self.splitter.begun.count)
         } catch {
-            self.fail(error)
+            self.refuse(error)
         }
     }
 
@@ -71,8 +72,18 @@ final class GatewayStream: HTTPReader, StreamOutlet {
             }
             if !self.isOver { self.handler?.requestsEnded() }
         } catch {
-            self.fail(error)
+            self.refuse(error)
         }
+    }
+
+    /// A call of one request becomes a stream when that has been read, and is refused as any other call
+    /// until then.
+    private func refuse(_ error: GRPCError) {
+        let hasAnswers = self.reply.hasBegun || self.unwritten > 0
+        if !self.route.shape.clientStreams, !hasAnswers {
+            self.reply.send(self.gateway.dialect.response(to: error))
+        }
+        self.fail(error)
     }
 
     func pauseReading() { self.reply.pauseReading(true) }
@@ -131,6 +142,8 @@ final class GatewayStream: HTTPReader, StreamOutlet {
         guard self.unwritten == 0 else { return }
         let dialect = self.gateway.dialect
         let line = self.failure.map(dialect.line(of:)) ?? []
+        // The gateway of 3.6 names a type of content with the first line.
+        if line.isEmpty, dialect == .from36 { self.reply.begin(.empty(200)) }
         self.write(line, status: dialect.status(of: self.failure?.code ?? .ok))
         self.reply.end()
     }

@@ -15,7 +15,9 @@ final class HTTPReply {
     init(to request: HTTPRequestHead, on connection: HTTPConnection) {
         self.request = request
         self.connection = connection
-        self.keepsAlive = request.isKeepAlive
+        // NIO reads no further request behind one that asks for another protocol.
+        let asksToSwitch = request.headers.contains(name: "Upgrade") || request.method == .CONNECT
+        self.keepsAlive = request.isKeepAlive && !asksToSwitch
     }
 
     var isWritable: Bool { self.connection?.isWritable ?? false }
