@@ -1,11 +1,14 @@
-"""Differences between versions of etcd that are meant, one a row, with the version that made them.
+"""Differences that are meant, one a row, with the version of etcd that made them, or "ternd" for its own.
 
 Rows rewrite lines on both sides, and only where the two differ; the run prints which rows it needed.
 `label` and `pattern` are regular expressions: of "scene: command", and of what a line may differ in;
-`only_beside`, of a line that the believed side must have said.
+`only_beside`, of a line that the believed side must have said; `only_for`, of one of the other side.
 The witnesses are the recorded outputs of 3.5.30 and 3.6.14, which cannot be run here.
 """
 from comparison import Allowance
+
+# All that the gateway answers, but for the headers about origins.
+ANSWER = r'^(status|Content-Type:|"Not Found"|\{).*'
 
 ALLOWED = [
     Allowance(
@@ -61,7 +64,7 @@ ALLOWED = [
     ),
     Allowance(
         "3.5", "answers about alarms have a header (etcdctl 3.4 crashes without one)",
-        r"POST /v3/maintenance/alarm", r', "header": \{[^}]*\}', "",
+        r"POST /v3/maintenance/alarm", r'(, )?"header": \{[^}]*\}', "",
     ),
     Allowance(
         "3.5", "the gateway's status for FailedPrecondition is 400, no longer 412",
@@ -69,7 +72,7 @@ ALLOWED = [
     ),
     Allowance(
         "3.5", "the gateway has a path for HashKV",
-        r"POST /v3/maintenance/hashkv", r'^(status|Content-Type:|"Not Found"|\{).*', "",
+        r"POST /v3/maintenance/hashkv", ANSWER, "",
         only_beside=r"^status 404$",
     ),
     Allowance(
@@ -81,5 +84,36 @@ ALLOWED = [
         "3.6", "a status has the quota and the state of a downgrade, a hash its revision",
         r"POST /v3/maintenance/(status|hashkv)",
         r'"(dbSizeQuota|downgradeInfo|hash_revision)": [^,]*, |, "storageVersion": "[^"]*"', "",
+    ),
+    Allowance(
+        "3.5.30", "an addition wants a majority connected, no longer everybody, so that the next check is reached",
+        r"members: etcdctl member add m6 ",
+        r"(code = \w+ desc = )?etcdserver: (unhealthy cluster|Peer URLs already exists)", "<refused>",
+        only_beside="unhealthy cluster", only_for="Peer URLs already exists",
+    ),
+    Allowance(
+        "3.5", "the gateway has paths for AuthStatus and Downgrade",
+        r"POST /v3/(auth/status|maintenance/downgrade)", ANSWER, "",
+        only_beside=r"^status 404$",
+    ),
+    Allowance(
+        "ternd", "users and roles are not provided",
+        r"POST /v3/auth/", ANSWER, "",
+        only_for=r'"code": 12, .*"Auth\.\w+ is not provided by ternd"',
+    ),
+    Allowance(
+        "ternd", "users and roles are not provided",
+        r"gateway-auth: POST /v3/auth/authenticate .*root", ANSWER, "",
+        only_for="authentication is not enabled",
+    ),
+    Allowance(
+        "ternd", "a request of a stream that cannot be read is refused with 400, where etcd says 500 or nothing",
+        r"POST /v3/(watch|lease/keepalive) (notjson|\[\]|.*\"x\")", rf"{ANSWER}|^(Access-Control|no response).*", "",
+        only_for=r"^status 400$",
+    ),
+    Allowance(
+        "ternd", "WebSocket is not provided",
+        r"GET /v3/watch .*websocket", rf"{ANSWER}|^Access-Control.*", "",
+        only_beside=r"^status 101$", only_for="WebSocket is not provided by ternd",
     ),
 ]

@@ -65,11 +65,12 @@ class Side:
 
 
 class Coverage:
-    """Which flags of which command were used."""
+    """Which flags of which command were used, and which kinds of input each path of the gateway got."""
 
     def __init__(self, etcdctl):
         self.etcdctl = etcdctl
         self.used = set()
+        self.posted = {}
         self.commands, self.globals, self.shorts = {}, set(), {}
         listed = re.findall(r"^\t([a-z][a-z -]*?)\t", self.help(), re.MULTILINE)
         for command in listed:
@@ -376,7 +377,7 @@ class Verdict:
 
 @dataclasses.dataclass
 class Allowance:
-    """A difference between versions that is meant: lines it rewrites, and since when and why."""
+    """A difference that is meant: lines it rewrites, and since when and why."""
 
     since: str
     why: str
@@ -384,6 +385,7 @@ class Allowance:
     pattern: str
     replacement: str = "<allowed>"
     only_beside: str = ""
+    only_for: str = ""
 
     @property
     def reason(self):
@@ -392,8 +394,9 @@ class Allowance:
     def applied(self, scene, one, other):
         if not re.search(self.label, f"{scene}: {one[0]}"):
             return one, other
-        if not any(re.search(self.only_beside, line) for line in one):
-            return one, other
+        for wanted, text in ((self.only_beside, one), (self.only_for, other)):
+            if not any(re.search(wanted, line) for line in text):
+                return one, other
         return tuple(
             [line for line in (re.sub(self.pattern, self.replacement, line) for line in text) if line]
             for text in (one, other)

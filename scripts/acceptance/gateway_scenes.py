@@ -1,21 +1,47 @@
 """What the differential run posts to each store's JSON gateway: every path, with good, wrong and missing input.
 
 etcd 3.6 has another gateway than 3.4, so `ternd` shows itself as 3.5 unless it is given flags. Debian 13
-builds its etcd 3.5 with the gateway of 3.6: beside that one, say --right-flag=--compat-version=3.6.
+builds its etcd 3.5 with the gateway of 3.6: beside that one it shows itself as 3.6.
 """
 import base64
+import contextlib
 import hashlib
 import http.client
 import json
 import re
 import socket
 
-from cluster import eventually
+from cluster import ROOT, eventually
 from comparison import scene
 
 AS_35 = ["--compat-version=3.5"]
+# For how many seconds a stream is listened to that has nothing to say.
+SILENCE = 0.5
 HEADERS = ("Content-Type", "Access-Control-Allow-Origin", "Access-Control-Allow-Methods",
            "Access-Control-Allow-Headers")
+# RPCs of scripts/etcd.fields that etcd gives no path, and why.
+WITHOUT_PATH = {
+    r"Health\..*": "gRPC's own service; etcd's gateway does not offer it",
+    r"KV\.RangeStream": "of 3.7, whose gateway does not offer it",
+}
+
+
+def uncovered(posted):
+    """What of scripts/etcd.fields no scene has tried: RPCs, and kinds of input at their paths."""
+    found, service = [], None
+    for line in (ROOT / "scripts/etcd.fields").read_text().splitlines():
+        words = line.partition("--")[0].split()
+        if not words or words[0].startswith("#"):
+            continue
+        if not line.startswith(" "):
+            service = words[1] if words[0] == "service" else None
+        elif service and words[-2] == "at":
+            found += [f"{service}.{words[0]} with {kind} input at /v3/{path}"
+                      for path in words[-1].split(",") for kind in ("good", "wrong", "missing")
+                      if kind not in posted.get(f"/v3/{path}", ())]
+        elif service and not any(re.fullmatch(one, f"{service}.{words[0]}") for one in WITHOUT_PATH):
+            found.append(f"{service}.{words[0]}, which has no path")
+    return found
 
 
 def b64(text):
@@ -25,12 +51,12 @@ def b64(text):
 class Exchange:
     """One request, sent at once; what is read of its response is recorded."""
 
-    def __init__(self, s, path, body="", method="POST", headers=None):
-        self.s = s
+    def __init__(self, s, path, body="", method="POST", headers=None, seconds=20):
+        self.s, self.path, self.method = s, path, method
         self.sent = body if isinstance(body, str) else json.dumps(body)
         self.label = f"{method} {path} {self.sent[:200]}" + (f" {headers}" if headers else "")
         self.connection = http.client.HTTPConnection(
-            "127.0.0.1", int(s.cluster.members[0].endpoint.rpartition(":")[2]), timeout=20)
+            "127.0.0.1", int(s.cluster.members[0].endpoint.rpartition(":")[2]), timeout=seconds)
         self.connection.request(method, path, self.sent, headers or {})
         self.response = None
 
@@ -52,8 +78,16 @@ class Exchange:
         values = [parsed(text) for text in texts]
         if not quietly:
             self.s.note(self.s.masked(self.label), *said, *(json.dumps(one, sort_keys=True) for one in values))
+            self.count()
         self.values = values
         return values[-1] if values else {}
+
+    def count(self):
+        """Notes which kind of input the path has been compared with: good or wrong is what a store finds so."""
+        status = self.response.status if self.response else None
+        kind = "missing" if not self.sent else {200: "good", 400: "wrong"}.get(status)
+        if kind and self.method == "POST":
+            self.s.coverage.posted.setdefault(self.path, set()).add(kind)
 
     def close(self):
         if self.response:
@@ -76,12 +110,19 @@ def post(s, path, body="", quietly=False, **options):
         exchange.close()
 
 
-def unreadable(s, path, *bodies):
+@contextlib.contextmanager
+def masking(s, *masks):
+    """Masks that hold for some requests only."""
+    s.masks += masks
+    yield
+    del s.masks[-len(masks):]
+
+
+def unreadable(s, path, *bodies, **options):
     """Bodies that are no request. Each side says why in its own words, so only that it does is compared."""
-    s.masks.append((r'("error"|"message"): "([^"\\]|\\.)+"', r"\1: <why>"))
-    for body in bodies or ("notjson", "[]", '{"a":'):
-        post(s, path, body)
-    s.masks.pop()
+    with masking(s, (r'("error"|"message"): "([^"\\]|\\.)+"', r"\1: <why>")):
+        for body in bodies or ("notjson", "[]", '{"a":'):
+            post(s, path, body, **options)
 
 
 def await_keys(s, prefix, count):
@@ -147,6 +188,12 @@ def plain(s):
         refused = Exchange(s, "/v3/kv/range", question, method, {"Host": "evil.example"})
         s.note(refused.label, *refused.head())
         refused.close()
+    upgrade = Exchange(s, "/v3/watch", method="GET", headers={
+        "Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13",
+        "Sec-WebSocket-Key": b64("sixteen bytes ok")})
+    upgrade.read()
+    upgrade.close()
+    post(s, "kv/range", question, headers={"Connection": "Upgrade", "Upgrade": "h2c"})
 
 
 @scene("gateway-watch", own_flags=AS_35)
@@ -168,6 +215,10 @@ def watch(s):
         exchange = Exchange(s, "/v3/watch", body)
         exchange.read(lines)
         exchange.close()
+    post(s, "watch", seconds=SILENCE)
+    for body in ("notjson", {"create_request": {"start_revision": "x"}}):
+        # Whoever refuses it is waited for; a store that does not say anything, only for a while.
+        unreadable(s, "watch", body, seconds=20 if s.side.binary.endswith("ternd") else SILENCE)
 
 
 @scene("gateway-lease", own_flags=AS_35)
@@ -177,16 +228,22 @@ def lease(s):
         post(s, "lease/grant", body)
     post(s, "kv/put", {"key": b64("k"), "lease": "77"})
     for root in ("lease", "kv/lease"):
+        post(s, "lease/grant", {"TTL": 600, "ID": 79})
+        post(s, f"{root}/revoke", {"ID": "79"})
         post(s, f"{root}/timetolive", {"ID": 77, "keys": True})
         post(s, f"{root}/timetolive", {"ID": 5})
         post(s, f"{root}/revoke", {"ID": 78})
-        post(s, f"{root}/leases")
+        post(s, f"{root}/leases", {})
+        for path in ("revoke", "timetolive", "leases"):
+            post(s, f"{root}/{path}")
+            unreadable(s, f"{root}/{path}")
     post(s, "lease/keepalive", '{"ID":77}{"ID":"5"}\n{"ID":77}')
     post(s, "lease/keepalive", {})
-    for path in ("revoke", "timetolive"):
-        post(s, f"lease/{path}")
-    for path in ("grant", "revoke", "timetolive", "leases"):
-        unreadable(s, f"lease/{path}")
+    post(s, "lease/keepalive")
+    unreadable(s, "lease/keepalive", "notjson", {"ID": "x"})
+    unreadable(s, "lease/grant")
+    with masking(s, (r'"ID": "\d+"', '"ID": <drawn>')):
+        post(s, "lease/grant")
 
 
 @scene("gateway-locks", own_flags=AS_35)
@@ -234,8 +291,13 @@ def locks(s):
     for path in ("proclaim", "resign", "leader"):
         post(s, f"election/{path}")
     for path in ("lock/lock", "lock/unlock", "election/campaign", "election/proclaim", "election/leader",
-                 "election/resign"):
+                 "election/resign", "election/observe"):
         unreadable(s, path)
+    post(s, "election/observe", seconds=SILENCE)
+    # Without a name and a lease: the key is a slash and a lease that the store has drawn.
+    with masking(s, (r'"key": "L[^"]+"', '"key": <drawn>'), (r'"lease": "\d+"', '"lease": <drawn>')):
+        post(s, "lock/unlock", {"key": post(s, "lock/lock")["key"]})
+        post(s, "election/campaign")
     own = post(s, "lock/lock", {"name": b64("own")}, quietly=True)
     lease_id = int(base64.b64decode(own["key"]).split(b"/")[1], 16)
     s.note("a lock without a lease", post(s, "lease/timetolive", {"ID": lease_id}, quietly=True)["grantedTTL"])
@@ -246,32 +308,127 @@ def cluster(s):
     s.masks.append((r'"(dbSize|dbSizeInUse|raftIndex|raftAppliedIndex|version)": "[\d.]+"', r'"\1": <own>'))
     post(s, "kv/put", {"key": b64("k")})
     own = post(s, "maintenance/status")["leader"]
-    post(s, "maintenance/hashkv")
-    post(s, "maintenance/hashkv", {"revision": 9})
-    s.note("the hash of the rows", sorted(post(s, "maintenance/hash", quietly=True)))
-    post(s, "maintenance/defragment", quietly=True)
+    post(s, "maintenance/status", {})
+    for body in ("", {"revision": 2}, {"revision": 9}):
+        post(s, "maintenance/hashkv", body)
+    for body in ("", {}):
+        with masking(s, (r'"hash": \d+', '"hash": <of its own file>')):
+            post(s, "maintenance/hash", body)
+        post(s, "maintenance/defragment", body)
+    post(s, "maintenance/alarm")
     for action in ("ACTIVATE", "GET", "DEACTIVATE"):
         post(s, "maintenance/alarm", {"action": action, "memberID": own, "alarm": "NOSPACE"})
     post(s, "maintenance/transfer-leadership", {"targetID": own})
     post(s, "maintenance/transfer-leadership")
-    snapshot = Exchange(s, "/v3/maintenance/snapshot")
-    snapshot.read(quietly=True)
-    file = b"".join(base64.b64decode(line["result"].get("blob", "")) for line in snapshot.values)
-    s.note("a snapshot ends with its digest", hashlib.sha256(file[:-32]).digest() == file[-32:])
-    post(s, "cluster/member/list")
-    added = post(s, "cluster/member/add", {"peerURLs": ["http://127.0.0.1:8"], "isLearner": True}, quietly=True)
+    for body in ("", {}):
+        snapshot = Exchange(s, "/v3/maintenance/snapshot", body)
+        head = snapshot.head()
+        snapshot.read(quietly=True)
+        file = b"".join(base64.b64decode(line["result"].get("blob", "")) for line in snapshot.values)
+        s.note(snapshot.label, *head, f"it ends with its digest: {hashlib.sha256(file[:-32]).digest() == file[-32:]}")
+        snapshot.count()
+        post(s, "cluster/member/list", body)
+    peer = f"http://127.0.0.1:{s.ports[-1]}"
+    addition = Exchange(s, "/v3/cluster/member/add", {"peerURLs": [peer], "isLearner": True})
+    head = addition.head()
+    added = addition.read(quietly=True)
     s.masks.append((re.escape(added["member"]["ID"]), "<added>"))
-    s.note("the added member", json.dumps(added["member"], sort_keys=True))
+    # Members are listed by their ids, and a new one's follows from the time.
+    added["members"].sort(key=lambda member: "name" in member)
+    s.note(addition.label, *head, json.dumps(added, sort_keys=True))
+    addition.count()
     post(s, "cluster/member/promote", {"ID": added["member"]["ID"]})
     post(s, "cluster/member/remove", {"ID": added["member"]["ID"]})
     post(s, "cluster/member/update", {"ID": own, "peerURLs": [s.cluster.members[0].peer]})
     for path in ("add", "remove", "promote"):
         post(s, f"cluster/member/{path}")
     post(s, "cluster/member/update", {"ID": 1, "peerURLs": ["http://127.0.0.1:8"]})
-    post(s, "auth/authenticate", {"name": "root", "password": "x"})
     for path in ("add", "remove", "update", "list", "promote"):
         unreadable(s, f"cluster/member/{path}")
-    for path in ("alarm", "status", "defragment", "hash", "transfer-leadership"):
+    for path in ("alarm", "status", "defragment", "hash", "hashkv", "snapshot", "transfer-leadership"):
         unreadable(s, f"maintenance/{path}")
     unreadable(s, "cluster/member/remove", {"ID": -1})
     unreadable(s, "cluster/member/add", {"peerURLs": "http://127.0.0.1:8"})
+    post(s, "cluster/member/update")
+
+
+@scene("gateway-learner", own_flags=AS_35)
+def learner(s):
+    port, peer_port = s.ports[-2:]
+    added = post(s, "cluster/member/add", {"peerURLs": [f"http://127.0.0.1:{peer_port}"], "isLearner": True},
+                 quietly=True)["member"]
+    s.masks.append((re.escape(added["ID"]), "<added>"))
+    joined = s.join("m2", port, peer_port)
+    eventually("m2 serves", lambda: s.quietly("get k --consistency=s", endpoints=joined.endpoint).returncode == 0)
+
+    def promoted():
+        exchange = Exchange(s, "/v3/cluster/member/promote", {"ID": added["ID"]})
+        head = exchange.head()
+        answer = exchange.read(quietly=True)
+        if "members" in answer:
+            answer["members"].sort(key=lambda member: member["name"])
+            s.note(s.masked(exchange.label), *head, json.dumps(answer, sort_keys=True))
+            exchange.count()
+        exchange.close()
+        return "members" in answer
+
+    eventually("m2 is promoted", promoted)
+    post(s, "cluster/member/promote", {"ID": post(s, "maintenance/status", quietly=True)["leader"]})
+
+
+@scene("gateway-downgrade", own_flags=AS_35)
+def downgrade(s):
+    def version():
+        return post(s, "/version", method="GET", quietly=True)["etcdcluster"]
+
+    eventually("the cluster has a version", lambda: version() != "not_decided")
+    minor = int(version().split(".")[1])
+    # Each store goes down from the version that it has.
+    names = {minor: "<own>", minor - 1: "<one below>", minor - 2: "<two below>"}
+    s.masks += [(rf'"3\.{number}(\.0)?"', name) for number, name in names.items()]
+    for target in (f"3.{minor - 1}", f"3.{minor - 1}.0", f"3.{minor - 2}", f"3.{minor}", "soon"):
+        post(s, "maintenance/downgrade", {"action": "VALIDATE", "version": target})
+    post(s, "maintenance/downgrade")
+    unreadable(s, "maintenance/downgrade")
+
+
+@scene("gateway-auth", flags=["--bcrypt-cost=4"], own_flags=AS_35)
+def auth(s):
+    s.masks.append((r"'Authorization': '[^']*'", "'Authorization': <token>"))
+    s.masks.append((r'"token": "[^"]*"', '"token": <token>'))
+    key = b64("k")
+    good = {
+        "user/add": {"name": "ada", "password": "one", "options": {"no_password": False}},
+        "user/changepw": {"name": "ada", "password": "two"},
+        "role/add": {"name": "reader"},
+        "role/grant": {"name": "reader", "perm": {"permType": "READ", "key": key}},
+        "user/grant": {"user": "ada", "role": "reader"},
+        "user/get": {"name": "ada"},
+        "role/get": {"role": "reader"},
+        "user/list": {},
+        "role/list": {},
+        "role/revoke": {"role": "reader", "key": key},
+        "user/revoke": {"name": "ada", "role": "reader"},
+        "role/delete": {"role": "reader"},
+        "user/delete": {"name": "ada"},
+    }
+    for body in ("", {}):
+        post(s, "auth/status", body)
+    unreadable(s, "auth/status")
+    for path, body in good.items():
+        post(s, f"auth/{path}", body)
+    post(s, "auth/authenticate", {"name": "ada", "password": "two"})
+    for path in (*good, "authenticate", "enable", "disable"):
+        unreadable(s, f"auth/{path}")
+        post(s, f"auth/{path}")
+    for path, wrong in (("user/add", {"options": 1}), ("user/get", {"name": 1}), ("role/revoke", {"key": "***"}),
+                        ("role/grant", {"perm": []}), ("authenticate", {"password": {}})):
+        unreadable(s, f"auth/{path}", wrong)
+    root = {"name": "root", "password": "secret"}
+    post(s, "auth/user/add", root)
+    post(s, "auth/role/add", {"name": "root"})
+    post(s, "auth/user/grant", {"user": "root", "role": "root"})
+    post(s, "auth/enable", {})
+    token = post(s, "auth/authenticate", root).get("token", "none")
+    post(s, "auth/disable", {}, headers={"Authorization": token})
+    post(s, "kv/put", {"key": key})

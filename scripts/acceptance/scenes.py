@@ -539,8 +539,9 @@ def members(s):
     s.ctl("member add m6 --peer-urls=http://127.0.0.1:5")
     s.ctl("member remove ${id5}", until="removed")
     for form, shape in (("json", '"member":{"ID":'), ("fields", '"ID" : '), ("protobuf", "^2.1: ")):
+        # etcdctl adds the member and then finds that it cannot print it in fields: nothing to wait for.
         s.ctl(f"member add m{form} --peer-urls=http://127.0.0.1:7 --learner -w {form}", sort=True,
-              until="7", capture=(f"id-{form}", rf"(?m){shape}(\d+)"))
+              until=None if form == "fields" else "7", capture=(f"id-{form}", rf"(?m){shape}(\d+)"))
         listed = s.quietly("member list").stdout.decode()
         unstarted = [line.split(",")[0] for line in listed.splitlines() if "unstarted" in line]
         s.keep(f"hex-{form}", "(.+)", unstarted[0] if unstarted else "0")
