@@ -149,6 +149,7 @@ extension EtcdError {
         "cluster has a downgrade job in progress",
         since: "3.5"
     )
+    public static let unknownMethod = EtcdError(.unknown, "unknown method")
     public static let noInflightDowngrade = EtcdError(
         .failedPrecondition,
         "no inflight downgrade job",

@@ -43,6 +43,20 @@ extension EtcdClient {
         try await self.open(.snapshot, SnapshotRequest(), timeout: timeout)
     }
 
+    /// Reads a range in pieces, which only `ternd` and etcd from 3.7 on can send.
+    ///
+    /// - Parameters:
+    ///   - request: The range, in the order of its keys and without bounds on revisions.
+    ///   - timeout: How long it may take until the call stands.
+    /// - Returns: The keys of one revision; header, `more` and `count` stand in the last piece.
+    /// - Throws: `EtcdClientError` when no member can be reached.
+    public func rangeStream(
+        _ request: RangeRequest,
+        timeout: Duration? = nil
+    ) async throws(EtcdClientError) -> ResponseStream<RangeStreamResponse> {
+        try await self.open(.rangeStream, request, timeout: timeout)
+    }
+
     /// Follows who leads an election.
     ///
     /// - Parameters:

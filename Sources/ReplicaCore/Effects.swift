@@ -66,6 +66,8 @@ public enum ReplicaEvent: Equatable, Sendable {
     /// The member's name and URLs are known to the cluster.
     case published
     case clusterVersion(String)
+    /// A downgrade began or ended.
+    case downgrade(Downgrade)
     /// A member was added, promoted, changed or removed; `Effects.membershipChanged` is true, too.
     case memberChanged(UInt64, MemberChange)
     case snapshotSaved(index: UInt64, term: UInt64)

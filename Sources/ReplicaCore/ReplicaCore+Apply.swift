@@ -112,6 +112,7 @@ extension ReplicaCore {
         case (.keepAlive(let lease), _):
             // Another member may lead by now, and have begun to count from the checkpoint.
             self.renew(token, lease)
+        case (.downgrade, _): self.answerDowngrade(token)
         case (_, .compaction(let compaction)) where compaction.physical:
             self.chores.compactionWaiters.append(token)
         default: self.answer(token, from: start)
@@ -198,21 +199,12 @@ extension ReplicaCore {
         self.note(self.cluster.apply(request, to: &self.keyspace.store), entry)
     }
 
-    /// A cluster that has left this member's program behind would soon be misunderstood.
-    private func noteVersion(_ version: ClusterVersion, _ entry: Entry) {
-        do throws(ClusterError) {
-            try self.cluster.check(program: self.options.serverVersion)
-            self.out.events.append(.clusterVersion(version.description))
-        } catch {
-            self.refuse(entry, "sets the cluster's version: \(error)")
-        }
-    }
-
     private func note(_ result: ClusterRequestResult, _ entry: Entry) {
         switch result {
         case .attributes(let id): self.noteChange(id, .updated)
         case .version(let version): self.noteVersion(version, entry)
-        case .downgrade, .alarms, .ignored: break
+        case .downgrade: self.out.events.append(.downgrade(self.cluster.downgrade))
+        case .alarms, .ignored: break
         case .invalid(let why): self.refuse(entry, why)
         }
     }

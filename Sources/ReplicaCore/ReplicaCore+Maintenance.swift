@@ -115,9 +115,7 @@ extension ReplicaCore {
             enabled: downgrade.isEnabled,
             targetVersion: downgrade.target
         )
-        if let version = ClusterVersion(self.options.serverVersion) {
-            status.storageVersion = "\(version.major).\(version.minor).0"
-        }
+        status.storageVersion = self.storageVersion?.description ?? ""
         return status
     }
 }

@@ -204,7 +204,9 @@ extension ReplicaCore {
 extension ReplicaCore {
     func lookAfterCluster() {
         self.publish()
+        guard self.leadership.term == self.raft.term, self.isLeader else { return }
         self.setVersion()
+        self.endDowngrade()
     }
 
     /// Proposes the member's name and URLs until they are known; they are not those of its last start
@@ -230,31 +232,6 @@ extension ReplicaCore {
             name: published.name,
             clientURLs: published.clientURLs
         )
-        self.enqueue(Entry(data: request.encode()), nil, .plain)
-    }
-
-    /// Has the leader set the cluster's version, every four seconds as in etcd, and sooner when the
-    /// members have all told theirs.
-    private func setVersion() {
-        guard self.leadership.term == self.raft.term, self.isLeader else { return }
-        let isNew = self.cluster.version == nil && !self.leadership.hasSetVersion
-        guard isNew || self.leadership.versionTick <= self.now else { return }
-        let reported = self.cluster.members.map { member in
-            member.id == self.id
-                ? ClusterVersion(self.options.serverVersion)
-                : self.peers[versionOf: member.id]
-        }
-        guard self.leadership.versionTick <= self.now || !reported.contains(nil) else { return }
-        self.leadership.versionTick = self.now + UInt64(4 * self.options.ticksPerSecond)
-        let downgrade = self.cluster.downgrade
-        let version = ClusterVersion.toPropose(
-            current: self.cluster.version,
-            reported: reported,
-            downgrade: downgrade.isEnabled ? ClusterVersion(downgrade.target) : nil
-        )
-        guard let version else { return }
-        self.leadership.hasSetVersion = true
-        let request = ClusterModel.versionRequest(requestID: self.proposals.pending.nextID, version)
         self.enqueue(Entry(data: request.encode()), nil, .plain)
     }
 }

@@ -136,6 +136,7 @@ extension ReplicaCore {
                 MemberListResponse(header: self.header, members: members)
                     .write(to: &self.answers)
             case .barrier: break
+            case .downgrade(let wish): return try self.serve(token, wish)
             case .keepAlive(let lease): return self.renew(token, lease)
             case .timeToLive(let request): return self.describe(token, request)
             case .leadership: return

@@ -35,6 +35,9 @@ extension ReplicaCore {
         case .deleteRange(let deletion):
             try RequestChecks.check(deletion)
             self.propose(token, .deleteRange(deletion))
+        case .downgrade(let downgrade):
+            let wish = try DowngradeWish(downgrade)
+            self.reads.next.append(self.read(token, .downgrade(wish)))
         case .compact(let compaction): self.propose(token, .compaction(compaction))
         case .leaseGrant, .leaseRevoke, .leaseKeepAlive, .leaseTimeToLive, .leaseLeases:
             self.takeLease(token, request)

@@ -1,12 +1,12 @@
 import Basics
 import EtcdAPI
-import MVCC
+public import MVCC
 import Raft
 
 /// What takes many turns.
 extension ReplicaCore {
     /// How much of a range one turn does.
-    var slice: RangeLimit {
+    public var slice: RangeLimit {
         RangeLimit(keys: self.options.sliceRows, bytes: self.options.sliceBytes)
     }
 

@@ -5,8 +5,10 @@ extension ReplicaCore {
     /// Makes a snapshot when enough was applied since the last one.
     func saveSnapshotIfDue() {
         guard !self.snapshots.isSaving, self.replayed == nil else { return }
-        guard self.appliedIndex >= self.snapshots.index + self.options.snapshotCount else { return }
+        let count = self.snapshots.isWanted ? 1 : self.options.snapshotCount
+        guard self.appliedIndex >= self.snapshots.index + count else { return }
         guard !self.isInstallingSnapshot else { return }
+        self.snapshots.isWanted = false
         self.snapshots.isSaving = true
         self.snapshots.index = self.appliedIndex
         self.whenCommitted(.save(self.snapshot))

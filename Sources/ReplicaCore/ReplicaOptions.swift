@@ -78,6 +78,8 @@ public struct ReplicaOptions: Sendable {
     public var serverVersion = "3.6.0"
     /// Whether answers have the shape of etcd 3.6; otherwise of 3.5.
     public var answersAs36 = true
+    /// Ticks between the leader's looks whether a downgrade is complete; 0 for none.
+    public var downgradeCheckTicks: UInt64 = 50
 
     public init(memberID: UInt64, clusterID: UInt64, seed: UInt64, firstRequestID: UInt64) {
         self.memberID = memberID

@@ -33,6 +33,7 @@ public enum ReplicaRequest: Sendable {
     case hashKV(HashKVRequest)
     /// `Maintenance.MoveLeader`; only the leader can.
     case moveLeader(MoveLeaderRequest)
+    case downgrade(DowngradeRequest)
     /// Hands leadership to a voter that answers now, before the member stops; answered with an empty
     /// message, at once when there is nobody or this member does not lead.
     case handOver

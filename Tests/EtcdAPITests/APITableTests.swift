@@ -25,11 +25,11 @@ struct APITableTests {
         #expect(RPC.observe == "/v3electionpb.Election/Observe")
         #expect(RPC.healthWatch == "/grpc.health.v1.Health/Watch")
         #expect(Set(RPC.all.map(\.path)).count == RPC.all.count)
-        #expect(RPC.all.count == 50)
+        #expect(RPC.all.count == 51)
         let streaming = RPC.all.filter { $0.clientStreams || $0.serverStreams }.map(\.path)
         #expect(
             streaming == [
-                RPC.watch, RPC.leaseKeepAlive, RPC.snapshot, RPC.observe, RPC.healthWatch,
+                RPC.rangeStream, RPC.watch, RPC.leaseKeepAlive, RPC.snapshot, RPC.observe, RPC.healthWatch,
             ]
         )
     }

@@ -1,3 +1,4 @@
+import Basics
 import Bolt
 import MVCC
 import Synchronization
@@ -15,6 +16,7 @@ public final class SnapshotExport: Sendable {
 
     private struct State: Sendable {
         let snapshot: LMDBSnapshot
+        let storageVersion: [UInt8]?
         var writer: BoltWriter
         /// The buckets not ended yet; the first has begun if `hasBegun`.
         var buckets = Bucket.byName[...]
@@ -28,13 +30,18 @@ public final class SnapshotExport: Sendable {
 
     /// Measures the rows, in a walk over all of them, and takes the snapshot over.
     ///
+    /// - Parameters:
+    ///   - snapshot: The rows.
+    ///   - storageVersion: What the file is to say of its form, whatever the rows say; nil for nothing, as
+    ///     before etcd 3.6.
     /// - Throws: When the snapshot was taken away.
-    public init(_ snapshot: LMDBSnapshot) throws(LMDBError) {
+    public init(_ snapshot: LMDBSnapshot, storageVersion: String? = nil) throws(LMDBError) {
+        let version = storageVersion.map { Array($0.utf8) }
         var plan = BoltPlan()
         let start: [UInt8] = []
         for bucket in Bucket.byName {
             plan.bucket(Array(bucket.name.utf8))
-            snapshot.scan(bucket, from: start.span) { key, value in
+            snapshot.scan(bucket, from: start, storageVersion: version) { key, value in
                 plan.row(keyBytes: key.count, valueBytes: value.count)
                 return true
             }
@@ -42,7 +49,7 @@ public final class SnapshotExport: Sendable {
         try snapshot.confirm()
         let layout = plan.finish()
         self.fileBytes = layout.fileBytes
-        self.state = Mutex(State(snapshot: snapshot, writer: BoltWriter(layout)))
+        self.state = Mutex(State(snapshot: snapshot, storageVersion: version, writer: BoltWriter(layout)))
     }
 
     deinit {
@@ -90,8 +97,8 @@ public final class SnapshotExport: Sendable {
             state.start.removeAll(keepingCapacity: true)
         }
         var isInside = false
-        let start = state.start
-        state.snapshot.scan(bucket, from: start.span) { key, value in
+        let (start, version) = (state.start, state.storageVersion)
+        state.snapshot.scan(bucket, from: start, storageVersion: version) { key, value in
             if state.writer.outputBytes >= count {
                 isInside = true
                 state.start.removeAll(keepingCapacity: true)
@@ -105,6 +112,30 @@ public final class SnapshotExport: Sendable {
         if isInside { return }
         state.buckets.removeFirst()
         state.hasBegun = false
+    }
+}
+
+extension LMDBSnapshot {
+    /// Scans as if the row `storageVersion` of `meta` had this value.
+    ///
+    /// A member keeps no such row of its own; one that it has came with etcd's file, and may be out of date.
+    fileprivate func scan(
+        _ bucket: Bucket,
+        from start: [UInt8],
+        storageVersion: [UInt8]?,
+        _ body: (Span<UInt8>, Span<UInt8>) -> Bool
+    ) {
+        guard bucket == .meta else { return self.scan(bucket, from: start.span, body) }
+        let name = Array("storageVersion".utf8)
+        var due = ByteOrder.precedes(name, start) ? nil : storageVersion
+        var goesOn = true
+        self.scan(bucket, from: start.span) { key, value in
+            let order = ByteOrder.compare(key, name.span)
+            if order >= 0, let version = due.take() { goesOn = body(name.span, version.span) }
+            if goesOn, order != 0 { goesOn = body(key, value) }
+            return goesOn
+        }
+        if goesOn, let version = due { _ = body(name.span, version.span) }
     }
 }
 

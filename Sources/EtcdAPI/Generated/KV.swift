@@ -301,6 +301,44 @@ public struct RangeResponse: WireMessage {
     }
 }
 
+/// A piece of a range's answer; all pieces merged are the whole.
+///
+/// Since etcd 3.7.
+public struct RangeStreamResponse: WireMessage {
+    /// Header, `more` and `count` stand in the last piece alone.
+    ///
+    /// `range_response`, field 1.
+    public var rangeResponse: RangeResponse?
+
+    /// Makes a message with every field at its default.
+    public init() {}
+
+    /// Makes a message with these fields.
+    public init(
+        rangeResponse: RangeResponse? = nil
+    ) {
+        self.rangeResponse = rangeResponse
+    }
+
+    /// Reads fields up to the cursor's end.
+    public mutating func merge(
+        _ bytes: Span<UInt8>,
+        _ cursor: inout WireCursor
+    ) throws(WireError) {
+        while let tag = try cursor.nextTag(bytes) {
+            switch tag.number {
+            case 1: try cursor.message(bytes, tag, into: &self.rangeResponse)
+            default: try cursor.skip(bytes, tag)
+            }
+        }
+    }
+
+    /// Appends the message's encoding.
+    public func write(to writer: inout WireWriter) {
+        writer.message(1, self.rangeResponse)
+    }
+}
+
 /// Writes one key.
 public struct PutRequest: WireMessage {
     /// The key; must not be empty.

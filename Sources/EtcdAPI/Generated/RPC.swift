@@ -5,6 +5,8 @@
 public enum RPC {
     /// `KV.Range`.
     public static let range = "/etcdserverpb.KV/Range"
+    /// `KV.RangeStream`, since etcd 3.7.
+    public static let rangeStream = "/etcdserverpb.KV/RangeStream"
     /// `KV.Put`.
     public static let put = "/etcdserverpb.KV/Put"
     /// `KV.DeleteRange`.
@@ -107,6 +109,7 @@ public enum RPC {
     /// Every RPC with its shape.
     public static let all: [RPCShape] = [
         .range,
+        .rangeStream,
         .put,
         .deleteRange,
         .txn,
@@ -166,6 +169,13 @@ extension RPCShape {
         path: RPC.range,
         clientStreams: false,
         serverStreams: false,
+        effect: .none
+    )
+    /// `KV.RangeStream`.
+    public static let rangeStream = RPCShape(
+        path: RPC.rangeStream,
+        clientStreams: false,
+        serverStreams: true,
         effect: .none
     )
     /// `KV.Put`.

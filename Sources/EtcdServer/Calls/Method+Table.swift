@@ -6,6 +6,7 @@ extension Method.Serving {
     static var table: [String: Self] {
         [
             RPC.range: .core(ReplicaRequest.range, servesLearner: { $0.serializable }),
+            RPC.rangeStream: .stream(servesLearner: false) { RangeStream($0, $1) },
             RPC.put: .core(ReplicaRequest.put),
             RPC.deleteRange: .core(ReplicaRequest.deleteRange),
             RPC.txn: .core(ReplicaRequest.txn),
@@ -30,7 +31,7 @@ extension Method.Serving {
             RPC.hashKV: .core(ReplicaRequest.hashKV),
             RPC.moveLeader: .core(ReplicaRequest.moveLeader),
             RPC.defragment: .shell { $0.defragment($1, $2) },
-            RPC.downgrade: .shell { $0.downgrade($1, $2) },
+            RPC.downgrade: .core(ReplicaRequest.downgrade),
             RPC.snapshot: .stream(servesLearner: true) { SnapshotStream($0, $1) },
 
             RPC.lock: .shell { $0.lock($1, $2) },

@@ -414,7 +414,12 @@ enum FlagTable {
                     "10m",
                     "Silence after which a watch that asked for it is told the revision."
                 ),
-                Flag("\(prefix)downgrade-check-time", .duration, "5s", "Between checks.", .notYet),
+                Flag(
+                    "\(prefix)downgrade-check-time",
+                    .duration,
+                    "5s",
+                    "Between the leader's looks whether a downgrade is complete; 0 for none."
+                ),
                 Flag(
                     "\(prefix)bootstrap-defrag-threshold-megabytes",
                     .unsigned,

@@ -73,6 +73,7 @@ extension ServerConfiguration {
         self.peerReadTimeout = max(Self.peerTimeoutMin, values.nanoseconds("raft-read-timeout"))
         self.peerWriteTimeout = max(Self.peerTimeoutMin, values.nanoseconds("raft-write-timeout"))
         self.watchProgressInterval = Self.watchProgressInterval(values)
+        self.downgradeCheckInterval = values.nanoseconds("downgrade-check-time")
         self.autoCompaction = try Self.autoCompaction(values)
         self.corruptionChecks = CorruptionChecks(values)
         let slowApply = values.nanoseconds("warning-apply-duration")

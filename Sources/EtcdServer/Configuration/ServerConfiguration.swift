@@ -87,6 +87,8 @@ package struct ServerConfiguration: Sendable {
     package var peerWriteTimeout: Int64
     /// Nanoseconds of silence after which a watch that asked for it is told the revision.
     package var watchProgressInterval: Int64
+    /// Nanoseconds between looks whether a downgrade is complete; 0 for none.
+    package var downgradeCheckInterval: Int64
     package var autoCompaction: AutoCompaction
     package var corruptionChecks: CorruptionChecks
     /// Nanoseconds beyond which a turn that applies entries is told of in the log.

@@ -276,6 +276,9 @@ extension Member {
                 )
             case .clusterVersion(let version):
                 self.logger.info("cluster version", own, .text("cluster-version", version))
+            case .downgrade(let downgrade) where downgrade.isEnabled:
+                self.logger.info("downgrade began", own, .text("target-version", downgrade.target))
+            case .downgrade: self.logger.info("downgrade ended", own)
             case .memberChanged(let id, let change):
                 self.logger.info("member \(change)", own, .id("changed-member-id", id))
                 if id == self.core.id, change == .removed {

@@ -353,6 +353,9 @@ struct MemberStart {
         options.leaseTTLMin = Int64((shortest + 999) / 1_000)
         options.watchFragmentBytes = configuration.requestBytesMax
         options.watchProgressTicks = timing.ticks(nanoseconds: configuration.watchProgressInterval)
+        let downgradeCheck = configuration.downgradeCheckInterval
+        options.downgradeCheckTicks =
+            downgradeCheck == 0 ? 0 : timing.ticks(nanoseconds: max(1, downgradeCheck))
         options.published = (
             name: configuration.name,
             clientURLs: configuration.advertiseClientURLs.map(\.text)

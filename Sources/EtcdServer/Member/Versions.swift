@@ -43,12 +43,10 @@ struct VersionAnswer {
 
 extension Member {
     var versions: VersionAnswer {
-        let compatibility = self.configuration.compatibility
-        let cluster = self.core.cluster.version?.description
-        return VersionAnswer(
-            server: compatibility.serverVersion,
-            cluster: cluster ?? "not_decided",
-            storage: compatibility == .v35 ? nil : cluster ?? "unknown"
+        VersionAnswer(
+            server: self.configuration.compatibility.serverVersion,
+            cluster: self.core.cluster.version?.description ?? "not_decided",
+            storage: self.core.storageVersion?.description
         )
     }
 }

@@ -90,45 +90,4 @@ extension Member {
         try snapshot.confirm()
         return hash
     }
-
-    /// Answers what can be answered while no downgrade can be under way.
-    func downgrade(_ request: DowngradeRequest, _ call: Call) {
-        guard let cluster = self.core.cluster.version else {
-            self.refuse(call, self.status(.clusterVersionUnavailable))
-            return
-        }
-        switch request.action {
-        case .validate:
-            guard let target = ClusterVersion(Self.completed(request.version)) else {
-                self.refuse(call, self.status(.wrongDowngradeVersionFormat))
-                return
-            }
-            guard target.major == cluster.major, target.minor < cluster.minor,
-                cluster.minor - target.minor == 1
-            else {
-                self.refuse(call, self.status(.invalidDowngradeTargetVersion))
-                return
-            }
-            self.succeed(call, cluster)
-        case .cancel where self.configuration.compatibility == .v35:
-            self.refuse(call, self.status(.noInflightDowngrade))
-        case .cancel:
-            self.succeed(call, cluster)
-        default:
-            self.refuse(
-                call,
-                GRPCError(code: .unimplemented, message: "ternd cannot downgrade a cluster yet")
-            )
-        }
-    }
-
-    private func succeed(_ call: Call, _ version: ClusterVersion) {
-        let answer = DowngradeResponse(header: self.header, version: "\(version)")
-        self.reply(to: call, with: answer)
-    }
-
-    /// "3.5" stands for "3.5.0".
-    private static func completed(_ version: String) -> String {
-        version.split(separator: ".").count == 2 ? version + ".0" : version
-    }
 }

@@ -15,6 +15,7 @@ final class SnapshotStream: StreamHandler {
     private let stream: any StreamOutlet
     private var outlet: SnapshotOutlet?
     private let digest = Digest(.sha256)
+    private var version = ""
     private var left = 0
     private var isWaiting = false
     private var isOver = false
@@ -36,6 +37,7 @@ final class SnapshotStream: StreamHandler {
                 self.stream.fail(self.member.status(error))
                 return
             }
+            self.version = self.member.exportedVersion ?? ""
             self.member.export(pieceBytes: Self.pieceBytes) { result in
                 switch result {
                 case .success(let outlet):
@@ -72,9 +74,7 @@ final class SnapshotStream: StreamHandler {
 
     private func send(_ piece: ByteBuffer?) {
         guard !self.isOver else { return }
-        let is36 = self.member.configuration.compatibility == .v36
-        var answer = SnapshotResponse()
-        if is36 { answer.version = self.member.versions.storage ?? "" }
+        var answer = SnapshotResponse(version: self.version)
         guard let piece else {
             answer.blob = self.digest.finish()
             self.isOver = true

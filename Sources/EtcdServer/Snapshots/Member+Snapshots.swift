@@ -25,6 +25,11 @@ extension Member {
         }
     }
 
+    /// What a database file says of its own form; one of 3.5 says nothing.
+    var exportedVersion: String? {
+        self.core.storageVersion.flatMap { $0.minor > 5 ? $0.description : nil }
+    }
+
     /// Measures the committed database; `body` is called on the loop.
     func export(
         pieceBytes: Int,
@@ -33,10 +38,13 @@ extension Member {
         let bound = NIOLoopBound(body, eventLoop: self.loop)
         let database = self.database
         let loop = self.loop
+        let version = self.exportedVersion
         // Exports may be long: none waits for another.
         let thread = WorkThread()
         thread.run {
-            let result = Result { try SnapshotExport(try database.snapshot()) }
+            let result = Result { 
+                try SnapshotExport(try database.snapshot(), storageVersion: version)
+            }
             loop.execute {
                 bound.value(
                     result.map {

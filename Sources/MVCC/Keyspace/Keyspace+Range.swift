@@ -209,7 +209,7 @@ extension Keyspace {
 
 extension RangeRequest {
     /// Whether it looks at revisions.
-    var filters: Bool {
+    public var filters: Bool {
         self.maxModRevision != 0 || self.minModRevision != 0 || self.maxCreateRevision != 0
             || self.minCreateRevision != 0
     }

@@ -46,12 +46,12 @@ public struct ClusterModel: Hashable, Sendable {
     }
 
     /// Checks that a member's program is not older than what the cluster behaves as: it would not
-    /// understand what the others may propose.
+    /// understand what the others may propose. The version that a downgrade is for may come.
     ///
     /// - Throws: `ClusterError` with etcd's own sentence.
     public func check(program version: String) throws(ClusterError) {
         guard let cluster = self.version, let program = ClusterVersion(version),
-            program.release < cluster.release
+            program.release < cluster.release, program.release != self.downgrade.goal
         else { return }
         throw ClusterError(
             "invalid downgrade; server version \(version) is lower than determined cluster"

@@ -33,6 +33,11 @@ public struct ClusterVersion: Comparable, Hashable, Sendable, CustomStringConver
     /// The version without its third number, as clusters have it.
     public var release: ClusterVersion { ClusterVersion(major: self.major, minor: self.minor) }
 
+    /// The release before this one, which is as far as a downgrade goes.
+    var previous: ClusterVersion? {
+        self.minor > 0 ? ClusterVersion(major: self.major, minor: self.minor - 1) : nil
+    }
+
     public var description: String { "\(self.major).\(self.minor).\(self.patch)" }
 
     public static func < (left: ClusterVersion, right: ClusterVersion) -> Bool {
@@ -58,7 +63,9 @@ public struct ClusterVersion: Comparable, Hashable, Sendable, CustomStringConver
         let decided = known.count == reported.count ? known.min() : nil
         guard let current else { return decided ?? .least }
         guard let decided else { return nil }
-        if current < decided { return decided }
-        return decided < current && decided == downgrade?.release ? decided : nil
+        guard let goal = downgrade?.release else { return current < decided ? decided : nil }
+        // From 3.6 on the cluster goes down ahead of its programs; an older one would end for that.
+        let isDue = decided == goal || decided >= ClusterVersion(major: 3, minor: 6)
+        return isDue && goal == current.previous ? goal : nil
     }
 }

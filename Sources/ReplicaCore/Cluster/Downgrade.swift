@@ -1,5 +1,7 @@
 import Basics
+import EtcdAPI
 
+/// Whether the cluster is on its way to the version before its own.
 public struct Downgrade: Hashable, Sendable {
     public var isEnabled = false
     /// The version to go down to; empty when none was ever asked for.
@@ -8,6 +10,24 @@ public struct Downgrade: Hashable, Sendable {
     public init(isEnabled: Bool = false, target: String = "") {
         self.isEnabled = isEnabled
         self.target = target
+    }
+
+    /// The version to go down to while that is under way.
+    var goal: ClusterVersion? { self.isEnabled ? ClusterVersion(self.target)?.release : nil }
+
+    /// What has to be agreed on for a wish in a cluster of that version; nil for nothing.
+    func change(
+        for wish: DowngradeWish,
+        from version: ClusterVersion
+    ) throws(EtcdError) -> DowngradeInfoSetRequest? {
+        switch wish {
+        case .cancel: return self.isEnabled ? DowngradeInfoSetRequest() : nil
+        case .validate(let goal), .enable(let goal):
+            guard goal == version.previous else { throw .invalidDowngradeTargetVersion }
+            guard !self.isEnabled else { throw .downgradeInProcess }
+            guard case .enable = wish else { return nil }
+            return DowngradeInfoSetRequest(enabled: true, ver: goal.description)
+        }
     }
 
     init(decodingJSON text: [UInt8]) throws(JSONError) {
@@ -33,5 +53,29 @@ public struct Downgrade: Hashable, Sendable {
             $0.bool(self.isEnabled)
         }
         return writer.bytes
+    }
+}
+
+/// What a `DowngradeRequest` means.
+enum DowngradeWish {
+    case validate(ClusterVersion)
+    case enable(ClusterVersion)
+    case cancel
+
+    init(_ request: DowngradeRequest) throws(EtcdError) {
+        switch request.action {
+        case .validate: self = .validate(try Self.release(request.version))
+        case .enable: self = .enable(try Self.release(request.version))
+        case .cancel: self = .cancel
+        default: throw .unknownMethod
+        }
+    }
+
+    /// "3.5" and "3.5.16" both stand for 3.5.0.
+    private static func release(_ text: String) throws(EtcdError) -> ClusterVersion {
+        guard let version = ClusterVersion(text) ?? ClusterVersion(text + ".0") else {
+            throw .wrongDowngradeVersionFormat
+        }
+        return version.release
     }
 }

@@ -14,6 +14,8 @@ struct Leadership {
     /// When the cluster's version is to be looked at again, and whether one was proposed in this term.
     var versionTick: UInt64 = 0
     var hasSetVersion = false
+    /// When it is to be looked again whether a downgrade is complete.
+    var downgradeTick: UInt64 = 0
     var revocations = Allowance()
 
     var transfer: Transfer?

@@ -7,6 +7,8 @@ struct PendingRead {
         case txn(TxnRequest)
         case memberList
         case barrier
+        /// Judged by what all have agreed on so far; it may become a proposal then.
+        case downgrade(DowngradeWish)
         case keepAlive(Int64)
         case timeToLive(LeaseTimeToLiveRequest)
         /// The member's own wish to know whether it still leads.

@@ -7,6 +7,7 @@ enum PendingKind: Sendable {
     case memberRemove
     case memberUpdate
     case memberPromote
+    case downgrade
     /// A keep-alive of this lease that waits until an old checkpoint is taken back.
     case keepAlive(Int64)
 }

@@ -5,6 +5,8 @@ import Raft
 struct Snapshots<Store: Backend> {
     /// The last one made or received.
     var index: UInt64
+    /// Whether one is to be made though few entries came since.
+    var isWanted = false
     /// Whether one is being made, from the wish on.
     var isSaving = false
     /// Raft's messages to followers that need one.

@@ -114,6 +114,18 @@ extension RangeResponse: RandomMessage {
     }
 }
 
+extension RangeStreamResponse: RandomMessage {
+    package static func random(using random: inout SeededRandom, depth: Int) -> RangeStreamResponse {
+        var message = RangeStreamResponse()
+        if depth > 0 && random.chance(0.7) { message.rangeResponse = RangeResponse.random(using: &random, depth: depth - 1) }
+        return message
+    }
+
+    package func print(to text: inout ProtoText) {
+        if let value = self.rangeResponse { text.message("range_response", value) }
+    }
+}
+
 extension PutRequest: RandomMessage {
     package static func random(using random: inout SeededRandom, depth: Int) -> PutRequest {
         var message = PutRequest()
@@ -2022,6 +2034,7 @@ package let everyMessage: [any RandomMessage.Type] = [
     ResponseHeader.self,
     RangeRequest.self,
     RangeResponse.self,
+    RangeStreamResponse.self,
     PutRequest.self,
     PutResponse.self,
     DeleteRangeRequest.self,

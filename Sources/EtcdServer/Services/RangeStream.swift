@@ -1,0 +1,105 @@
+import Basics
+import EtcdAPI
+import GRPCTransport
+import MVCC
+import NIOCore
+import ReplicaCore
+
+/// Answers `KV.RangeStream`: a piece is made when the client has room for it, so that a range of any length
+/// costs the memory of one.
+final class RangeStream: StreamHandler {
+    private let member: Member
+    private let stream: any StreamOutlet
+    private var hasRequest = false
+    /// Nil until it may be read, and when the stream is over.
+    private var range: StreamedRange?
+    private var isClosed = false
+    private var isDue = false
+
+    init(_ member: Member, _ stream: any StreamOutlet) {
+        self.member = member
+        self.stream = stream
+    }
+
+    func received(_ message: ByteBuffer) {
+        guard !self.hasRequest else { return }
+        self.hasRequest = true
+        do throws(GRPCError) {
+            self.begin(try message.message())
+        } catch {
+            self.stream.fail(error)
+        }
+    }
+
+    func requestsEnded() {
+        if !self.hasRequest { self.received(ByteBuffer()) }
+    }
+
+    /// Counts the first key alone, which is checked and waits as the whole would, and tells the revision.
+    private func begin(_ request: RangeRequest) {
+        var first = request
+        (first.rangeEnd, first.countOnly) = ([], true)
+        self.member.ask(.range(first)) { outcome in
+            do throws(GRPCError) {
+                try self.begin(request, outcome)
+            } catch {
+                self.stream.fail(error)
+            }
+        }
+    }
+
+    private func begin(_ request: RangeRequest, _ outcome: PendingCalls.Outcome) throws(GRPCError) {
+        guard !self.isClosed else { return }
+        let answer: RangeResponse
+        switch outcome {
+        case .message(let bytes): answer = try ByteBuffer(bytes: bytes).message()
+        case .failed(let error): throw self.member.status(error)
+        case .forward: throw self.member.status(.notLeader)
+        }
+        guard let range = StreamedRange(request, header: answer.header ?? ResponseHeader()) else {
+            throw Self.unsupported("custom sort orders")
+        }
+        guard !request.filters else { throw Self.unsupported("revision filters") }
+        self.range = range
+        self.advance()
+    }
+
+    private static func unsupported(_ what: String) -> GRPCError {
+        GRPCError(code: .unimplemented, message: "RangeStream does not support \(what)")
+    }
+
+    private func advance() {
+        self.isDue = false
+        guard self.stream.isWritable, var range = self.range.take() else { return }
+        var piece = WireWriter()
+        let isLast: Bool
+        do throws(EtcdError) {
+            guard !self.member.isEnding else { throw .stopped }
+            let core = self.member.core
+            isLast = try core.keyspace.rangeStep(&range, limit: core.slice, into: &piece)
+        } catch {
+            return self.stream.fail(self.member.status(error))
+        }
+        if !piece.bytes.isEmpty {
+            var message = WireWriter()
+            message.message(1, encoded: piece.bytes.span)
+            self.stream.send(ByteBuffer(bytes: message.bytes))
+        }
+        guard !isLast else { return self.stream.succeed() }
+        guard !self.isClosed else { return }
+        self.range = range
+        self.becameWritable()
+    }
+
+    /// The next piece waits for a timer, so that the loop looks at its sockets before.
+    func becameWritable() {
+        guard !self.isDue, self.range != nil else { return }
+        self.isDue = true
+        self.member.loop.assumeIsolated().scheduleTask(in: .milliseconds(1)) { self.advance() }
+    }
+
+    func closed(_ error: GRPCError?) {
+        self.isClosed = true
+        self.range = nil
+    }
+}

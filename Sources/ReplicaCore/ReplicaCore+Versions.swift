@@ -1,0 +1,92 @@
+import Basics
+import EtcdAPI
+import Raft
+
+/// The version that the cluster behaves as: how it rises, and how it is lowered on request.
+extension ReplicaCore {
+    /// Which version's database file this member's snapshots are; nil where 3.5 is shown, which has no such word.
+    ///
+    /// It follows the cluster's version. etcd knows of none below 3.5.
+    public var storageVersion: ClusterVersion? {
+        guard self.options.answersAs36 else { return nil }
+        guard let version = self.cluster.version, version > .least else {
+            return ClusterVersion(self.options.serverVersion)?.release
+        }
+        return max(version, ClusterVersion(major: 3, minor: 5))
+    }
+
+    /// Takes note of a version that was applied.
+    func noteVersion(_ version: ClusterVersion, _ entry: Entry) {
+        do throws(ClusterError) {
+            // A cluster that has left this member's program behind would soon be misunderstood.
+            try self.cluster.check(program: self.options.serverVersion)
+        } catch {
+            return self.refuse(entry, "sets the cluster's version: \(error)")
+        }
+        self.out.events.append(.clusterVersion(version.description))
+        // An older program, here or joining, must not come by the entry that set the newer version.
+        if self.cluster.downgrade.isEnabled { self.snapshots.isWanted = true }
+    }
+
+    // What the leader does by itself.
+
+    /// Sets the cluster's version, every four seconds as in etcd, and sooner when the members have all
+    /// told theirs.
+    func setVersion() {
+        let isNew = self.cluster.version == nil && !self.leadership.hasSetVersion
+        guard isNew || self.leadership.versionTick <= self.now else { return }
+        let reported = self.reportedVersions
+        guard self.leadership.versionTick <= self.now || !reported.contains(nil) else { return }
+        self.leadership.versionTick = self.now + UInt64(4 * self.options.ticksPerSecond)
+        let version = ClusterVersion.toPropose(
+            current: self.cluster.version,
+            reported: reported,
+            downgrade: self.cluster.downgrade.goal
+        )
+        guard let version else { return }
+        self.leadership.hasSetVersion = true
+        let request = ClusterModel.versionRequest(requestID: self.proposals.pending.nextID, version)
+        self.enqueue(Entry(data: request.encode()), nil, .plain)
+    }
+
+    /// Ends a downgrade when every member runs the version it was for.
+    func endDowngrade() {
+        guard self.cluster.downgrade.isEnabled, self.options.downgradeCheckTicks > 0,
+            self.leadership.downgradeTick <= self.now
+        else { return }
+        self.leadership.downgradeTick = self.now + self.options.downgradeCheckTicks
+        guard let goal = self.cluster.downgrade.goal, self.cluster.version == goal,
+            self.reportedVersions.allSatisfy({ $0?.release == goal })
+        else { return }
+        self.proposeOwn(.downgradeInfoSet(DowngradeInfoSetRequest()), term: self.raft.term)
+    }
+
+    /// The version of every member's program, nil for one that does not answer.
+    private var reportedVersions: [ClusterVersion?] {
+        self.cluster.members.map { member in
+            member.id == self.id
+                ? ClusterVersion(self.options.serverVersion)
+                : self.peers[versionOf: member.id]
+        }
+    }
+
+    // What clients ask.
+
+    func serve(_ token: UInt64, _ wish: DowngradeWish) throws(EtcdError) {
+        guard let version = self.cluster.version else { throw .clusterVersionUnavailable }
+        if let change = try self.cluster.downgrade.change(for: wish, from: version) {
+            // etcd 3.4 panics at such an entry.
+            guard version >= ClusterVersion(major: 3, minor: 5) else { throw .notCapable }
+            return self.propose(token, .downgradeInfoSet(change), .downgrade)
+        }
+        // 3.6 keeps to itself that there was nothing to cancel.
+        if case .cancel = wish, !self.options.answersAs36 { throw .noInflightDowngrade }
+        self.answerDowngrade(token)
+    }
+
+    func answerDowngrade(_ token: UInt64) {
+        let version = self.cluster.version ?? .least
+        let text = self.options.answersAs36 ? "\(version.major).\(version.minor)" : "\(version)"
+        self.answer(token, DowngradeResponse(header: self.fullHeader, version: text))
+    }
+}
