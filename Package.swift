@@ -131,7 +131,7 @@ let package = Package(
         // Edges: the only targets that touch the operating system or the network.
         edge("Platform", ["Basics", "CGcrypt", "CPlatform", "CSystemd"]),
         edge("Backends", ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage"]),
-        edge("Listening", ["Basics"] + nio),
+        edge("Listening", ["Basics", nioHTTP] + nio),
         edge("PeerTransport", ["Basics", "Listening", "Raft", nioHTTP] + nio),
         edge("GRPCTransport", ["Basics", "CNGHTTP2"] + nio),
         edge("EtcdClient", ["Basics", "EtcdAPI", "GRPCTransport"] + nio),
@@ -189,7 +189,7 @@ let package = Package(
 
         .executableTarget(
             name: "tern-bench-peers",
-            dependencies: ["Basics", "PeerTransport", "Raft"] + nio,
+            dependencies: ["Basics", "Listening", "PeerTransport", "Raft"] + nio,
             path: "Benchmarks/Peers",
             swiftSettings: strict
         ),
@@ -281,7 +281,10 @@ let package = Package(
             "BackendsTests",
             ["Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform", "Raft", "Storage"]
         ),
-        tests("PeerTransportTests", ["Basics", "Listening", "PeerTransport", "Raft"] + nio),
+        tests(
+            "PeerTransportTests",
+            ["Basics", "Listening", "PeerTransport", "Raft", nioHTTP] + nio
+        ),
         tests("GRPCTransportTests", ["Basics", "GRPCTransport"] + nio),
         tests("EtcdClientTests", ["Basics", "EtcdAPI", "EtcdClient", "GRPCTransport"] + nio),
         tests(

@@ -1,5 +1,6 @@
 import Basics
 import Glibc
+import Listening
 import NIOCore
 import NIOPosix
 import PeerTransport
@@ -40,7 +41,7 @@ final class BenchMember: PeerTransportDelegate {
     func snapshotSent(to id: UInt64, succeeded: Bool) {}
     func isRemoved(_ id: UInt64) -> Bool { false }
     func wasRemoved(accordingTo id: UInt64) {}
-    func answer(_ request: PeerRequest, _ reply: PeerReply) {}
+    func answer(_ request: HTTPRequest, _ reply: @escaping HTTPAnswer) {}
 
     func receiveSnapshot(_ message: Message) throws -> any SnapshotSink {
         throw ChannelError.operationUnsupported

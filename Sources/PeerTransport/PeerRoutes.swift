@@ -11,7 +11,7 @@ enum PeerAction {
     /// `GET /raft/probing`: the time, from which etcd tells round trip and clock difference.
     case probing
     /// Something for the owner of the transport.
-    case ask(PeerRequest.Route)
+    case ask
     case refuse(HTTPResponse)
 
     /// Reads a request's head; bodies come later.
@@ -23,21 +23,9 @@ enum PeerAction {
         case "/raft": return self.posted(.message, head, transport)
         case "/raft/snapshot": return self.posted(.snapshot, head, transport)
         case "/raft/probing": return .probing
-        case "/members": return self.asked(.members, head, .GET)
-        case "/members/hashkv":
-            let cluster = head.headers.first(name: PeerHeaders.clusterID) ?? ""
-            let isOther = !["", MemberID.text(transport.options.clusterID)].contains(cluster)
-            return head.method == .GET && isOther
-                ? .refuse(.text(412, "cluster ID mismatch")) : self.asked(.hashKV, head, .GET)
-        case "/version": return self.asked(.version, head, .GET)
-        case "/downgrade/enabled": return self.asked(.downgradeEnabled, head, .GET)
-        case "/leases": return self.asked(.leases, head, .POST)
-        case "/leases/internal": return self.asked(.leasesInternal, head, .POST)
-        default: break
+        default:
+            return path.hasPrefix("/raft/stream/") ? self.stream(path, head, transport) : .ask
         }
-        if path.hasPrefix("/raft/stream/") { return self.stream(path, head, transport) }
-        if path.hasPrefix("/members/promote/") { return self.promote(path, head) }
-        return .refuse(.notFound)
     }
 
     private static func posted(
@@ -51,23 +39,6 @@ enum PeerAction {
         }
         self.introduceSender(head, transport)
         return action
-    }
-
-    private static func asked(
-        _ route: PeerRequest.Route,
-        _ head: HTTPRequestHead,
-        _ method: HTTPMethod
-    ) -> PeerAction {
-        head.method == method ? .ask(route) : .refuse(.methodNotAllowed(method.rawValue))
-    }
-
-    private static func promote(_ path: String, _ head: HTTPRequestHead) -> PeerAction {
-        let text = path.dropFirst("/members/promote/".count)
-        guard head.method == .POST else { return .refuse(.methodNotAllowed("POST")) }
-        guard let id = UInt64(text) else {
-            return .refuse(.text(404, "member \(text) not found in cluster"))
-        }
-        return .ask(.promote(id))
     }
 
     private static func stream(

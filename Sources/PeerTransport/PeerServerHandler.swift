@@ -168,7 +168,7 @@ final class PeerServerHandler: ChannelInboundHandler {
         case .stream(let kind, let link): self.stream(kind, link)
         case .probing:
             self.answer(.json(Array("{\"OK\":true,\"Now\":\"\(WallClock.text())\"}\n".utf8)))
-        case .ask(let route): self.ask(route, body)
+        case .ask: self.ask(body)
         case .refuse(let response): self.answer(response)
         case .snapshot: break
         }
@@ -201,22 +201,14 @@ final class PeerServerHandler: ChannelInboundHandler {
         return message.fault.map { .text(400, $0) }
     }
 
-    private func ask(_ route: PeerRequest.Route, _ body: ByteBuffer) {
-        let question = self.head.uri.firstIndex(of: "?").map { self.head.uri.index(after: $0) }
-        let request = PeerRequest(
-            route: route,
-            query: question.map { String(self.head.uri[$0...]) } ?? "",
-            authorization: self.head.headers.first(name: "Authorization"),
-            body: Array(body.readableBytesView)
-        )
+    private func ask(_ body: ByteBuffer) {
+        let peer = self.context?.remoteAddress
+        let request = HTTPRequest(self.head, from: peer, body: Array(body.readableBytesView))
         let number = self.requests
-        self.transport.delegate?.answer(
-            request,
-            PeerReply { response in
-                guard number == self.requests else { return }
-                self.answer(response)
-            }
-        )
+        self.transport.delegate?.answer(request) { response in
+            guard number == self.requests else { return }
+            self.answer(response)
+        }
     }
 
     private func stream(_ kind: StreamKind, _ link: PeerLink) {

@@ -1,3 +1,4 @@
+package import Listening
 package import NIOCore
 package import Raft
 
@@ -30,7 +31,7 @@ package protocol PeerTransportDelegate: AnyObject {
     func receiveSnapshot(_ message: Message) throws -> any SnapshotSink
 
     /// Answers a request that has nothing to do with raft's messages, now or later, once.
-    func answer(_ request: PeerRequest, _ reply: PeerReply)
+    func answer(_ request: HTTPRequest, _ answer: @escaping HTTPAnswer)
 
     func observed(_ event: PeerEvent)
 }

@@ -29,7 +29,8 @@ struct APITableTests {
         let streaming = RPC.all.filter { $0.clientStreams || $0.serverStreams }.map(\.path)
         #expect(
             streaming == [
-                RPC.rangeStream, RPC.watch, RPC.leaseKeepAlive, RPC.snapshot, RPC.observe, RPC.healthWatch,
+                RPC.rangeStream, RPC.watch, RPC.leaseKeepAlive, RPC.snapshot, RPC.observe,
+                RPC.healthWatch,
             ]
         )
     }

@@ -7,9 +7,17 @@ import Testing
 /// The way from the version that is shown to the one before it.
 @Suite(.serialized) struct DowngradeTests {
     /// The version that is answered, or the refusal's words.
-    private static func ask(_ member: EtcdMember, _ action: String, _ version: String = "") -> String {
+    private static func ask(
+        _ member: EtcdMember,
+        _ action: String,
+        _ version: String = ""
+    ) -> String {
         let request = #"{"action":"\#(action)","version":"\#(version)"}"#
-        let answer = askHTTP(member.clientPort, "POST /v3/maintenance/downgrade", body: request.utf8)
+        let answer = askHTTP(
+            member.clientPort,
+            "POST /v3/maintenance/downgrade",
+            body: request.utf8
+        )
         let said = answer.firstMatch(of: /"(?:version|message)":\s*"([^"]*)"/)?.1
         return said.map { $0.replacing("etcdserver: ", with: "") }.map(String.init) ?? answer
     }

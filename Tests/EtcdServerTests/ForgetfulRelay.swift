@@ -6,9 +6,9 @@ import NIOPosix
 final class ForgetfulRelay: Sendable {
     let port: Int
     private let channel: any Channel
-    private let forgot: NIOLoopBoundBox<Bool>
+    private let forgot: NIOLoopBoundBox<String?>
 
-    private init(_ channel: any Channel, _ forgot: NIOLoopBoundBox<Bool>) {
+    private init(_ channel: any Channel, _ forgot: NIOLoopBoundBox<String?>) {
         self.channel = channel
         self.port = channel.localAddress?.port ?? 0
         self.forgot = forgot
@@ -16,23 +16,25 @@ final class ForgetfulRelay: Sendable {
 
     static func start(to target: Int) async throws -> ForgetfulRelay {
         let loop = MultiThreadedEventLoopGroup.singleton.next()
-        let forgot = NIOLoopBoundBox<Bool>.makeBoxSendingValue(false, eventLoop: loop)
+        let forgot = NIOLoopBoundBox<String?>.makeBoxSendingValue(nil, eventLoop: loop)
         let channel = try await ServerBootstrap(group: loop)
             .childChannelOption(.autoRead, value: false)
             .childChannelInitializer { near in
                 ClientBootstrap(group: loop).channelOption(.autoRead, value: false)
                     .connect(host: "127.0.0.1", port: target)
                     .flatMapThrowing { far in
-                        var promotes = false
+                        var promotion: String?
                         let out = Pump(to: far) { bytes in
-                            if bytes.starts(with: "POST /members/promote/".utf8) { promotes = true }
+                            if bytes.starts(with: "POST /members/promote/".utf8) {
+                                promotion = String(decoding: bytes, as: UTF8.self)
+                            }
                             return true
                         }
                         let back = Pump(to: near) { bytes in
                             let isLost =
-                                promotes && !forgot.value
+                                promotion != nil && forgot.value == nil
                                 && bytes.starts(with: "HTTP/1.1 200 ".utf8)
-                            if isLost { forgot.value = true }
+                            if isLost { forgot.value = promotion }
                             return !isLost
                         }
                         try near.pipeline.syncOperations.addHandler(out)
@@ -48,8 +50,8 @@ final class ForgetfulRelay: Sendable {
         return ForgetfulRelay(channel, forgot)
     }
 
-    /// Whether the answer was lost.
-    var hasForgotten: Bool {
+    /// The request whose answer was lost.
+    var forgotten: String? {
         get async throws { try await self.channel.eventLoop.submit { self.forgot.value }.get() }
     }
 

@@ -47,8 +47,9 @@ import Testing
             let isPromoted = try await eventually {
                 do {
                     let request = MemberPromoteRequest(id: id)
-                    members = try await follower.asking { try await $0.memberPromote(request) }
-                        .members
+                    members = try await follower.asking(token: "t.1") {
+                        try await $0.memberPromote(request)
+                    }.members
                     return true
                 } catch let error as EtcdClientError where error.etcdError == .learnerNotReady {
                     return false
@@ -56,7 +57,8 @@ import Testing
             }
             #expect(isPromoted)
             #expect(members.first { $0.id == id }?.isLearner == false)
-            #expect(try await relay.hasForgotten)
+            // The leader is told on whose behalf it is asked.
+            #expect(try await relay.forgotten?.contains("Authorization: t.1\r\n") == true)
         }
         await relay.close()
     }

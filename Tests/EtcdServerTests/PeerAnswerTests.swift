@@ -31,7 +31,9 @@ import Testing
         let asked: [(String, [UInt8])] = [
             ("POST /members/promote/77", []), ("POST /members/promote/x", []),
             ("POST /leases", lease), ("POST /leases", [0xff]), ("POST /leases/internal", wrapped),
-            ("GET /raft", []), ("GET /nothing", []),
+            ("GET /raft", []), ("GET /nothing", []), ("GET /", []), ("GET /health", []),
+            ("GET /raft/nothing", []), ("POST /members", []), ("GET /leases", []),
+            ("GET /members/promote/1", []),
         ]
         for (line, body) in asked {
             #expect(Self.ask(ours, line, body) == Self.ask(theirs, line, body), "\(line)")
@@ -63,6 +65,26 @@ import Testing
             Self.ask(member, "GET /members/hashkv")
                 == "400 text/plain; charset=utf-8 error unmarshalling request\n"
         )
+    }
+
+    @Test func `a hash is told whoever names this cluster or none, and is no client's call`()
+        async throws
+    {
+        let fixture = try await ternd()
+        let member = fixture.members[0]
+        let own = String(try await member.status().header?.clusterID ?? 0, radix: 16)
+        for (cluster, status) in [("", 200), (own, 200), ("1", 412)] {
+            let answer = askHTTP(
+                member.peerPort,
+                "GET /members/hashkv",
+                headers: "X-Etcd-Cluster-Id: \(cluster)\r\n",
+                body: #"{"revision":1}"#.utf8
+            )
+            #expect(answer.hasPrefix("\(status) "))
+        }
+        let counts = askHTTP(member.clientPort, "GET /metrics").split(separator: "\n")
+            .filter { $0.hasPrefix("grpc_server_started_total") && $0.contains("HashKV") }
+        #expect(counts.map { $0.suffix(2) } == [" 0"])
     }
 
     @Test func `promoting a voter is refused alike, whichever program leads and is asked`()

@@ -83,7 +83,9 @@ import Testing
             var whole = try await client.rangeStream(Self.all).makeAsyncIterator()
             var count = try await whole.next()?.rangeResponse?.kvs.count ?? 0
             _ = try await client.deleteRange(DeleteRangeRequest(key: Array("k9".utf8)))
-            while let piece = try await whole.next() { count += piece.rangeResponse?.kvs.count ?? 0 }
+            while let piece = try await whole.next() {
+                count += piece.rangeResponse?.kvs.count ?? 0
+            }
             #expect(count == 64)
 
             var late = try await client.rangeStream(Self.all).makeAsyncIterator()

@@ -82,12 +82,15 @@ extension EtcdMember {
 
     /// Asks this member alone, through a client that never retries.
     func asking<Answer: Sendable>(
+        token: String? = nil,
         _ body: (EtcdClient) async throws -> Answer
     ) async throws -> Answer {
+        var options = EtcdClientOptions(mode: .lab, timeout: .seconds(60))
+        options.token = token
         let client = EtcdClient(
             endpoints: [try Endpoint(parsing: self.clientURL)],
             group: MultiThreadedEventLoopGroup.singleton,
-            options: EtcdClientOptions(mode: .lab, timeout: .seconds(60))
+            options: options
         )
         do {
             let answer = try await body(client)

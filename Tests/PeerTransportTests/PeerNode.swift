@@ -14,10 +14,10 @@ final class Recorder: PeerTransportDelegate {
     var removed: Set<UInt64> = []
     var removedBy: [UInt64] = []
     var events: [PeerEvent] = []
-    var requests: [PeerRequest] = []
+    var requests: [HTTPRequest] = []
     var makeSink: (Message) throws -> any SnapshotSink = { _ in throw Refusal() }
     var onMessage: (Message) -> Void = { _ in }
-    var answer: (PeerRequest) -> HTTPResponse = { _ in .json(Array("[]\n".utf8)) }
+    var answer: (HTTPRequest) -> HTTPResponse = { _ in .json(Array("[]\n".utf8)) }
 
     struct Refusal: Error {}
 
@@ -38,7 +38,7 @@ final class Recorder: PeerTransportDelegate {
         try self.makeSink(message)
     }
 
-    func answer(_ request: PeerRequest, _ reply: PeerReply) {
+    func answer(_ request: HTTPRequest, _ reply: @escaping HTTPAnswer) {
         self.requests.append(request)
         reply(self.answer(request))
     }

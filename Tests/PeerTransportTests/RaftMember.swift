@@ -123,7 +123,7 @@ final class RaftMember: PeerTransportDelegate {
         return sink
     }
 
-    func answer(_ request: PeerRequest, _ reply: PeerReply) {
+    func answer(_ request: HTTPRequest, _ reply: @escaping HTTPAnswer) {
         // etcd asks for the version before it agrees on the cluster's.
         reply(.json(Array(#"{"etcdserver":"3.4.23","etcdcluster":"3.0.0"}"#.utf8)))
     }

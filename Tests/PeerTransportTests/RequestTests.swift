@@ -2,6 +2,7 @@ import Basics
 import Foundation
 import Listening
 import NIOCore
+import NIOHTTP1
 import NIOPosix
 import PeerTransport
 import Raft
@@ -90,17 +91,6 @@ struct RequestTests {
         Case(line: "GET /raft", status: 405, words: "Method Not Allowed\n"),
         Case(line: "GET /raft/snapshot", status: 405, words: "Method Not Allowed\n"),
         Case(line: "POST /raft/stream/message/1", status: 405, words: "Method Not Allowed\n"),
-        Case(line: "POST /members", status: 405, words: "Method Not Allowed\n"),
-        Case(line: "GET /leases", status: 405, words: "Method Not Allowed\n"),
-        Case(line: "GET /members/promote/1", status: 405, words: "Method Not Allowed\n"),
-        Case(line: "GET /", status: 404, words: "404 page not found\n"),
-        Case(line: "GET /raft/nothing", status: 404, words: "404 page not found\n"),
-        Case(line: "GET /health", status: 404, words: "404 page not found\n"),
-        Case(
-            line: "POST /members/promote/x",
-            status: 404,
-            words: "member x not found in cluster\n"
-        ),
         Case(
             line: stream,
             changes: ["X-Etcd-Cluster-Id": "1"],
@@ -227,17 +217,6 @@ struct RequestTests {
         try await node.stop()
     }
 
-    @Test(arguments: [("", 200), ("578e7e2b3552a1ef", 200), ("1", 412)])
-    func `a hash is told whoever names this cluster or none`(
-        cluster: String,
-        status: Int
-    ) async throws {
-        let node = try await Self.node()
-        let bytes = Self.request("GET /members/hashkv", ["X-Etcd-Cluster-Id": cluster])
-        #expect(try await Self.ask(node, bytes).hasPrefix("HTTP/1.1 \(status) "))
-        try await node.stop()
-    }
-
     @Test
     func `a refusal is told once, however often it is provoked`() async throws {
         let node = try await Self.node()
@@ -340,11 +319,9 @@ struct RequestTests {
         let node = try await Self.node()
         try await node.on { recorder, _ in
             recorder.answer = { request in
-                switch request.route {
-                case .leases: .protobuf(request.body + [1])
-                case .promote(12): .text(412, "etcdserver: can only promote a learner member")
-                default: .json(Array("\(request.route) \(request.query)".utf8))
-                }
+                let said = "\(request.path) \(request.values("linearizable"))"
+                return request.body.isEmpty
+                    ? .json(Array(said.utf8)) : .protobuf(request.body + [1])
             }
         }
         let url = node.url
@@ -356,10 +333,7 @@ struct RequestTests {
         #expect(members.status == 200)
         #expect(members.contentType == "application/json")
         #expect(members.header("x-etcd-cluster-id") == "578e7e2b3552a1ef")
-        #expect(members.body == Array("members linearizable=true".utf8))
-        #expect(try await get("/version").body == Array("version ".utf8))
-        #expect(try await get("/downgrade/enabled").status == 200)
-        #expect(try await get("/members/hashkv").status == 200)
+        #expect(members.body == Array(#"/members ["true"]"#.utf8))
         let probe = try await get("/raft/probing").body
         #expect(String(decoding: probe, as: UTF8.self).hasPrefix(#"{"OK":true,"Now":"20"#))
 
@@ -379,9 +353,9 @@ struct RequestTests {
             timeout: .seconds(60),
             on: loop
         ).get()
-        #expect(promoted.status == 412)
+        #expect(promoted.status == 200)
         let requests = try await node.on { recorder, _ in recorder.requests }
-        #expect(requests.last?.authorization == "token")
+        #expect(requests.last?.headers.first(name: "Authorization") == "token")
         try await node.stop()
     }
 

@@ -49,7 +49,9 @@ public final class SnapshotExport: Sendable {
         try snapshot.confirm()
         let layout = plan.finish()
         self.fileBytes = layout.fileBytes
-        self.state = Mutex(State(snapshot: snapshot, storageVersion: version, writer: BoltWriter(layout)))
+        self.state = Mutex(
+            State(snapshot: snapshot, storageVersion: version, writer: BoltWriter(layout))
+        )
     }
 
     deinit {

@@ -14,6 +14,9 @@ struct Call {
     let began: Int64
     let deadline: NIODeadline
     let demandsLeader: Bool
+    /// Whether another member made it, which counts it, and looks for the leader if this one is none.
+    let isPeers: Bool
+    let caller: Caller
     let way: CallWay
 }
 

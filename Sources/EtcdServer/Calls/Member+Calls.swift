@@ -9,18 +9,28 @@ import ReplicaCore
 /// A call with one answer makes no task and crosses no thread: it is decoded, noted by the core, and
 /// answered in the turn in which the core has its answer.
 extension Member {
-    func call(_ method: Method, _ request: ByteBuffer, _ context: CallContext, _ way: CallWay) {
+    func call(
+        _ method: Method,
+        _ request: ByteBuffer,
+        _ context: CallContext,
+        _ way: CallWay,
+        isPeers: Bool = false
+    ) {
         guard case .unary(let serve) = method.serving else {
             preconditionFailure("\(method.shape.name) is a stream")
         }
         self.beginTurn()
-        self.counts.methods[method.number].started &+= 1
-        self.countReceived(request, method.number)
+        if !isPeers {
+            self.counts.methods[method.number].started &+= 1
+            self.countReceived(request, method.number)
+        }
         let call = Call(
             method: method.number,
             began: self.now,
             deadline: context.deadline ?? .distantFuture,
             demandsLeader: context.metadata.demandsLeader,
+            isPeers: isPeers,
+            caller: Caller(context.metadata),
             way: way
         )
         do throws(GRPCError) {
@@ -65,7 +75,7 @@ extension Member {
     // The end of a call.
 
     func reply(to call: Call, bytes: ByteBuffer) {
-        self.countSent(bytes, call.method)
+        if !call.isPeers { self.countSent(bytes, call.method) }
         self.noteEnd(of: call, .ok)
         call.way.succeed(bytes)
     }
@@ -96,6 +106,7 @@ extension Member {
     }
 
     private func noteEnd(of call: Call, _ code: GRPCStatusCode) {
+        guard !call.isPeers else { return }
         self.countEnd(
             call.way.isOpen ? code : call.abandonment,
             call.method,

@@ -23,7 +23,9 @@ extension Method.Serving {
             RPC.memberRemove: .core(ReplicaRequest.memberRemove),
             RPC.memberUpdate: .core(ReplicaRequest.memberUpdate),
             RPC.memberList: .core(ReplicaRequest.memberList),
-            RPC.memberPromote: .shell { $0.ask(.memberPromote($1), for: $2, .promote($1)) },
+            RPC.memberPromote: .shell {
+                $0.ask(.memberPromote($1), for: $2, .promote($1, $2.caller))
+            },
 
             RPC.alarm: .core(ReplicaRequest.alarm),
             RPC.status: .core(ReplicaRequest.status, servesLearner: { _ in true }),

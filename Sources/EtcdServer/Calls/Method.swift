@@ -22,6 +22,15 @@ final class Method: Sendable {
         Method(number, shape, Serving.table[shape.path] ?? .notProvided(shape))
     }
 
+    static func at(_ path: String) -> Method {
+        guard let method = Self.all.first(where: { $0.shape.path == path }) else {
+            preconditionFailure("\(path) is no RPC of the API")
+        }
+        return method
+    }
+
+    func served(by serving: Serving) -> Method { Method(self.number, self.shape, serving) }
+
     private init(_ number: Int, _ shape: RPCShape, _ serving: Serving) {
         self.number = number
         self.shape = shape

@@ -30,18 +30,25 @@ extension Member {
     }
 
     private func isForVoter(_ request: ForwardedRequest) -> Bool {
-        guard case .promote(let asked) = request else { return false }
+        guard case .promote(let asked, _) = request else { return false }
         return self.core.cluster.member(asked.id)?.isLearner == false
     }
 
     private func forward(_ errand: Errand, to leader: UInt64) {
         let (path, content) = errand.request.posted
-        let deadline = errand.deadline
+        let (deadline, headers) = (errand.deadline, errand.request.headers)
         let bound = NIOLoopBound((self, errand), eventLoop: self.loop)
         let loop = self.loop
         PeerHTTP.first(of: self.urls(of: leader), on: loop) { url in
             let left = deadline - .now()
-            return PeerHTTP.post(url, path: path, body: content, timeout: left, on: loop)
+            return PeerHTTP.post(
+                url,
+                path: path,
+                body: content,
+                headers: headers,
+                timeout: left,
+                on: loop
+            )
         }.hop(to: loop).whenComplete { result in
             let (member, errand) = bound.value
             if case .success(let response) = result,
@@ -136,15 +143,20 @@ extension ForwardedRequest {
         case .keepAlive(let asked): ("/leases", asked.encode())
         case .timeToLive(let asked):
             ("/leases/internal", LeaseInternalRequest(leaseTimeToLiveRequest: asked).encode())
-        case .promote(let asked): ("/members/promote/\(asked.id)", [])
+        case .promote(let asked, _): ("/members/promote/\(asked.id)", [])
         }
+    }
+
+    fileprivate var headers: [(name: String, value: String)] {
+        guard case .promote(_, let caller) = self else { return [] }
+        return caller.headers
     }
 
     fileprivate var asked: ReplicaRequest {
         switch self {
         case .keepAlive(let asked): .leaseKeepAlive(asked)
         case .timeToLive(let asked): .leaseTimeToLive(asked)
-        case .promote(let asked): .memberPromote(asked)
+        case .promote(let asked, _): .memberPromote(asked)
         }
     }
 }

@@ -6,7 +6,7 @@ import ReplicaCore
 /// What probes ask.
 extension Member {
     /// Answers `/health`: alarms first, then the leader, then a read, as in etcd.
-    func checkHealth(_ request: HTTPRequest, _ answer: @escaping (HTTPResponse) -> Void) {
+    func checkHealth(_ request: HTTPRequest, _ answer: @escaping HTTPAnswer) {
         func tell(_ failure: String?) {
             if failure == nil { self.counts.healthy += 1 } else { self.counts.unhealthy += 1 }
             var writer = JSONWriter()
@@ -25,11 +25,11 @@ extension Member {
         self.readForHealth(isSerializable: isSerializable) { tell($0.map { "RANGE ERROR:\($0)" }) }
     }
 
-    func checkLiveness(_ request: HTTPRequest, _ answer: @escaping (HTTPResponse) -> Void) {
+    func checkLiveness(_ request: HTTPRequest, _ answer: @escaping HTTPAnswer) {
         self.check(request, "/livez", [.serializableRead], answer)
     }
 
-    func checkReadiness(_ request: HTTPRequest, _ answer: @escaping (HTTPResponse) -> Void) {
+    func checkReadiness(_ request: HTTPRequest, _ answer: @escaping HTTPAnswer) {
         var checks: [HealthCheck] = [.dataCorruption, .serializableRead, .linearizableRead]
         if self.configuration.compatibility != .v35 { checks.append(.nonLearner) }
         self.check(request, "/readyz", checks, answer)
@@ -74,7 +74,7 @@ extension Member {
         _ request: HTTPRequest,
         _ root: String,
         _ checks: [HealthCheck],
-        _ answer: @escaping (HTTPResponse) -> Void
+        _ answer: @escaping HTTPAnswer
     ) {
         var wanted = checks
         if request.path != root, request.path != root + "/" {

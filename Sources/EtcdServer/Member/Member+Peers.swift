@@ -1,5 +1,4 @@
 import Basics
-import EtcdAPI
 import Listening
 import NIOCore
 import PeerTransport
@@ -113,113 +112,7 @@ extension Member: PeerTransportDelegate {
 
     func urls(of id: UInt64) -> [MemberURL] { self.transport?.urls(of: id) ?? [] }
 
-    func answer(_ request: PeerRequest, _ reply: PeerReply) {
-        switch request.route {
-        case .members: self.answerMembers(request, reply)
-        case .version: reply(.json(self.versions.json))
-        case .promote(let id): self.answerPromotion(of: id, reply)
-        case .leases: self.answerKeepAlive(request, reply)
-        case .leasesInternal: self.answerTimeToLive(request, reply)
-        case .hashKV: self.answerHashKV(request, reply)
-        case .downgradeEnabled: self.answerDowngrade(reply)
-        }
-    }
-
-    private func answerMembers(_ request: PeerRequest, _ reply: PeerReply) {
-        guard request.query.contains("linearizable=true") else {
-            reply(.json(ClusterMember.encodeList(self.core.members)))
-            return
-        }
-        self.ask(.readBarrier) { outcome in
-            if case .message = outcome {
-                reply(.json(ClusterMember.encodeList(self.core.members)))
-            } else {
-                reply(.text(503, "etcdserver: no leader"))
-            }
-        }
-    }
-
-    private func answerPromotion(of id: UInt64, _ reply: PeerReply) {
-        self.ask(.memberPromote(MemberPromoteRequest(id: id))) { outcome in
-            switch outcome {
-            case .message: reply(.json(ClusterMember.encodeList(self.core.members)))
-            case .failed(let error): reply(PeerRefusal.ofPromotion(error))
-            case .forward: reply(PeerRefusal.ofPromotion(.notLeader))
-            }
-        }
-    }
-
-    private func answerKeepAlive(_ request: PeerRequest, _ reply: PeerReply) {
-        guard let asked = try? LeaseKeepAliveRequest(decoding: request.body) else {
-            reply(.text(400, "error unmarshalling request"))
-            return
-        }
-        self.ask(.leaseKeepAlive(asked)) { outcome in
-            switch outcome {
-            case .message(let bytes):
-                let ttl = (try? LeaseKeepAliveResponse(decoding: bytes))?.ttl ?? 0
-                // A lease that is not there is told by status here, by a TTL of 0 to clients.
-                guard ttl != 0 else { return reply(PeerRefusal.leaseNotFound) }
-                reply(.protobuf(LeaseKeepAliveResponse(id: asked.id, ttl: ttl).encode()))
-            case .failed(let error): reply(PeerRefusal.ofLease(error, notPrimary: 400))
-            case .forward: reply(PeerRefusal.ofLease(.notLeader, notPrimary: 400))
-            }
-        }
-    }
-
-    private func answerTimeToLive(_ request: PeerRequest, _ reply: PeerReply) {
-        guard let asked = try? LeaseInternalRequest(decoding: request.body),
-            let question = asked.leaseTimeToLiveRequest
-        else {
-            reply(.text(400, "error unmarshalling request"))
-            return
-        }
-        self.ask(.leaseTimeToLive(question)) { outcome in
-            switch outcome {
-            case .message(let bytes):
-                guard var answer = try? LeaseTimeToLiveResponse(decoding: bytes), answer.ttl >= 0
-                else { return reply(PeerRefusal.leaseNotFound) }
-                // Whoever asked fills in its own; etcd relies on there being one.
-                answer.header = ResponseHeader()
-                reply(.protobuf(LeaseInternalResponse(leaseTimeToLiveResponse: answer).encode()))
-            case .failed(let error): reply(PeerRefusal.ofLease(error, notPrimary: 500))
-            case .forward: reply(PeerRefusal.ofLease(.notLeader, notPrimary: 500))
-            }
-        }
-    }
-
-    private func answerHashKV(_ request: PeerRequest, _ reply: PeerReply) {
-        guard let revision = try? PeerHash.revision(decodingJSON: request.body) else {
-            reply(.text(400, "error unmarshalling request"))
-            return
-        }
-        self.ask(.hashKV(HashKVRequest(revision: revision))) { outcome in
-            switch outcome {
-            case .message(let bytes):
-                let answer = (try? HashKVResponse(decoding: bytes)) ?? HashKVResponse()
-                reply(.json(PeerHash.encodeJSON(answer)))
-            case .failed(let error):
-                // Clients are told the same with the server's name in front.
-                reply(.text(400, error.message.replacing("etcdserver: ", with: "")))
-            case .forward: reply(.text(500, EtcdError.notLeader.message))
-            }
-        }
-    }
-
-    private func answerDowngrade(_ reply: PeerReply) {
-        self.ask(.readBarrier) { outcome in
-            if case .failed(let error) = outcome {
-                return reply(.text(500, "failed linearized read: \(error.message)"))
-            }
-            let isEnabled = self.core.cluster.downgrade.isEnabled
-            // A member that joins reads it by Go's strconv, which takes no line feed.
-            reply(
-                HTTPResponse(
-                    status: 200,
-                    contentType: "text/plain",
-                    body: Array("\(isEnabled)".utf8)
-                )
-            )
-        }
+    func answer(_ request: HTTPRequest, _ answer: @escaping HTTPAnswer) {
+        HTTPRoute.serve(request, of: HTTPRoute.peers, by: self, answer)
     }
 }

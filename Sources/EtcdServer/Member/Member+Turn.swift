@@ -91,7 +91,7 @@ extension Member {
             _ = self.takeLongAnswer(token)
             self.refuse(call, self.status(error))
         case .forward(let leader):
-            guard let forwarded else {
+            guard let forwarded, !call.isPeers else {
                 self.refuse(call, self.status(.notLeader))
                 return
             }

@@ -61,5 +61,6 @@ struct PendingCalls {
 enum ForwardedRequest {
     case keepAlive(LeaseKeepAliveRequest)
     case timeToLive(LeaseTimeToLiveRequest)
-    case promote(MemberPromoteRequest)
+    /// The leader looks at who asks for this one.
+    case promote(MemberPromoteRequest, Caller)
 }

@@ -1,6 +1,7 @@
 import Basics
 import GRPCTransport
 import Glibc
+import Listening
 import NIOCore
 import NIOPosix
 import PeerTransport
@@ -121,9 +122,12 @@ final class RunningServer: Sendable {
         let isShared = self.configuration.listenClientHTTPURLs.isEmpty
         self.clients.value = isShared ? service.accept : service.acceptGRPC
         self.httpClients.value = service.acceptHTTP
-        let probes = HTTPRoute.all.filter(\.isForProbes)
         self.probes.value = { channel in
-            try HTTPConnection.serve(channel) { HTTPRoute.serve($0, $1, of: probes, by: member) }
+            try HTTPConnection.serve(channel) { request, reply in
+                BodilessReader {
+                    HTTPRoute.serve(request, of: HTTPRoute.probes, by: member, reply.send)
+                }
+            }
         }
         member.becameReady = {
             for port in ports { port.serve() }

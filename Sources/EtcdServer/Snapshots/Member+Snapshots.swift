@@ -42,7 +42,7 @@ extension Member {
         // Exports may be long: none waits for another.
         let thread = WorkThread()
         thread.run {
-            let result = Result { 
+            let result = Result {
                 try SnapshotExport(try database.snapshot(), storageVersion: version)
             }
             loop.execute {

@@ -46,7 +46,9 @@ public struct ClusterModel: Hashable, Sendable {
     }
 
     /// Checks that a member's program is not older than what the cluster behaves as: it would not
-    /// understand what the others may propose. The version that a downgrade is for may come.
+    /// understand what the others may propose.
+    ///
+    /// The version that a downgrade is for may come.
     ///
     /// - Throws: `ClusterError` with etcd's own sentence.
     public func check(program version: String) throws(ClusterError) {

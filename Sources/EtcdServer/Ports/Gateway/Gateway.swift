@@ -22,9 +22,7 @@ final class Gateway {
         self.member = member
         self.dialect = member.configuration.compatibility == .v35 ? .before36 : .from36
         for route in GatewayRoute.all {
-            guard let method = Method.all.first(where: { $0.shape == route.shape }) else {
-                continue
-            }
+            let method = Method.at(route.shape.path)
             for path in route.paths { self.routes[path] = (route, method) }
         }
     }

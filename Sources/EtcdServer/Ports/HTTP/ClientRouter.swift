@@ -21,7 +21,9 @@ struct ClientRouter {
         // Load balancers ask so whether anybody is there, and browsers whether they may ask.
         if request.method == .OPTIONS { return BodilessReader { reply.send(.empty(200)) } }
         return self.gateway?.serve(request, reply)
-            ?? HTTPRoute.serve(request, reply, of: HTTPRoute.all, by: self.member)
+            ?? BodilessReader {
+                HTTPRoute.serve(request, of: HTTPRoute.clients, by: self.member, reply.send)
+            }
     }
 
     /// A page may have its own name resolve to this member, and would then be of the same origin

@@ -42,6 +42,11 @@ enum PeerRefusal {
         }
     }
 
+    /// Clients are told the same with the server's name in front.
+    static func ofHash(_ error: EtcdError) -> HTTPResponse {
+        .text(400, error.message.replacing("etcdserver: ", with: ""))
+    }
+
     static let leaseNotFound = HTTPResponse.text(404, "lease not found")
     private static let notLearner = "membership: can only promote a learner member"
 }
