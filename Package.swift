@@ -75,6 +75,11 @@ let package = Package(
         // C: what Swift cannot say. Each is a few lines, or a module map over a system library.
         .target(name: "CChecksum", path: "Sources/CChecksum"),
         .target(name: "CPlatform", path: "Sources/CPlatform"),
+        .target(
+            name: "CResolver",
+            path: "Sources/CResolver",
+            linkerSettings: [.linkedLibrary("resolv")]
+        ),
         .systemLibrary(
             name: "CGcrypt",
             path: "Sources/CGcrypt",
@@ -146,8 +151,9 @@ let package = Package(
         edge(
             "EtcdServer",
             [
-                "Backends", "Basics", "EtcdAPI", "GRPCTransport", "Listening", "MVCC",
-                "PeerTransport", "Platform", "Raft", "ReplicaCore", "Storage", nioHTTP, yams,
+                "Backends", "Basics", "CResolver", "EtcdAPI", "EtcdClient", "GRPCTransport",
+                "Listening", "MVCC", "PeerTransport", "Platform", "Raft", "ReplicaCore", "Storage",
+                nioHTTP, yams,
             ] + nio
         ),
         edge("Reports", ["Basics", "Checkers", "Faults", "Histories", "Verdicts"]),

@@ -213,6 +213,7 @@ extension EtcdClientOptions {
         transport.connectTimeout = TimeAmount(self.connectTimeout)
         transport.localAddress = self.localAddress
         transport.keepaliveInterval = self.keepaliveInterval
+        if let timeout = self.keepaliveTimeout { transport.keepaliveTimeout = timeout }
         if let bytes = self.maxReceiveBytes { transport.maxReceiveBytes = bytes }
         if let bytes = self.maxSendBytes { transport.maxSendBytes = bytes }
         return transport

@@ -42,6 +42,9 @@ public struct EtcdClientOptions: Sendable {
     /// Members close connections that ping more often than every 5 s.
     public var keepaliveInterval: TimeAmount?
 
+    /// How long the answer to a ping may take; nil for the transport's own limit.
+    public var keepaliveTimeout: TimeAmount?
+
     /// What the lab uses: one endpoint, no retry, a second per call.
     public static let lab = EtcdClientOptions(mode: .lab, timeout: .seconds(1))
 

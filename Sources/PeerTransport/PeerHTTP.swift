@@ -57,6 +57,19 @@ package enum PeerHTTP {
         return self.ask(url, head, body: body, timeout, loop)
     }
 
+    /// Puts the fields of a form, as the v2 API takes a key's value.
+    package static func put(
+        _ url: MemberURL,
+        path: String,
+        form: String,
+        timeout: TimeAmount,
+        on loop: any EventLoop
+    ) -> EventLoopFuture<HTTPResponse> {
+        var head = HTTPRequestHead(version: .http1_1, method: .PUT, uri: path)
+        head.headers.add(name: "Content-Type", value: "application/x-www-form-urlencoded")
+        return self.ask(url, head, body: Array(form.utf8), timeout, loop)
+    }
+
     /// Asks one URL after the other until one answers, with whatever status.
     ///
     /// - Parameters:

@@ -143,6 +143,26 @@ private func read(
             "--advertise-client-urls is required when --listen-client-urls is set explicitly"
         ),
         (["--auto-compaction-mode=x"], #"unknown auto-compaction-mode "x""#),
+        (["--discovery-token=t"], "both --discovery-token and --discovery-endpoints must be set"),
+        (
+            ["--discovery-srv=test", "--initial-cluster=a=http://a:1"],
+            #"multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "#
+                + #""discovery", "discovery-endpoints" or "discovery-srv""#
+        ),
+        (
+            ["--discovery-token=t", "--discovery-endpoints=https://a:1"],
+            #"--discovery-endpoints has the endpoint "https://a:1": only http:// and unix:// are "#
+                + "supported"
+        ),
+        (
+            ["--discovery-token=t", "--discovery-endpoints=a:1", "--discovery-user=u"],
+            "--discovery-user is set, but ternd cannot do this yet; start without it or use etcd"
+        ),
+        (["--discovery=a:1/t"], "--discovery has a:1/t; write http://HOST:PORT/PATH"),
+        (
+            ["--discovery=https://a/t"],
+            "--discovery has https://a/t, but ternd cannot speak TLS yet"
+        ),
         (["--logger=capnslog"], #"unknown logger option "capnslog""#),
         (["--log-level=loud"], #"unrecognized level: "loud""#),
         (["--log-outputs=default,stderr"], #"multi logoutput for "default" is not supported yet"#),

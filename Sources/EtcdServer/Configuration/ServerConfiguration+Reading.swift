@@ -21,7 +21,9 @@ extension ServerConfiguration {
         self.listenClientURLs = values.urls("listen-client-urls")
         self.listenClientHTTPURLs = values.urls("listen-client-http-urls")
         self.listenMetricsURLs = values.urls("listen-metrics-urls")
-        let initialCluster = try Self.initialCluster(values)
+        let discovery = try Discovery(values)
+        self.discovery = discovery
+        let initialCluster = discovery == nil ? try Self.initialCluster(values) : nil
         var advertising = Advertising(values, host: host)
         self.advertisePeerURLs = advertising.peerURLs(name, initialCluster)
         self.arePeerURLsWritten = advertising.arePeerURLsWritten

@@ -38,6 +38,8 @@ package struct ServerConfiguration: Sendable {
     package var advertiseClientURLs: [MemberURL]
 
     package var initialCluster: InitialCluster
+    /// What gives a member without data another initial cluster than itself alone.
+    var discovery: Discovery?
     package var clusterState: ClusterState
     /// The word that goes into all ids.
     package var clusterToken: String

@@ -50,10 +50,10 @@ struct MemberStart {
             return try self.restart()
         }
         try self.checkNoDatabaseIsLeft()
-        try self.configuration.checkInitialCluster()
         try FreeSpace.check(bytes: free, data)
         if let warning = FreeSpace.warning(bytes: free, data) { self.logger.warn(warning) }
-        return self.configuration.clusterState == .existing ? try self.join() : try self.found()
+        let start = try self.withInitialCluster()
+        return self.configuration.clusterState == .existing ? try start.join() : try start.found()
     }
 
     // A new cluster.
@@ -178,15 +178,15 @@ struct MemberStart {
         into steps: inout [DiskStep]
     ) throws {
         guard log.isBlank, self.configuration.clusterState != .existing else { return }
-        try self.configuration.checkInitialCluster()
-        let (founded, cluster) = try self.foundedCluster()
+        let start = try self.withInitialCluster()
+        let (founded, cluster) = try start.foundedCluster()
         guard founded == metadata else {
             throw ProgramError(
                 "the data directory was made for another cluster than --initial-cluster names, and"
                     + " holds nothing yet: remove it"
             )
         }
-        try self.askOthers(metadata)
+        try start.askOthers(metadata)
         log.bootstrap(cluster.entries, cluster.state, into: &steps)
     }
 

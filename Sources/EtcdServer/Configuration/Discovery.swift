@@ -1,0 +1,95 @@
+import Basics
+import EtcdClient
+
+/// How a member without data learns of the initial cluster when it is not written down.
+enum Discovery: Sendable {
+    /// From the SRV records of a domain; the suffix tells clusters of one domain apart.
+    case records(domain: String, suffix: String)
+    /// From another cluster, at which all members register.
+    case service(Service)
+    /// The same by the v2 API; the URL as it was written is the token.
+    case v2(MemberURL, token: String)
+
+    struct Service: Sendable {
+        let token: String
+        let endpoints: [Endpoint]
+        let dialTimeout: Duration
+        let requestTimeout: Duration
+        let keepaliveInterval: Duration
+        let keepaliveTimeout: Duration
+    }
+
+    /// Nil when the flags ask for none; throws etcd's sentences about those that do not go together.
+    init?(_ values: FlagValues) throws(ProgramError) {
+        let (domain, token) = (values["discovery-srv"], values["discovery-token"])
+        let endpoints = values.list("discovery-endpoints")
+        // etcd's sample file spells the default out.
+        let isWritten = !["", FlagTable.byName["initial-cluster"]?.initial].contains(
+            values["initial-cluster"]
+        )
+        let ways = [isWritten, !values["discovery"].isEmpty, !domain.isEmpty, !endpoints.isEmpty]
+        guard ways.count(where: { $0 }) <= 1 else {
+            throw ProgramError(
+                #"multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "#
+                    + #""discovery", "discovery-endpoints" or "discovery-srv""#
+            )
+        }
+        guard token.isEmpty == endpoints.isEmpty else {
+            throw ProgramError("both --discovery-token and --discovery-endpoints must be set")
+        }
+        if !domain.isEmpty {
+            let name = values["discovery-srv-name"]
+            self = .records(domain: domain, suffix: name.isEmpty ? "" : "-\(name)")
+        } else if !token.isEmpty {
+            self = .service(try Service(token, endpoints, values))
+        } else if !values["discovery"].isEmpty {
+            self = .v2(try Self.url(values), token: values["discovery"])
+        } else {
+            return nil
+        }
+    }
+
+    private static func url(_ values: FlagValues) throws(ProgramError) -> MemberURL {
+        let text = values["discovery"]
+        guard let url = try? MemberURL(parsing: text, defaultPort: 80), !url.isUnix,
+            !url.host.isEmpty, !url.isBare,
+            !url.text.contains(where: { "@?#".contains($0) || $0.isWhitespace })
+        else { throw ProgramError("--discovery has \(text); write http://HOST:PORT/PATH") }
+        guard !url.isSecure else {
+            throw ProgramError("--discovery has \(text), but ternd cannot speak TLS yet")
+        }
+        guard values["discovery-proxy"].isEmpty else {
+            throw ProgramError(
+                "--discovery-proxy is not provided; name a service that is reached directly"
+            )
+        }
+        return url
+    }
+}
+
+extension Discovery.Service {
+    fileprivate init(_ token: String, _ texts: [String], _ values: FlagValues) throws(ProgramError)
+    {
+        // 0 stands for no limit; a year is as good, and can be added to any clock.
+        func span(_ name: String) -> Duration {
+            let year: Int64 = 365 * 86_400_000_000_000
+            let written = values.nanoseconds("discovery-\(name)")
+            return .nanoseconds(written > 0 ? min(written, year) : year)
+        }
+        var endpoints: [Endpoint] = []
+        do throws(EndpointError) {
+            for text in texts { endpoints.append(try Endpoint(parsing: text)) }
+        } catch {
+            throw ProgramError("--discovery-endpoints has the \(error)")
+        }
+        self.init(
+            token: token,
+            endpoints: endpoints,
+            dialTimeout: span("dial-timeout"),
+            requestTimeout: span("request-timeout"),
+            // gRPC's own least: members hang up on those who ping much more often.
+            keepaliveInterval: max(.seconds(10), span("keepalive-time")),
+            keepaliveTimeout: span("keepalive-timeout")
+        )
+    }
+}

@@ -1,0 +1,72 @@
+import Basics
+import CResolver
+import Platform
+
+/// The initial cluster as the SRV records of a domain have it: a member for each.
+///
+/// Ids come from URLs, so these are written as etcd writes them. Records have no names: this member is
+/// the one whose target has the address of its peer URL, and the others are numbered until they tell theirs.
+struct RecordDiscovery {
+    let configuration: ServerConfiguration
+    let logger: Logger
+
+    func cluster(domain: String, suffix: String) throws(ProgramError) -> InitialCluster {
+        let secure = "_etcd-server-ssl\(suffix)._tcp.\(domain)"
+        // They would be members too, whom this one could never reach.
+        guard (try? Self.lookUp(secure))?.isEmpty ?? true else {
+            throw ProgramError("\(secure) names members with TLS, which ternd cannot speak yet")
+        }
+        let service = "_etcd-server\(suffix)._tcp.\(domain)"
+        let name = self.configuration.name
+        let advertised = self.configuration.advertisePeerURLs
+        let places = advertised.map(Self.place)
+        var own: [MemberURL] = []
+        var others: [MemberURL] = []
+        for url in Set(try Self.lookUp(service)).sorted(by: { $0.text < $1.text }) {
+            guard let place = Self.place(url) else {
+                self.logger.warn(
+                    "the target of an SRV record has no address and is left out of the cluster",
+                    .text("url", url.text)
+                )
+                continue
+            }
+            if places.contains(place) { own.append(url) } else { others.append(url) }
+        }
+        guard own.count == advertised.count, Set(own.map(Self.place)) == Set(places) else {
+            let found = (own + others).map(\.text).joined(separator: ",")
+            throw ProgramError(
+                "cannot find local etcd member \(GoValue.quoted(name)) in SRV records: \(service)"
+                    + " has [\(found)], and each of --initial-advertise-peer-urls="
+                    + "\(advertised.map(\.text).joined(separator: ",")) must have the address of one"
+            )
+        }
+        let numbers = (0...others.count).map { String($0) }.filter { $0 != name }
+        return InitialCluster(
+            zip(numbers, others).map { .init(name: $0, peerURLs: [$1]) }
+                + [.init(name: name, peerURLs: own)]
+        )
+    }
+
+    private static func place(_ url: MemberURL) -> SocketEnd? {
+        url.isUnix ? nil : SocketEnd(resolving: url.host, port: url.port)
+    }
+
+    private static func lookUp(_ name: String) throws(ProgramError) -> [MemberURL] {
+        var urls: [MemberURL] = []
+        let failure = withUnsafeMutablePointer(to: &urls) { urls in
+            tern_find_services(
+                name,
+                { context, target, port in
+                    guard let context, let target else { return }
+                    let url = MemberURL(.http, String(cString: target), Int(port))
+                    context.assumingMemoryBound(to: [MemberURL].self).pointee.append(url)
+                },
+                urls
+            )
+        }
+        guard let failure else { return urls }
+        throw ProgramError(
+            "error querying DNS SRV records for \(name): \(String(cString: failure))"
+        )
+    }
+}
