@@ -252,7 +252,8 @@ final class PeerServerHandler: ChannelInboundHandler {
     }
 
     func note(_ status: Int, _ reason: String) {
-        let remote = self.context?.remoteAddress?.ipAddress ?? "a connection that is gone"
+        let address = self.context?.remoteAddress
+        let remote = address.map { $0.ipAddress ?? "a Unix socket" } ?? "a connection that is gone"
         self.transport.refused(remote: remote, path: self.head.uri, status, reason)
     }
 
