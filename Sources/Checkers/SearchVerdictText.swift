@@ -1,3 +1,4 @@
+import Basics
 package import Histories
 
 package struct SearchVerdictText: Sendable {

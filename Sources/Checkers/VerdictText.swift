@@ -1,3 +1,4 @@
+package import Basics
 package import Histories
 
 package struct VerdictText: Sendable {
@@ -62,7 +63,7 @@ package struct VerdictText: Sendable {
             ("ok", .integer(self.report.ok)), ("failed", .integer(self.report.failed)),
             ("unknown", .integer(self.report.unknown)),
             ("highest_revision", .integer(self.report.highestRevision)),
-            ("gaps", .integer(self.report.gaps)), ("truncated", .bool(self.isTruncated)),
+            ("gaps", .integer(self.report.gaps)), ("truncated", .boolean(self.isTruncated)),
         ]
         return JSONText.object(fields + self.guaranteeFields + more).compact()
     }

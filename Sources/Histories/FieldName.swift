@@ -27,23 +27,29 @@ struct FieldTable: Sendable {
     init() {
         for name in FieldName.allCases {
             let bytes = Array(name.text.utf8)
-            let word = bytes.reduce(0) { Self.extend($0, with: $1) }
+            let word = Self.word(bytes, bytes.indices)
             var slot = Self.start(word, bytes.count)
             while self.slots[slot].length != 0 { slot = (slot + 1) & 255 }
             self.slots[slot] = Slot(word: word, length: bytes.count, name: name)
         }
     }
 
-    /// Adds a byte to a name's hash; the first byte is added to 0.
-    ///
     /// Up to eight bytes are simply kept, so that short names have no collisions at all.
     @inline(__always)
-    static func extend(_ word: UInt64, with byte: UInt8) -> UInt64 {
-        (word << 8 | word >> 56) ^ UInt64(byte)
+    private static func word(_ bytes: [UInt8], _ range: Range<Int>) -> UInt64 {
+        var word: UInt64 = 0
+        var place = range.lowerBound
+        while place < range.upperBound {
+            word = (word &<< 8 | word &>> 56) ^ UInt64(bytes[place])
+            place &+= 1
+        }
+        return word
     }
 
-    /// The name with that hash and length, or nil when it is none of ours.
-    func name(_ word: UInt64, length: Int) -> FieldName? {
+    /// The name that stands there, or nil when it is none of ours.
+    @inline(__always)
+    func name(_ bytes: [UInt8], _ range: Range<Int>) -> FieldName? {
+        let (word, length) = (Self.word(bytes, range), range.upperBound &- range.lowerBound)
         var slot = Self.start(word, length)
         while self.slots[slot].length != 0 {
             if self.slots[slot].word == word, self.slots[slot].length == length {

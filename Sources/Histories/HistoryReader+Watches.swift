@@ -1,3 +1,5 @@
+import Basics
+
 /// The fields of a line that asks for a watch.
 struct OpeningFields {
     var key: Symbol?
@@ -35,26 +37,26 @@ struct LeaseFields {
 }
 
 extension HistoryReader {
-    mutating func watchField(_ name: FieldName, of line: inout HistoryLine) throws(Malformed) {
+    mutating func watchField(_ name: FieldName, of line: inout HistoryLine) throws {
         switch name {
         case .key: line.opening.key = try self.symbol()
         case .end: line.opening.rangeEnd = try self.symbol()
-        case .start: line.opening.startRevision = try self.cursor.integer()
-        case .noPut: if try self.cursor.boolean() { line.opening.filter.insert(.noPut) }
-        case .noDelete: if try self.cursor.boolean() { line.opening.filter.insert(.noDelete) }
-        case .prev: line.opening.wantsPrevious = try self.cursor.boolean()
-        case .fragment: line.isFragment = try self.cursor.boolean()
-        case .progress: if try self.cursor.boolean() { line.kind = .progress }
-        case .created: if try self.cursor.boolean() { line.kind = .created }
-        case .cancelled: if try self.cursor.boolean() { line.kind = .cancelled }
-        case .broken: if try self.cursor.boolean() { line.kind = .broken }
+        case .start: line.opening.startRevision = try self.json.int64()
+        case .noPut: if try self.json.bool() { line.opening.filter.insert(.noPut) }
+        case .noDelete: if try self.json.bool() { line.opening.filter.insert(.noDelete) }
+        case .prev: line.opening.wantsPrevious = try self.json.bool()
+        case .fragment: line.isFragment = try self.json.bool()
+        case .progress: if try self.json.bool() { line.kind = .progress }
+        case .created: if try self.json.bool() { line.kind = .created }
+        case .cancelled: if try self.json.bool() { line.kind = .cancelled }
+        case .broken: if try self.json.bool() { line.kind = .broken }
         case .reason: line.reason = try self.label()
-        default: _ = try self.cursor.skip()
+        default: try self.json.skip()
         }
     }
 
     /// Takes in the request for a watch.
-    mutating func watching(_ line: HistoryLine) throws(Malformed) {
+    mutating func watching(_ line: HistoryLine) throws {
         let (process, watch) = try Self.watch(of: line)
         guard let key = line.opening.key else { throw Malformed("asks for a watch of no key") }
         self.history.open(
@@ -75,7 +77,7 @@ extension HistoryReader {
     }
 
     /// Takes in one message of a watch, or its end.
-    mutating func watch(_ line: HistoryLine) throws(Malformed) {
+    mutating func watch(_ line: HistoryLine) throws {
         let (process, watch) = try Self.watch(of: line)
         self.history.watchBatches.append(
             WatchBatch(
@@ -96,15 +98,15 @@ extension HistoryReader {
 
     private static func watch(
         of line: HistoryLine
-    ) throws(Malformed) -> (process: Int32, watch: Int32) {
+    ) throws -> (process: Int32, watch: Int32) {
         guard let process = Int32(exactly: line.process), let watch = Int32(exactly: line.watch)
         else { throw Malformed("has a process or watch that does not fit 32 bits") }
         return (process, watch)
     }
 
-    mutating func watchEvents() throws(Malformed) -> Range<Int> {
+    mutating func watchEvents() throws -> Range<Int> {
         let start = self.history.watchEvents.count
-        try self.eachElement { (reader: inout Self) throws(Malformed) in
+        try self.eachElement { reader in
             let event = try reader.watchEvent()
             reader.history.watchEvents.append(event)
         }
@@ -113,7 +115,7 @@ extension HistoryReader {
 
     /// A key as an answer returns it, or an event of a watch; what was there before has nothing before
     /// it, or a file could nest such keys until the stack ends.
-    mutating func watchEvent(isPrevious: Bool = false) throws(Malformed) -> WatchEvent {
+    mutating func watchEvent(isPrevious: Bool = false) throws -> WatchEvent {
         var key: Symbol?
         var value: Symbol?
         var create: Int64 = 0
@@ -122,18 +124,18 @@ extension HistoryReader {
         var lease: Int64 = 0
         var isDelete = false
         var previous: KeyValue?
-        try self.eachField { (reader: inout Self, name) throws(Malformed) in
+        try self.eachField { reader, name in
             switch name {
             case .key: key = try reader.symbol()
             case .value: value = try reader.symbol()
-            case .create: create = try reader.cursor.integer()
-            case .mod: mod = try reader.cursor.integer()
-            case .version: version = try reader.cursor.integer()
-            case .lease: lease = try reader.cursor.integer()
-            case .deleted: isDelete = try reader.cursor.boolean()
+            case .create: create = try reader.json.int64()
+            case .mod: mod = try reader.json.int64()
+            case .version: version = try reader.json.int64()
+            case .lease: lease = try reader.json.int64()
+            case .deleted: isDelete = try reader.json.bool()
             case .prev where !isPrevious:
                 previous = try reader.watchEvent(isPrevious: true).keyValue
-            default: _ = try reader.cursor.skip()
+            default: try reader.json.skip()
             }
         }
         guard let key else { throw Malformed("has a key-value without a key") }
@@ -152,31 +154,31 @@ extension HistoryReader {
     }
 
     /// What a request asks of a lease, or what was answered.
-    mutating func lease() throws(Malformed) -> LeaseFields {
+    mutating func lease() throws -> LeaseFields {
         var lease = LeaseFields()
-        try self.eachField { (reader: inout Self, name) throws(Malformed) in
+        try self.eachField { reader, name in
             switch name {
             case .op: lease.action = try reader.leaseAction()
-            case .id: lease.id = try reader.cursor.integer()
-            case .ttl: lease.ttl = try reader.cursor.integer()
-            case .granted: lease.grantedTTL = try reader.cursor.integer()
-            case .keys where reader.cursor.peek() == UInt8(ascii: "["):
-                try reader.eachElement { (reader: inout Self) throws(Malformed) in
+            case .id: lease.id = try reader.json.int64()
+            case .ttl: lease.ttl = try reader.json.int64()
+            case .granted: lease.grantedTTL = try reader.json.int64()
+            case .keys where reader.json.peek() == UInt8(ascii: "["):
+                try reader.eachElement { reader in
                     lease.keys.append(try reader.symbol())
                 }
-            case .keys: lease.wantsKeys = try reader.cursor.boolean()
+            case .keys: lease.wantsKeys = try reader.json.bool()
             case .leases:
-                try reader.eachElement { (reader: inout Self) throws(Malformed) in
-                    lease.leases.append(try reader.cursor.integer())
+                try reader.eachElement { reader in
+                    lease.leases.append(try reader.json.int64())
                 }
-            default: _ = try reader.cursor.skip()
+            default: try reader.json.skip()
             }
         }
         return lease
     }
 
-    private mutating func leaseAction() throws(Malformed) -> LeaseAction {
-        switch try self.cursor.name() {
+    private mutating func leaseAction() throws -> LeaseAction {
+        switch try self.word() {
         case .grant: return .grant
         case .revoke: return .revoke
         case .keepAlive: return .keepAlive

@@ -6,7 +6,9 @@ import Basics
 /// left out and noted in `History.isTruncated`; everything else that is not as it should be is an
 /// error with its line. The first line is the header, of a version that is known here.
 public struct HistoryReader: Sendable {
-    var cursor = JSONCursor()
+    /// An unknown field may nest 64 levels, below the eight that the format's own can take.
+    var json = JSONReader([], depthMax: 72, readsLines: true)
+    private let names = FieldTable()
     private var line = 0
     /// The version of the format that the header names; nil until the header's line has ended.
     public private(set) var version: Int64?
@@ -27,21 +29,13 @@ public struct HistoryReader: Sendable {
 
     /// Reads the next part of a file; a line may end in a later part.
     public mutating func feed(_ bytes: [UInt8]) throws(HistoryError) {
-        if self.cursor.position == self.cursor.buffer.count {
-            self.cursor.buffer = bytes
-        } else {
-            self.cursor.buffer.removeFirst(self.cursor.position)
-            self.cursor.buffer.append(contentsOf: bytes)
-        }
-        self.cursor.position = 0
-        let last = self.cursor.buffer.lastIndex(of: UInt8(ascii: "\n"))
-        self.cursor.limit = last.map { $0 + 1 } ?? 0
-        while self.cursor.position < self.cursor.limit { try self.record() }
+        self.json.feed(bytes)
+        while self.json.position < self.json.limit { try self.record() }
     }
 
     public mutating func finish() throws(HistoryError) -> History {
-        if self.cursor.position < self.cursor.buffer.count {
-            self.cursor.limit = self.cursor.buffer.count
+        if self.json.position < self.json.bytes.count {
+            self.json.feed([], isLast: true)
             do throws(HistoryError) {
                 try self.record()
             } catch {
@@ -54,22 +48,36 @@ public struct HistoryReader: Sendable {
 
     private mutating func record() throws(HistoryError) {
         self.line += 1
-        if self.line == 1 { self.cursor.skipMark() }
-        do throws(Malformed) {
-            if !self.isAtLineEnd() {
-                try self.object()
-                if !self.isAtLineEnd() {
-                    throw self.cursor.unexpected(wanted: "the end of the line")
-                }
+        // An editor may have put a byte order mark before the text.
+        if self.line == 1 { _ = self.json.word("\u{FEFF}") }
+        let start = self.json.position
+        do {
+            if self.isAtLineEnd() { return }
+            try self.object()
+            guard self.isAtLineEnd() else {
+                throw JSONError(expected: "the end of the line", offset: self.json.position)
             }
+        } catch let error as JSONError {
+            let what =
+                "cannot be read: expected \(error.expected) at column \(error.offset - start + 1)"
+            throw HistoryError(line: self.line, what: what)
         } catch {
-            throw HistoryError(line: self.line, what: error.what)
+            throw HistoryError(line: self.line, what: "\(error)")
         }
     }
 
     /// Consumes the end of a line; the end of the file is one.
     private mutating func isAtLineEnd() -> Bool {
-        self.cursor.take(UInt8(ascii: "\n")) || self.cursor.position >= self.cursor.limit
+        self.json.take("\n") || self.json.position >= self.json.limit
+    }
+}
+
+/// Why a line cannot be although it is JSON; the reader adds which line.
+struct Malformed: Error, CustomStringConvertible {
+    let description: String
+
+    init(_ what: String) {
+        self.description = what
     }
 }
 
@@ -101,7 +109,7 @@ struct HistoryLine {
 }
 
 extension HistoryReader {
-    private mutating func object() throws(Malformed) {
+    private mutating func object() throws {
         let type = try self.type()
         // A later version may mean something else by the same lines, so none is read unversioned.
         if self.version == nil, type != nil, type != .header {
@@ -120,7 +128,7 @@ extension HistoryReader {
         }
     }
 
-    private mutating func header() throws(Malformed) {
+    private mutating func header() throws {
         let fields = try self.freeFields()
         guard let version = fields.first(where: { $0.name == "version" })?.value else {
             throw Malformed("is a header without a version")
@@ -137,43 +145,37 @@ extension HistoryReader {
         }
     }
 
-    /// The line's type, found wherever it stands; the cursor is back at the line's start afterwards.
-    private mutating func type() throws(Malformed) -> FieldName? {
-        let start = self.cursor.position
-        try self.cursor.expect(UInt8(ascii: "{"))
-        var type: FieldName?
-        var isFound = false
-        if self.cursor.peek() != UInt8(ascii: "}") {
-            repeat {
-                if try self.fieldName() == .type {
-                    type = try self.cursor.name()
-                    isFound = true
-                    break
-                }
-                _ = try self.cursor.skip()
-            } while self.cursor.take(UInt8(ascii: ","))
+    /// The line's type, found wherever it stands; the reader is back at the line's start afterwards.
+    private mutating func type() throws -> FieldName? {
+        let start = self.json.position
+        var hasMember = try self.json.beginObject()
+        while hasMember {
+            if try self.fieldName() == .type {
+                defer { self.json.resume(at: start) }
+                return try self.word()
+            }
+            try self.json.skip()
+            hasMember = try self.json.hasMember()
         }
-        if !isFound { throw Malformed("has no type") }
-        self.cursor.position = start
-        return type
+        throw Malformed("has no type")
     }
 
-    private mutating func fields() throws(Malformed) -> HistoryLine {
+    private mutating func fields() throws -> HistoryLine {
         var line = HistoryLine()
-        try self.eachField { (reader: inout Self, name) throws(Malformed) in
+        try self.eachField { reader, name in
             switch name {
-            case .id: line.id = try reader.cursor.integer()
-            case .process: line.process = try reader.cursor.integer()
-            case .time: line.time = try reader.cursor.integer()
+            case .id: line.id = try reader.json.int64()
+            case .process: line.process = try reader.json.int64()
+            case .time: line.time = try reader.json.int64()
             case .member: line.member = try reader.member()
             case .f: line.label = try reader.label()
             case .error: line.error = try reader.label()
-            case .serializable: line.isSerializable = try reader.cursor.boolean()
-            case .compact: line.compaction = try reader.cursor.integer()
-            case .revision: line.revision = try reader.cursor.integer()
-            case .term: line.term = try reader.cursor.integer()
-            case .succeeded: line.succeeded = try reader.cursor.boolean()
-            case .watch: line.watch = try reader.cursor.integer()
+            case .serializable: line.isSerializable = try reader.json.bool()
+            case .compact: line.compaction = try reader.json.int64()
+            case .revision: line.revision = try reader.json.int64()
+            case .term: line.term = try reader.json.int64()
+            case .succeeded: line.succeeded = try reader.json.bool()
+            case .watch: line.watch = try reader.json.int64()
             case .if: line.compares = try reader.comparisons()
             case .ops: line.success = try reader.steps()
             case .else: line.failure = try reader.steps()
@@ -181,13 +183,13 @@ extension HistoryReader {
             case .events: line.events = try reader.watchEvents()
             case .lease: line.lease = try reader.lease()
             case .some(let name): try reader.watchField(name, of: &line)
-            case nil: _ = try reader.cursor.skip()
+            case nil: try reader.json.skip()
             }
         }
         return line
     }
 
-    private mutating func invoke(_ line: HistoryLine) throws(Malformed) {
+    private mutating func invoke(_ line: HistoryLine) throws {
         if line.id != Int64(self.history.operations.count) {
             throw Malformed(
                 "has id \(line.id) where \(self.history.operations.count) comes next"
@@ -221,7 +223,7 @@ extension HistoryReader {
         self.history.operations.append(operation)
     }
 
-    private mutating func complete(_ line: HistoryLine, as outcome: Outcome) throws(Malformed) {
+    private mutating func complete(_ line: HistoryLine, as outcome: Outcome) throws {
         let id = Int(line.id)
         let time = try Self.time(line)
         guard self.history.operations.indices.contains(id) else {
@@ -255,7 +257,7 @@ extension HistoryReader {
         self.history.operations[id].results = line.results
     }
 
-    private mutating func labEvent() throws(Malformed) {
+    private mutating func labEvent() throws {
         var event = LabEvent(time: 0, name: "")
         var time: Int64?
         for field in try self.freeFields() {
@@ -270,12 +272,12 @@ extension HistoryReader {
         self.history.events.append(event)
     }
 
-    static func time(_ line: HistoryLine) throws(Malformed) -> Int64 {
+    static func time(_ line: HistoryLine) throws -> Int64 {
         guard let time = line.time else { throw Malformed("has no time") }
         return try Self.possible(time)
     }
 
-    private static func possible(_ time: Int64) throws(Malformed) -> Int64 {
+    private static func possible(_ time: Int64) throws -> Int64 {
         guard History.times.contains(time) else {
             throw Malformed("has time \(time), more than 73 years from the run's start")
         }
@@ -291,48 +293,43 @@ extension HistoryReader {
     }
 
     /// The fields of a header or event: any names, values as text, whatever is nested as it stands.
-    private mutating func freeFields() throws(Malformed) -> [LabEvent.Field] {
+    private mutating func freeFields() throws -> [LabEvent.Field] {
         var fields: [LabEvent.Field] = []
-        try self.cursor.expect(UInt8(ascii: "{"))
-        if self.cursor.take(UInt8(ascii: "}")) { return fields }
-        repeat {
-            let name = try self.cursor.stringText()
-            try self.cursor.expect(UInt8(ascii: ":"))
-            let value: String
-            if self.cursor.peek() == UInt8(ascii: "\"") {
-                value = try self.cursor.stringText()
-            } else {
-                let place = try self.cursor.skip()
-                value = self.cursor.text(.input(place))
+        try self.json.object { (json: inout JSONReader, name) throws(JSONError) in
+            let isText = try json.kind() == .string
+            let start = json.position
+            var value = isText ? try json.string() : ""
+            if !isText {
+                try json.skip()
+                value = String(decoding: json.bytes[start..<json.position], as: UTF8.self)
             }
             if name != "type" { fields.append(LabEvent.Field(name, value)) }
-        } while self.cursor.take(UInt8(ascii: ","))
-        try self.cursor.expect(UInt8(ascii: "}"))
+        }
         return fields
     }
 }
 
 extension HistoryReader {
-    private mutating func comparisons() throws(Malformed) -> Range<Int> {
+    private mutating func comparisons() throws -> Range<Int> {
         let start = self.history.comparisons.count
-        try self.eachElement { (reader: inout Self) throws(Malformed) in
+        try self.eachElement { reader in
             let comparison = try reader.comparison()
             reader.history.comparisons.append(comparison)
         }
         return start..<self.history.comparisons.count
     }
 
-    private mutating func comparison() throws(Malformed) -> Comparison {
+    private mutating func comparison() throws -> Comparison {
         var comparison = Comparison(key: Symbol(index: .max), target: .version)
-        try self.eachField { (reader: inout Self, name) throws(Malformed) in
+        try self.eachField { reader, name in
             switch name {
             case .key: comparison.key = try reader.symbol()
             case .end: comparison.rangeEnd = try reader.symbol()
             case .target: comparison.target = try reader.target()
             case .is: comparison.relation = try reader.relation()
-            case .number: comparison.number = try reader.cursor.integer()
+            case .number: comparison.number = try reader.json.int64()
             case .value: comparison.value = try reader.symbol()
-            default: _ = try reader.cursor.skip()
+            default: try reader.json.skip()
             }
         }
         if comparison.key.index == .max { throw Malformed("has a comparison without a key") }
@@ -342,8 +339,8 @@ extension HistoryReader {
         return comparison
     }
 
-    private mutating func target() throws(Malformed) -> Comparison.Target {
-        switch try self.cursor.name() {
+    private mutating func target() throws -> Comparison.Target {
+        switch try self.word() {
         case .version: return .version
         case .create: return .createRevision
         case .mod: return .modRevision
@@ -353,8 +350,8 @@ extension HistoryReader {
         }
     }
 
-    private mutating func relation() throws(Malformed) -> Comparison.Relation {
-        switch try self.cursor.stringText() {
+    private mutating func relation() throws -> Comparison.Relation {
+        switch try self.json.string() {
         case "=": return .equal
         case ">": return .greater
         case "<": return .less
@@ -363,34 +360,34 @@ extension HistoryReader {
         }
     }
 
-    private mutating func steps() throws(Malformed) -> Range<Int> {
+    private mutating func steps() throws -> Range<Int> {
         let start = self.history.steps.count
-        try self.eachElement { (reader: inout Self) throws(Malformed) in
+        try self.eachElement { reader in
             let step = try reader.step()
             reader.history.steps.append(step)
         }
         return start..<self.history.steps.count
     }
 
-    private mutating func step() throws(Malformed) -> Step {
+    private mutating func step() throws -> Step {
         var kind: FieldName?
         var range = RangeStep(key: Symbol(index: .max))
         var value: Symbol?
         var lease: Int64 = 0
         var wantsPrevious = false
-        try self.eachField { (reader: inout Self, name) throws(Malformed) in
+        try self.eachField { reader, name in
             switch name {
-            case .op: kind = try reader.cursor.name()
+            case .op: kind = try reader.word()
             case .key: range.key = try reader.symbol()
             case .end: range.rangeEnd = try reader.symbol()
-            case .limit: range.limit = try reader.cursor.integer()
-            case .revision: range.revision = try reader.cursor.integer()
-            case .keysOnly: range.keysOnly = try reader.cursor.boolean()
-            case .countOnly: range.countOnly = try reader.cursor.boolean()
+            case .limit: range.limit = try reader.json.int64()
+            case .revision: range.revision = try reader.json.int64()
+            case .keysOnly: range.keysOnly = try reader.json.bool()
+            case .countOnly: range.countOnly = try reader.json.bool()
             case .value: value = try reader.symbol()
-            case .lease: lease = try reader.cursor.integer()
-            case .prev: wantsPrevious = try reader.cursor.boolean()
-            default: _ = try reader.cursor.skip()
+            case .lease: lease = try reader.json.int64()
+            case .prev: wantsPrevious = try reader.json.bool()
+            default: try reader.json.skip()
             }
         }
         if range.key.index == .max { throw Malformed("has a step without a key") }
@@ -405,28 +402,28 @@ extension HistoryReader {
         }
     }
 
-    private mutating func results() throws(Malformed) -> Range<Int> {
+    private mutating func results() throws -> Range<Int> {
         let start = self.history.results.count
-        try self.eachElement { (reader: inout Self) throws(Malformed) in
+        try self.eachElement { reader in
             let result = try reader.result()
             reader.history.results.append(result)
         }
         return start..<self.history.results.count
     }
 
-    private mutating func result() throws(Malformed) -> StepResult {
+    private mutating func result() throws -> StepResult {
         let start = self.history.keyValues.count
         var result = StepResult(keyValues: start..<start)
-        try self.eachField { (reader: inout Self, name) throws(Malformed) in
+        try self.eachField { reader, name in
             switch name {
             case .kvs:
-                try reader.eachElement { (reader: inout Self) throws(Malformed) in
+                try reader.eachElement { reader in
                     let keyValue = try reader.watchEvent().keyValue
                     reader.history.keyValues.append(keyValue)
                 }
-            case .count: result.count = try reader.cursor.integer()
-            case .more: result.more = try reader.cursor.boolean()
-            default: _ = try reader.cursor.skip()
+            case .count: result.count = try reader.json.int64()
+            case .more: result.more = try reader.json.bool()
+            default: try reader.json.skip()
             }
         }
         result.keyValues = start..<self.history.keyValues.count
@@ -436,58 +433,55 @@ extension HistoryReader {
 
 extension HistoryReader {
     @inline(__always)
-    mutating func eachField(
-        _ body: (inout Self, FieldName?) throws(Malformed) -> Void
-    ) throws(Malformed) {
-        try self.cursor.expect(UInt8(ascii: "{"))
-        if self.cursor.take(UInt8(ascii: "}")) { return }
+    mutating func eachField(_ body: (inout Self, FieldName?) throws -> Void) throws {
+        guard try self.json.beginObject() else { return }
         repeat {
             let name = try self.fieldName()
             try body(&self, name)
-        } while self.cursor.take(UInt8(ascii: ","))
-        try self.cursor.expect(UInt8(ascii: "}"))
+        } while try self.json.hasMember()
     }
 
     @inline(__always)
-    mutating func eachElement(
-        _ body: (inout Self) throws(Malformed) -> Void
-    ) throws(Malformed) {
-        try self.cursor.expect(UInt8(ascii: "["))
-        if self.cursor.take(UInt8(ascii: "]")) { return }
-        repeat { try body(&self) } while self.cursor.take(UInt8(ascii: ","))
-        try self.cursor.expect(UInt8(ascii: "]"))
+    mutating func eachElement(_ body: (inout Self) throws -> Void) throws {
+        guard try self.json.beginArray() else { return }
+        repeat { try body(&self) } while try self.json.hasElement()
     }
 
-    private mutating func fieldName() throws(Malformed) -> FieldName? {
-        let name = try self.cursor.name()
-        try self.cursor.expect(UInt8(ascii: ":"))
-        return name
+    private mutating func fieldName() throws -> FieldName? {
+        // None of the format's names has an escape in it.
+        guard case .input(let range) = try self.json.name() else { return nil }
+        return self.names.name(self.json.bytes, range)
+    }
+
+    /// Reads a string that may be one of the format's names; nil when it is another.
+    mutating func word() throws -> FieldName? {
+        guard case .input(let range) = try self.json.stringPlace() else { return nil }
+        return self.names.name(self.json.bytes, range)
     }
 
     /// A key or value: a string, or an object with its base 64.
-    mutating func symbol() throws(Malformed) -> Symbol {
-        if self.cursor.peek() == UInt8(ascii: "{") { return try self.base64Symbol() }
-        switch try self.cursor.string() {
-        case .input(let range): return self.history.symbols.intern(self.cursor.buffer, range)
-        case .scratch: return self.history.symbols.intern(self.cursor.scratch)
+    mutating func symbol() throws -> Symbol {
+        if self.json.peek() == UInt8(ascii: "{") { return try self.base64Symbol() }
+        switch try self.json.stringPlace() {
+        case .input(let range): return self.history.symbols.intern(self.json.bytes, range)
+        case .unescaped: return self.history.symbols.intern(self.json.unescaped)
         }
     }
 
-    private mutating func base64Symbol() throws(Malformed) -> Symbol {
+    private mutating func base64Symbol() throws -> Symbol {
         var bytes: [UInt8]?
-        try self.eachField { (reader: inout Self, name) throws(Malformed) in
+        try self.eachField { reader, name in
             if name == .base64 {
-                let place = try reader.cursor.string()
-                bytes = Base64.decode(reader.cursor.bytes(place), .strict)
+                bytes = Base64.decode(try reader.json.stringBytes(), .strict)
             } else {
-                _ = try reader.cursor.skip()
+                try reader.json.skip()
             }
         }
         guard let bytes else { throw Malformed("has a key or value whose base 64 is none") }
         return self.history.symbols.intern(bytes)
     }
 
-    mutating func label() throws(Malformed) -> UInt16 {
+    mutating func label() throws -> UInt16 {
         let text = try self.textPosition()
         if let known = self.labelOfText[text] { return known }
         let label = self.history.label(self.texts.text(of: Symbol(index: UInt32(text))))
@@ -495,7 +489,7 @@ extension HistoryReader {
         return label
     }
 
-    private mutating func member() throws(Malformed) -> Int16 {
+    private mutating func member() throws -> Int16 {
         let text = try self.textPosition()
         if let known = self.memberOfText[text] { return known }
         if self.history.members.count >= 4_096 { throw Malformed("names more than 4096 members") }
@@ -504,11 +498,11 @@ extension HistoryReader {
         return member
     }
 
-    private mutating func textPosition() throws(Malformed) -> Int {
+    private mutating func textPosition() throws -> Int {
         let symbol: Symbol
-        switch try self.cursor.string() {
-        case .input(let range): symbol = self.texts.intern(self.cursor.buffer, range)
-        case .scratch: symbol = self.texts.intern(self.cursor.scratch)
+        switch try self.json.stringPlace() {
+        case .input(let range): symbol = self.texts.intern(self.json.bytes, range)
+        case .unescaped: symbol = self.texts.intern(self.json.unescaped)
         }
         let position = Int(symbol.index)
         if position == self.labelOfText.count {

@@ -1,3 +1,5 @@
+import Basics
+
 /// The lines about watches, and the parts of other lines about leases.
 extension HistoryWriter {
     public mutating func watching(_ watch: WatchOpening, of history: History) {
@@ -70,10 +72,10 @@ extension HistoryWriter {
         self.number("ttl", answer.ttl)
         if answer.grantedTTL != 0 { self.number("granted", answer.grantedTTL) }
         if !answer.keys.isEmpty {
-            self.list("keys", answer.keys) { writer, key in writer.element(key, of: history) }
+            self.list("keys", answer.keys) { writer, key in writer.bytes(key, of: history) }
         }
         if !answer.leases.isEmpty {
-            self.list("leases", answer.leases) { writer, lease in writer.element(lease) }
+            self.list("leases", answer.leases) { writer, lease in writer.json.int64(lease) }
         }
         self.close()
     }

@@ -23,7 +23,11 @@ import Basics
 /// left out. A key or value is a JSON string when it is UTF-8, else `{"base64":"…"}`.
 public struct HistoryWriter: Sendable {
     /// What has been written and not yet been taken away by the owner of the file.
-    public var buffer: [UInt8] = []
+    public var buffer: [UInt8] {
+        get { self.json.bytes }
+        _modify { yield &self.json.bytes }
+    }
+    var json = JSONWriter(escapes: .numbered)
 
     public static let formatVersion: Int64 = 1
 
@@ -165,7 +169,7 @@ extension HistoryWriter {
         }
         if !operation.succeeded {
             self.name("succeeded")
-            self.raw("false")
+            self.json.bool(false)
         }
         self.list("results", history.results[operation.results]) { writer, result in
             writer.open()
@@ -209,42 +213,28 @@ extension HistoryWriter {
     private mutating func field(_ field: LabEvent.Field) {
         let isReserved =
             Self.reservedNames.contains(field.name) || field.name.hasPrefix(Self.reservedPrefix)
-        self.quotedName(isReserved ? Self.reservedPrefix + field.name : field.name)
+        self.json.name(isReserved ? Self.reservedPrefix + field.name : field.name)
         // A number stays a number for other tools, if reading it back gives the same text.
         if let number = Int64(field.value), String(number) == field.value {
-            self.raw(field.value)
+            self.json.int64(number)
         } else {
-            self.quoted(Array(field.value.utf8))
+            self.json.string(field.value)
         }
     }
 
-    mutating func begin(_ type: StaticString) {
-        self.raw("{\"type\":\"")
-        self.raw(type)
-        self.raw("\"")
+    mutating func begin(_ type: String) {
+        self.open()
+        self.text("type", type)
     }
 
     mutating func endLine() {
-        self.raw("}\n")
+        self.close()
+        self.json.endLine()
     }
 
-    mutating func open() {
-        self.separate()
-        self.raw("{")
-    }
-
-    mutating func close() {
-        self.raw("}")
-    }
-
-    /// Writes a comma unless this is the first thing in its object or list.
-    private mutating func separate() {
-        if let last = self.buffer.last, last != UInt8(ascii: "{"), last != UInt8(ascii: "["),
-            last != UInt8(ascii: ":")
-        {
-            self.buffer.append(UInt8(ascii: ","))
-        }
-    }
+    mutating func open() { self.json.open("{") }
+    mutating func close() { self.json.close("}") }
+    mutating func name(_ name: StaticString) { self.json.name(plain: name) }
 
     mutating func list<Elements: Sequence>(
         _ name: StaticString,
@@ -252,37 +242,24 @@ extension HistoryWriter {
         _ write: (inout Self, Elements.Element) -> Void
     ) {
         self.name(name)
-        self.raw("[")
+        self.json.open("[")
         for element in elements { write(&self, element) }
-        self.raw("]")
-    }
-
-    mutating func name(_ name: StaticString) {
-        self.separate()
-        self.raw("\"")
-        self.raw(name)
-        self.raw("\":")
-    }
-
-    private mutating func quotedName(_ name: String) {
-        self.separate()
-        self.quoted(Array(name.utf8))
-        self.raw(":")
+        self.json.close("]")
     }
 
     mutating func flag(_ name: StaticString) {
         self.name(name)
-        self.raw("true")
+        self.json.bool(true)
     }
 
     mutating func number(_ name: StaticString, _ value: Int64) {
         self.name(name)
-        self.decimal(value)
+        self.json.int64(value)
     }
 
     mutating func text(_ name: StaticString, _ value: String) {
         self.name(name)
-        self.quoted(Array(value.utf8))
+        self.json.string(value)
     }
 
     mutating func bytes(_ name: StaticString, _ symbol: Symbol, of history: History) {
@@ -290,49 +267,15 @@ extension HistoryWriter {
         self.bytes(symbol, of: history)
     }
 
-    /// Writes a key or value as an element of a list.
-    mutating func element(_ symbol: Symbol, of history: History) {
-        self.separate()
-        self.bytes(symbol, of: history)
-    }
-
-    mutating func element(_ number: Int64) {
-        self.separate()
-        self.decimal(number)
-    }
-
-    private mutating func bytes(_ symbol: Symbol, of history: History) {
+    mutating func bytes(_ symbol: Symbol, of history: History) {
         let bytes = history.symbols.bytes(of: symbol)
         if bytes.allSatisfy({ $0 < 0x80 }) || String(validating: bytes, as: UTF8.self) != nil {
-            self.quoted(bytes)
-        } else {
-            self.raw("{\"base64\":\"")
-            Base64.append(bytes.span, to: &self.buffer)
-            self.raw("\"}")
+            return self.json.string(utf8: bytes)
         }
-    }
-
-    private mutating func raw(_ text: StaticString) {
-        text.withUTF8Buffer { unsafe self.buffer.append(contentsOf: $0) }
-    }
-
-    private mutating func raw(_ text: String) {
-        self.buffer.append(contentsOf: text.utf8)
-    }
-
-    private mutating func decimal(_ value: Int64) {
-        if value < 0 { self.buffer.append(UInt8(ascii: "-")) }
-        var rest = value.magnitude
-        let start = self.buffer.count
-        repeat {
-            self.buffer.append(UInt8(ascii: "0") + UInt8(rest % 10))
-            rest /= 10
-        } while rest > 0
-        self.buffer[start...].reverse()
-    }
-
-    private mutating func quoted(_ bytes: [UInt8]) {
-        JSONEscapes.numbered.append(quoting: bytes.span, to: &self.buffer)
+        self.open()
+        self.name("base64")
+        self.json.base64(bytes.span)
+        self.close()
     }
 }
 

@@ -1,3 +1,4 @@
+import Basics
 import Clusters
 package import Faults
 import Platform
@@ -80,5 +81,5 @@ extension Experiment {
     }
 
     /// A double-quoted scalar: what YAML 1.2 (chapter 7.3.1) shares with JSON.
-    private static func quoted(_ text: String) -> String { JSONText.string(text).compact }
+    private static func quoted(_ text: String) -> String { JSONEscapes.plain.quoted(text) }
 }

@@ -38,16 +38,19 @@ public enum MemberRows {
 
     /// Writes the configuration as etcd does, in JSON.
     static func write<Store: Backend>(_ state: ConfState, to store: inout Store) {
-        var lists: [String] = []
+        var json = JSONWriter()
+        json.open("{")
         for (name, ids) in [
             ("voters", state.voters), ("learners", state.learners),
             ("voters_outgoing", state.votersOutgoing), ("learners_next", state.learnersNext),
         ] where !ids.isEmpty {
-            lists.append("\"\(name)\":[\(ids.map { String($0) }.joined(separator: ","))]")
+            json.name(name)
+            json.array { for id in ids { $0.uint64(id) } }
         }
-        lists.append("\"auto_leave\":\(state.autoLeave)")
-        let text = "{\(lists.joined(separator: ","))}"
-        store.put(.meta, Self.confStateKey.span, Array(text.utf8).span)
+        json.name("auto_leave")
+        json.bool(state.autoLeave)
+        json.close("}")
+        store.put(.meta, Self.confStateKey.span, json.bytes.span)
     }
 
     private static func number<Store: Backend>(

@@ -1,3 +1,4 @@
+import Basics
 import Checkers
 package import Verdicts
 

@@ -1,3 +1,4 @@
+import Basics
 import Checkers
 import Foundation
 package import Histories

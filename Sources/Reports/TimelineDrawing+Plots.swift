@@ -1,3 +1,4 @@
+import Basics
 import Checkers
 import Faults
 import Histories

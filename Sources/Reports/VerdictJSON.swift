@@ -1,3 +1,4 @@
+import Basics
 import Checkers
 import Faults
 import Histories
@@ -133,22 +134,24 @@ enum VerdictJSON {
         guard let gap else { return .null }
         return .object([
             ("from", .integer(gap.time.lowerBound)), ("to", .integer(gap.time.upperBound)),
-            ("length", .integer(gap.length)), ("ended", .bool(gap.isClosed)),
+            ("length", .integer(gap.length)), ("ended", .boolean(gap.isClosed)),
         ])
     }
 
     private static func leadership(_ leadership: FaultOutage.Leadership) -> JSONText {
         switch leadership {
-        case .notHit: .object([("leaderHit", .bool(false))])
+        case .notHit: .object([("leaderHit", .boolean(false))])
         case .kept(let member):
             .object([
-                ("leaderHit", .bool(true)), ("changed", .bool(false)), ("leader", .string(member)),
+                ("leaderHit", .boolean(true)), ("changed", .boolean(false)),
+                ("leader", .string(member)),
             ])
         case .lost:
-            .object([("leaderHit", .bool(true)), ("changed", .bool(true)), ("leader", .null)])
+            .object([("leaderHit", .boolean(true)), ("changed", .boolean(true)), ("leader", .null)])
         case .changed(let after, let member, let term):
             .object([
-                ("leaderHit", .bool(true)), ("changed", .bool(true)), ("leader", .string(member)),
+                ("leaderHit", .boolean(true)), ("changed", .boolean(true)),
+                ("leader", .string(member)),
                 ("term", .integer(term)), ("timeToNewLeader", .integer(after)),
             ])
         }
@@ -157,7 +160,7 @@ enum VerdictJSON {
     private static func probe(_ probe: ProbeResult) -> JSONText {
         .object([
             ("phase", .string(probe.phase.rawValue)), ("name", .string(probe.name)),
-            ("passed", .bool(probe.passed)), ("detail", .string(probe.detail)),
+            ("passed", .boolean(probe.passed)), ("detail", .string(probe.detail)),
         ])
     }
 
@@ -172,7 +175,7 @@ enum VerdictJSON {
     private static func agreement(_ agreement: MemberAgreement) -> JSONText {
         .object([
             ("revision", .string(agreement.revision)),
-            ("agrees", agreement.agrees.map { .bool($0) } ?? .null),
+            ("agrees", agreement.agrees.map { .boolean($0) } ?? .null),
             ("hashes", .object(agreement.entries.map { ($0.member, .string($0.text)) })),
         ])
     }

@@ -18,7 +18,7 @@ import Testing
         let directory = try TemporaryDirectory()
         let path = "\(directory.path)/job.json"
         let job = JSONText.object([("schema", schema), ("documents", .array(documents))])
-        try Files.writeAtomically(job.compact.utf8, to: path)
+        try Files.writeAtomically(job.compact(.plain).utf8, to: path)
         let result = try await BuiltTool.run(try BuiltTool.python(), ["-c", script, path])
         try #require(result.status == 0, "\(result.errors)")
         return result.output.filter { $0 == "y" || $0 == "n" }.map { $0 == "y" }
@@ -32,7 +32,7 @@ import Testing
         let shape = YAMLShape.object(object)
         for (document, verdict) in zip(documents, verdicts) {
             let problems = shape.problems(in: document)
-            #expect(problems.isEmpty == verdict, "\(document.json.compact): \(problems)")
+            #expect(problems.isEmpty == verdict, "\(document.json.compact(.plain)): \(problems)")
         }
         #expect(verdicts.contains(true))
         #expect(verdicts.contains(false))
@@ -75,7 +75,7 @@ import Testing
         let documents = try (0..<1000).map { seed in
             var random = SeededRandom(seed: UInt64(seed))
             let mutilated = Self.mutilate(original.json, &random)
-            return try StrictYAML.parse(mutilated.compact, file: "f")
+            return try StrictYAML.parse(mutilated.compact(.plain), file: "f")
         }
         try await Self.expectAgreement(ClusterDescription.cluster, documents)
     }

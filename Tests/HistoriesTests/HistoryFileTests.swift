@@ -158,8 +158,24 @@ extension HistoryFileTests {
                 "{\"type\":\"event\",\"time\":9223372036854775807,\"event\":\"note\"}",
                 "has time 9223372036854775807, more than 73 years from the run's start"
             ),
-            ("[]", "has '[' where '{' belongs"),
-            ("{\"type\":\"invoke\",\"id\":1.5}", "has a fraction where a whole number belongs"),
+            ("[]", "cannot be read: expected an object at column 1"),
+            (
+                "{\"type\":\"invoke\",\"id\":1.5}",
+                "cannot be read: expected a whole number of 64 bits at column 23"
+            ),
+            (
+                #"{"type":"ok","id":9223372036854775808}"#,
+                "cannot be read: expected a whole number of 64 bits at column 19"
+            ),
+            (
+                #"{"type":"ok","succeeded":null}"#,
+                "cannot be read: expected true or false at column 26"
+            ),
+            (#"{"type":"ok","#, "cannot be read: expected a name in quotes at column 14"),
+            (
+                #"{"type":"event","time":1} {}"#,
+                "cannot be read: expected the end of the line at column 27"
+            ),
         ]
     )
     func `a line that cannot be is refused with its number`(line: String, what: String) {
@@ -180,7 +196,12 @@ extension HistoryFileTests {
             {"type":"watch","time":1,"events":[\(event)]}
 
             """
-        #expect(throws: HistoryError(line: 2, what: "nests deeper than 64 levels")) {
+        #expect(
+            throws: HistoryError(
+                line: 2,
+                what: "cannot be read: expected no deeper nesting at column 1297"
+            )
+        ) {
             try HistoryReader.read(Array(text.utf8))
         }
     }

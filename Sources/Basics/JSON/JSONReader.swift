@@ -3,27 +3,60 @@
 /// It is strict where Go is: no comments, no trailing commas, integers without fraction. As in Go,
 /// `null` stands for the default of any type, members that nobody asks for are passed over, and what is
 /// not UTF-8 becomes U+FFFD.
-package struct JSONReader {
+///
+/// It reads bytes once, from left to right, and makes no value that it is not asked for. The steps that a
+/// history of millions of lines takes are inlinable.
+@usableFromInline
+package struct JSONReader: Sendable {
     package enum Kind {
         case object, array, string, number, boolean, null
     }
 
-    private let bytes: [UInt8]
-    /// How deep values may be nested: reading recurses, and the bytes may come from anybody.
-    private let depthMax: Int
-    /// How many bytes were read.
-    package private(set) var position = 0
-    private var depth = 0
+    /// Where the bytes of a string are: in `bytes` as they stand, or in `unescaped`.
+    @usableFromInline
+    package enum StringPlace {
+        case input(Range<Int>)
+        case unescaped
+    }
 
-    package init(_ bytes: [UInt8], depthMax: Int = 64) {
+    @usableFromInline package private(set) var bytes: [UInt8]
+    /// The last string that had escapes in it.
+    package private(set) var unescaped: [UInt8] = []
+    /// How many bytes were read.
+    @usableFromInline package internal(set) var position = 0
+    /// The end of what may be read.
+    @usableFromInline package private(set) var limit: Int
+    /// How deep values may be nested: reading recurses, and the bytes may come from anybody.
+    @usableFromInline let depthMax: Int
+    @usableFromInline var depth = 0
+    @usableFromInline let readsLines: Bool
+
+    /// With `readsLines` a value ends with its line, since a newline is no white space, and `null` is no
+    /// default.
+    package init(_ bytes: [UInt8], depthMax: Int = 64, readsLines: Bool = false) {
         self.bytes = bytes
+        self.limit = bytes.count
         self.depthMax = depthMax
+        self.readsLines = readsLines
+    }
+
+    /// Forgets what was read and takes more; a line that has not ended waits, unless it is the last.
+    package mutating func feed(_ more: [UInt8], isLast: Bool = false) {
+        self.bytes =
+            self.position == self.bytes.count ? more : Array(self.bytes[self.position...]) + more
+        self.position = 0
+        self.limit = isLast ? self.bytes.count : (self.bytes.lastIndex(of: 0x0A) ?? -1) + 1
+    }
+
+    /// Goes on at a place that is within no value.
+    package mutating func resume(at position: Int) {
+        self.position = position
+        self.depth = 0
     }
 
     /// What the next value begins like.
     package mutating func kind() throws(JSONError) -> Kind {
-        self.space()
-        switch self.peek ?? 0 {
+        switch self.peek() {
         case UInt8(ascii: "{"): return .object
         case UInt8(ascii: "["): return .array
         case UInt8(ascii: "\""): return .string
@@ -40,19 +73,11 @@ package struct JSONReader {
     package mutating func object(
         _ member: (inout JSONReader, _ name: String) throws(JSONError) -> Void
     ) throws(JSONError) {
-        if try self.null() { return }
-        try self.open("{", "an object")
-        if self.take("}") { return self.close() }
+        guard try !self.isDefault(), try self.beginObject() else { return }
         repeat {
-            guard (try? self.kind()) == .string else {
-                throw JSONError(expected: "a name in quotes", offset: self.position)
-            }
-            let name = try self.string()
-            try self.expect(":", "a colon")
-            try member(&self, name)
-        } while self.take(",")
-        try self.expect("}", "a comma or the end of an object")
-        self.close()
+            let name = try self.name()
+            try member(&self, String(decoding: self.bytes(at: name), as: UTF8.self))
+        } while try self.hasMember()
     }
 
     /// Reads an array; `element` must read or `skip` each of its values.
@@ -61,12 +86,8 @@ package struct JSONReader {
     package mutating func array(
         _ element: (inout JSONReader) throws(JSONError) -> Void
     ) throws(JSONError) {
-        if try self.null() { return }
-        try self.open("[", "an array")
-        if self.take("]") { return self.close() }
-        repeat { try element(&self) } while self.take(",")
-        try self.expect("]", "a comma or the end of an array")
-        self.close()
+        guard try !self.isDefault(), try self.beginArray() else { return }
+        repeat { try element(&self) } while try self.hasElement()
     }
 
     /// Reads an array of strings; `null` is an empty one.
@@ -80,22 +101,43 @@ package struct JSONReader {
 
     /// Reads an unsigned integer; `null` is 0.
     package mutating func uint64() throws(JSONError) -> UInt64 {
-        if try self.null() { return 0 }
+        if try self.isDefault() { return 0 }
         let start = self.position
-        while let byte = self.peek, UInt8(ascii: "0")...UInt8(ascii: "9") ~= byte {
-            self.position += 1
-        }
-        let digits = self.bytes[start..<self.position]
-        let isPadded = digits.count > 1 && digits.first == UInt8(ascii: "0")
-        let isInteger = self.peek.map { !Array(".eE".utf8).contains($0) } ?? true
-        guard !isPadded, isInteger, let value = UInt64(String(decoding: digits, as: UTF8.self))
+        guard let value = self.digits(), self.bytes[start] != 0x30 || self.position == start + 1
         else { throw JSONError(expected: "an unsigned integer of 64 bits", offset: start) }
         return value
     }
 
+    /// Reads an integer, which may begin with zeros.
+    package mutating func int64() throws(JSONError) -> Int64 {
+        let isNegative = self.take("-")
+        self.space()
+        let start = self.position
+        guard let value = self.digits(), value <= UInt64(Int64.max) + (isNegative ? 1 : 0) else {
+            throw JSONError(expected: "a whole number of 64 bits", offset: start)
+        }
+        return Int64(truncatingIfNeeded: isNegative ? 0 &- value : value)
+    }
+
+    /// Nil when there are none, they overflow, or the number goes on behind them.
+    @inline(__always)
+    private mutating func digits() -> UInt64? {
+        var value: UInt64 = 0
+        var end = self.position
+        while end < self.limit, case let digit = self.bytes[end] &- 0x30, digit <= 9 {
+            let (tenfold, isHigh) = value.multipliedReportingOverflow(by: 10)
+            value = tenfold &+ UInt64(digit)
+            if isHigh || value < tenfold { return nil }
+            end &+= 1
+        }
+        guard end > self.position else { return nil }
+        self.position = end
+        return Self.isOfNumber(self.next) ? nil : value
+    }
+
     /// Reads a Boolean; `null` is false.
     package mutating func bool() throws(JSONError) -> Bool {
-        if try self.null() { return false }
+        if try self.isDefault() { return false }
         if self.word("true") { return true }
         if self.word("false") { return false }
         throw JSONError(expected: "true or false", offset: self.position)
@@ -104,16 +146,21 @@ package struct JSONReader {
     /// Passes over `null`, if that is the next value.
     package mutating func null() throws(JSONError) -> Bool {
         self.space()
-        guard self.peek != nil else {
+        guard self.position < self.limit else {
             throw JSONError(expected: "a value", offset: self.position)
         }
         return self.word("null")
     }
 
+    private mutating func isDefault() throws(JSONError) -> Bool {
+        self.space()
+        return self.readsLines ? false : try self.null()
+    }
+
     /// Expects that nothing follows.
     package mutating func end() throws(JSONError) {
         self.space()
-        guard self.position == self.bytes.count else {
+        guard self.position == self.limit else {
             throw JSONError(expected: "the end of the text", offset: self.position)
         }
     }
@@ -126,7 +173,7 @@ package struct JSONReader {
             }
         case .array:
             try self.array { (reader: inout JSONReader) throws(JSONError) in try reader.skip() }
-        case .string: _ = try self.stringBytes()
+        case .string: _ = try self.stringPlace()
         case .boolean: _ = try self.bool()
         case .null:
             guard self.word("null") else {
@@ -140,53 +187,114 @@ package struct JSONReader {
     package mutating func number() throws(JSONError) -> String {
         self.space()
         let start = self.position
-        while let byte = self.peek, "+-.0123456789Ee".utf8.contains(byte) { self.position += 1 }
+        while Self.isOfNumber(self.next) { self.position += 1 }
         guard self.position > start else { throw JSONError(expected: "a number", offset: start) }
         return String(decoding: self.bytes[start..<self.position], as: UTF8.self)
     }
 
-    // Tokens.
-
-    private var peek: UInt8? {
-        self.position < self.bytes.count ? self.bytes[self.position] : nil
-    }
-
-    private mutating func space() {
-        while let byte = self.peek, Self.isSpace(byte) { self.position += 1 }
+    private static func isOfNumber(_ byte: UInt8) -> Bool {
+        byte &- 0x30 <= 9 || byte | 0x20 == UInt8(ascii: "e") || byte == UInt8(ascii: ".")
+            || byte == UInt8(ascii: "+") || byte == UInt8(ascii: "-")
     }
 
     package static func isSpace(_ byte: UInt8) -> Bool {
         byte == 0x20 || byte == 0x09 || byte == 0x0a || byte == 0x0d
     }
 
-    private mutating func word(_ word: String) -> Bool {
+    /// Passes over a word, if it stands right here.
+    package mutating func word(_ word: String) -> Bool {
         let letters = word.utf8
-        guard self.bytes[self.position...].starts(with: letters) else { return false }
+        guard self.bytes[self.position..<self.limit].starts(with: letters) else { return false }
         self.position += letters.count
         return true
     }
+}
 
-    private mutating func take(_ mark: Unicode.Scalar) -> Bool {
-        self.space()
-        guard self.peek == UInt8(ascii: mark) else { return false }
-        self.position += 1
-        return true
+/// The steps of objects and arrays, for who walks them by hand.
+extension JSONReader {
+    /// Enters an object; false when it is empty, and over.
+    @inlinable
+    package mutating func beginObject() throws(JSONError) -> Bool {
+        try self.open("{", "}", "an object")
     }
 
-    private mutating func expect(_ mark: Unicode.Scalar, _ what: String) throws(JSONError) {
-        guard self.take(mark) else { throw JSONError(expected: what, offset: self.position) }
+    /// Reads a member's name and the colon behind it.
+    @inlinable
+    package mutating func name() throws(JSONError) -> StringPlace {
+        let place = try self.stringPlace("a name in quotes")
+        try self.expect(":", "a colon")
+        return place
     }
 
-    private mutating func open(_ mark: Unicode.Scalar, _ what: String) throws(JSONError) {
-        try self.expect(mark, what)
-        self.depth += 1
-        guard self.depth <= self.depthMax else {
-            throw JSONError(expected: "no deeper nesting", offset: self.position)
+    /// Whether another member follows; if none does, the object is over.
+    @inlinable
+    package mutating func hasMember() throws(JSONError) -> Bool {
+        try self.goesOn("}", "a comma or the end of an object")
+    }
+
+    /// Enters an array; false when it is empty, and over.
+    @inlinable
+    package mutating func beginArray() throws(JSONError) -> Bool {
+        try self.open("[", "]", "an array")
+    }
+
+    /// Whether another element follows; if none does, the array is over.
+    @inlinable
+    package mutating func hasElement() throws(JSONError) -> Bool {
+        try self.goesOn("]", "a comma or the end of an array")
+    }
+
+    /// The next byte that is no white space, which stays to be read; 0 at the end.
+    @inlinable @inline(__always)
+    package mutating func peek() -> UInt8 {
+        while true {
+            let byte = self.next
+            if byte > 0x20 { return byte }
+            guard byte == 0x20 || byte == 0x09 || byte == 0x0d || byte == 0x0a && !self.readsLines
+            else { return byte }
+            self.position &+= 1
         }
     }
 
-    private mutating func close() {
-        self.depth -= 1
+    /// Passes over a mark, if it comes next.
+    @inlinable @inline(__always)
+    package mutating func take(_ mark: Unicode.Scalar) -> Bool {
+        guard self.peek() == UInt8(ascii: mark) else { return false }
+        self.position &+= 1
+        return true
+    }
+
+    @inlinable @inline(__always)
+    var next: UInt8 { self.position < self.limit ? self.bytes[self.position] : 0 }
+
+    private mutating func space() { _ = self.peek() }
+
+    @inlinable @inline(__always)
+    mutating func expect(_ mark: Unicode.Scalar, _ what: StaticString) throws(JSONError) {
+        guard self.take(mark) else { throw JSONError(expected: "\(what)", offset: self.position) }
+    }
+
+    @inlinable @inline(__always)
+    mutating func open(
+        _ mark: Unicode.Scalar,
+        _ end: Unicode.Scalar,
+        _ what: StaticString
+    ) throws(JSONError) -> Bool {
+        try self.expect(mark, what)
+        guard self.depth < self.depthMax else {
+            throw JSONError(expected: "no deeper nesting", offset: self.position)
+        }
+        if self.take(end) { return false }
+        self.depth &+= 1
+        return true
+    }
+
+    @inlinable @inline(__always)
+    mutating func goesOn(_ end: Unicode.Scalar, _ what: StaticString) throws(JSONError) -> Bool {
+        if self.take(",") { return true }
+        try self.expect(end, what)
+        self.depth &-= 1
+        return false
     }
 }
 
@@ -198,17 +306,53 @@ extension JSONReader {
 
     /// The same, without asking whether it is UTF-8.
     package mutating func stringBytes() throws(JSONError) -> [UInt8] {
-        if try self.null() { return [] }
-        try self.expect("\"", "a string")
-        var text: [UInt8] = []
-        while let byte = self.peek {
+        if try self.isDefault() { return [] }
+        let place = try self.stringPlace()
+        return Array(self.bytes(at: place))
+    }
+
+    /// Reads a string without copying it, unless it has escapes.
+    @inlinable @inline(__always)
+    package mutating func stringPlace(
+        _ what: StaticString = "a string"
+    ) throws(JSONError) -> StringPlace {
+        try self.expect("\"", what)
+        let start = self.position
+        var end = start
+        while end < self.limit {
+            let byte = self.bytes[end]
+            if byte == UInt8(ascii: "\"") {
+                self.position = end &+ 1
+                return .input(start..<end)
+            }
+            if byte == UInt8(ascii: "\\") || byte < 0x20 { break }
+            end &+= 1
+        }
+        try self.unescape()
+        return .unescaped
+    }
+
+    package func bytes(at place: StringPlace) -> ArraySlice<UInt8> {
+        switch place {
+        case .input(let range): self.bytes[range]
+        case .unescaped: self.unescaped[...]
+        }
+    }
+
+    @usableFromInline
+    mutating func unescape() throws(JSONError) {
+        self.unescaped.removeAll(keepingCapacity: true)
+        while self.position < self.limit {
+            let byte = self.next
             self.position += 1
             switch byte {
-            case UInt8(ascii: "\""): return text
-            case UInt8(ascii: "\\"): text += try self.escape()
+            case UInt8(ascii: "\""): return
+            case UInt8(ascii: "\\"):
+                let escaped = try self.escape()
+                self.unescaped += escaped
             case 0..<0x20:
                 throw JSONError(expected: "no control character", offset: self.position - 1)
-            default: text.append(byte)
+            default: self.unescaped.append(byte)
             }
         }
         throw JSONError(expected: "the end of a string", offset: self.position)
@@ -216,10 +360,8 @@ extension JSONReader {
 
     private mutating func escape() throws(JSONError) -> [UInt8] {
         let start = self.position
-        guard let letter = self.peek else {
-            throw JSONError(expected: "an escape", offset: start)
-        }
-        self.position += 1
+        let letter = self.next
+        if letter != 0 { self.position += 1 }
         switch letter {
         case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): return [letter]
         case UInt8(ascii: "b"): return [0x08]
@@ -251,7 +393,7 @@ extension JSONReader {
 
     private mutating func fourDigits() throws(JSONError) -> UInt32 {
         let start = self.position
-        let digits = self.bytes[start...].prefix(4)
+        let digits = self.bytes[start..<self.limit].prefix(4)
         let isHexadecimal = digits.allSatisfy { Character(Unicode.Scalar($0)).isHexDigit }
         guard digits.count == 4, isHexadecimal,
             let value = UInt32(String(decoding: digits, as: UTF8.self), radix: 16)

@@ -1,6 +1,7 @@
 /// Writes JSON without spaces.
-package struct JSONWriter {
-    package private(set) var bytes: [UInt8] = []
+package struct JSONWriter: Sendable {
+    /// What has been written; its owner may take it away between two values.
+    package var bytes: [UInt8] = []
     private let escapes: JSONEscapes
     /// Whether the next member or element follows another one.
     private var follows = false
@@ -36,9 +37,24 @@ package struct JSONWriter {
 
     /// Writes a member's name; its value must follow.
     package mutating func name(_ name: String) {
-        self.comma()
-        self.quote(name)
+        self.string(name)
         self.bytes.append(UInt8(ascii: ":"))
+        self.follows = false
+    }
+
+    /// The same for a name that needs no escapes, without making a string of it.
+    package mutating func name(plain name: StaticString) {
+        self.comma()
+        self.bytes.append(UInt8(ascii: "\""))
+        name.withUTF8Buffer { unsafe self.bytes.append(contentsOf: $0) }
+        self.bytes.append(UInt8(ascii: "\""))
+        self.bytes.append(UInt8(ascii: ":"))
+        self.follows = false
+    }
+
+    /// Ends a line behind a whole value; another may follow.
+    package mutating func endLine() {
+        self.bytes.append(UInt8(ascii: "\n"))
         self.follows = false
     }
 
@@ -47,9 +63,11 @@ package struct JSONWriter {
         self.string(text)
     }
 
-    package mutating func string(_ text: String) {
+    package mutating func string(_ text: String) { self.string(utf8: Array(text.utf8)) }
+
+    package mutating func string(utf8 text: [UInt8]) {
         self.comma()
-        self.quote(text)
+        self.escapes.append(quoting: text.span, to: &self.bytes)
         self.follows = true
     }
 
@@ -61,8 +79,10 @@ package struct JSONWriter {
         self.follows = true
     }
 
-    package mutating func uint64(_ value: UInt64) { self.literal(String(value)) }
-    package mutating func int64(_ value: Int64) { self.literal(String(value)) }
+    package mutating func uint64(_ value: UInt64) { self.decimal(value) }
+    package mutating func int64(_ value: Int64) {
+        self.decimal(value.magnitude, isNegative: value < 0)
+    }
     package mutating func bool(_ value: Bool) { self.literal(value ? "true" : "false") }
     package mutating func null() { self.literal("null") }
 
@@ -82,8 +102,16 @@ package struct JSONWriter {
         if self.follows { self.bytes.append(UInt8(ascii: ",")) }
     }
 
-    private mutating func quote(_ text: String) {
-        let text = Array(text.utf8)
-        self.escapes.append(quoting: text.span, to: &self.bytes)
+    private mutating func decimal(_ magnitude: UInt64, isNegative: Bool = false) {
+        self.comma()
+        if isNegative { self.bytes.append(UInt8(ascii: "-")) }
+        var rest = magnitude
+        let start = self.bytes.count
+        repeat {
+            self.bytes.append(UInt8(ascii: "0") + UInt8(rest % 10))
+            rest /= 10
+        } while rest > 0
+        self.bytes[start...].reverse()
+        self.follows = true
     }
 }

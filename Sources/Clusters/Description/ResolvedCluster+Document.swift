@@ -1,3 +1,5 @@
+package import Basics
+
 extension ResolvedCluster {
     /// The cluster as a cluster file in which nothing is left to derive.
     ///

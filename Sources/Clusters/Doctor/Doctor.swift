@@ -1,4 +1,4 @@
-import Basics
+package import Basics
 import Glibc
 import Platform
 
@@ -47,12 +47,11 @@ package enum Doctor {
 
     /// One line a finding, and one more for the advice where there is any.
     package static func text(_ findings: [Finding]) -> String {
-        let width = findings.map(\.name.count).max() ?? 0
-        return findings.map { finding in
-            let name = finding.name + String(repeating: " ", count: width - finding.name.count)
-            let mark = finding.outcome.rawValue.count < 4 ? "ok  " : finding.outcome.rawValue
-            let advice = finding.advice.isEmpty ? "" : "\n        \(finding.advice)"
-            return "\(mark)  \(name)  \(finding.found)\(advice)\n"
+        let lines = TextTable.lines(
+            findings.map { [$0.outcome == .ok ? "ok  " : $0.outcome.rawValue, $0.name, $0.found] }
+        )
+        return zip(lines, findings).map { line, finding in
+            line + (finding.advice.isEmpty ? "\n" : "\n        \(finding.advice)\n")
         }.joined()
     }
 

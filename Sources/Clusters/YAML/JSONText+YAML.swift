@@ -1,3 +1,5 @@
+package import Basics
+
 extension JSONText {
     /// The value as YAML in block style, with a final newline.
     package var yaml: String {
@@ -18,7 +20,7 @@ extension JSONText {
                 item.yamlLines.enumerated().map { ($0 == 0 ? "- " : "  ") + $1 }
             }
         case .string(let string): [Self.yamlScalar(string)]
-        default: [self.compact]
+        default: [self.compact(.plain)]
         }
     }
 
@@ -40,7 +42,7 @@ extension JSONText {
         let isPlain =
             startsAsWord == true && !reserved.contains(string.lowercased())
             && string.utf8.allSatisfy(Self.isPlainByte) && !string.hasSuffix(":")
-        return isPlain ? string : JSONText.string(string).compact
+        return isPlain ? string : JSONText.string(string).compact(.plain)
     }
 
     private static func isPlainByte(_ byte: UInt8) -> Bool {
@@ -49,6 +51,21 @@ extension JSONText {
             UInt8(ascii: "0")...UInt8(ascii: "9"):
             true
         default: "/_-.:+@%".utf8.contains(byte)
+        }
+    }
+}
+
+extension YAMLValue {
+    /// The value as JSON, the way the strict reader understood it.
+    package var json: JSONText {
+        switch self.content {
+        case .null: .null
+        case .boolean(let boolean): .boolean(boolean)
+        case .integer(let integer): .integer(integer)
+        case .number(let number): .number(number)
+        case .string(let string): .string(string)
+        case .list(let items): .array(items.map(\.json))
+        case .mapping(let entries): .object(entries.map { ($0.key, $0.value.json) })
         }
     }
 }

@@ -1,3 +1,5 @@
+package import Basics
+
 extension YAMLObject {
     /// This mapping as a JSON schema of its own, draft 7: the newest that yaml-language-server reads.
     package func schema(title: String) -> JSONText {

@@ -1,18 +1,11 @@
-import Basics
+package import Basics
 
 package struct LogField: Sendable, Equatable {
-    package enum Value: Sendable, Equatable {
-        case text(String)
-        case integer(Int64)
-        case boolean(Bool)
-        case texts([String])
-    }
-
     package let name: String
-    package let value: Value
+    package let value: JSONText
 
     package static func text(_ name: String, _ value: String) -> LogField {
-        LogField(name: name, value: .text(value))
+        LogField(name: name, value: .string(value))
     }
 
     package static func number(_ name: String, _ value: some BinaryInteger) -> LogField {
@@ -21,7 +14,7 @@ package struct LogField: Sendable, Equatable {
 
     /// A member's or cluster's id, written as etcd does: hexadecimal without padding.
     package static func id(_ name: String, _ value: UInt64) -> LogField {
-        LogField(name: name, value: .text(String(value, radix: 16)))
+        LogField(name: name, value: .string(String(value, radix: 16)))
     }
 
     package static func flag(_ name: String, _ value: Bool) -> LogField {
@@ -29,23 +22,7 @@ package struct LogField: Sendable, Equatable {
     }
 
     package static func texts(_ name: String, _ value: [String]) -> LogField {
-        LogField(name: name, value: .texts(value))
-    }
-
-    /// The value as JSON.
-    func appendValue(to line: inout String) {
-        switch self.value {
-        case .text(let text): line += JSONEscapes.plain.quoted(text)
-        case .integer(let number): line += "\(number)"
-        case .boolean(let truth): line += truth ? "true" : "false"
-        case .texts(let texts):
-            line += "["
-            for (index, text) in texts.enumerated() {
-                if index > 0 { line += "," }
-                line += JSONEscapes.plain.quoted(text)
-            }
-            line += "]"
-        }
+        LogField(name: name, value: .strings(value))
     }
 }
 

@@ -136,17 +136,11 @@ enum LogLine {
         _ message: String,
         _ fields: [LogField]
     ) -> String {
-        var line = "{\"level\":\"\(level.rawValue)\",\"ts\":\"\(self.now())\",\"caller\":"
-        line += JSONEscapes.plain.quoted(caller)
-        line += ",\"msg\":"
-        line += JSONEscapes.plain.quoted(message)
-        for field in fields {
-            line += ","
-            line += JSONEscapes.plain.quoted(field.name)
-            line += ":"
-            field.appendValue(to: &line)
-        }
-        return line + "}\n"
+        let head =
+            ["level": level.rawValue, "ts": self.now(), "caller": caller, "msg": message]
+            as KeyValuePairs
+        let members = head.map { ($0, JSONText.string($1)) } + fields.map { ($0.name, $0.value) }
+        return JSONText.object(members).compact(.plain) + "\n"
     }
 
     /// Columns for people, with the fields as JSON at the end.
@@ -158,24 +152,15 @@ enum LogLine {
     ) -> String {
         let head = "\(self.now())\t\(level.rawValue)\t\(caller)\t\(message)"
         if fields.isEmpty { return head + "\n" }
-        var tail = "{"
-        for (index, field) in fields.enumerated() {
-            if index > 0 { tail += ", " }
-            tail += JSONEscapes.plain.quoted(field.name)
-            tail += ": "
-            field.appendValue(to: &tail)
+        let tail = fields.map {
+            "\(JSONEscapes.plain.quoted($0.name)): \($0.value.compact(.plain))"
         }
-        return head + "\t" + tail + "}\n"
+        return "\(head)\t{\(tail.joined(separator: ", "))}\n"
     }
 
     /// The fields behind a message, for the journal.
     static func plain(_ fields: [LogField]) -> String {
-        var text = ""
-        for field in fields {
-            text += " \(field.name)="
-            field.appendValue(to: &text)
-        }
-        return text
+        fields.map { " \($0.name)=\($0.value.compact(.plain))" }.joined()
     }
 
     private static func now() -> String { LogText.timestamp(MonotonicClock.wallSeconds()) }
