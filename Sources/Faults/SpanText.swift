@@ -9,13 +9,13 @@ public enum SpanText {
     ///
     /// - Throws: `FaultSyntaxError` for anything but decimal numbers, each with its unit.
     public static func parse(_ text: some StringProtocol) throws(FaultSyntaxError) -> Int64 {
-        guard let nanoseconds = Measure.nanoseconds(in: text)?.rounded() else {
+        guard let nanoseconds = Measure.spans.total(of: text) else {
             throw FaultSyntaxError(
                 "\"\(text)\" is not a duration: write a number and a unit, such as 300ms, 1.5s or"
                     + " 1m30s"
             )
         }
-        guard nanoseconds <= 4e16 else {
+        guard nanoseconds <= Int128(4e16) else {
             throw FaultSyntaxError("\"\(text)\" is longer than a year")
         }
         return Int64(nanoseconds)

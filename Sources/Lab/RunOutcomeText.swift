@@ -1,3 +1,4 @@
+import Basics
 import Faults
 package import Reports
 import Verdicts
@@ -9,7 +10,7 @@ package enum RunOutcomeText {
         let rows = report.outages.map { Self.row($0, report) }
         if !rows.isEmpty {
             let head = ["fault", "hit", "new leader", "write outage", "read outage", "outcome"]
-            lines += [""] + Self.table([head] + rows)
+            lines += [""] + TextTable.lines([head] + rows).map { "  " + $0 }
         }
         lines += [
             "", "report  \(directory.report)", "again   \(report.details.rerunCommand)",
@@ -48,18 +49,5 @@ package enum RunOutcomeText {
     private static func span(_ nanoseconds: Int64) -> String {
         let milliseconds = (max(0, nanoseconds) + 500_000) / 1_000_000
         return SpanText.print(milliseconds * 1_000_000)
-    }
-
-    private static func table(_ rows: [[String]]) -> [String] {
-        let widths = rows[0].indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
-        return rows.map { row in
-            let cells = row.indices.map { column in
-                column == row.count - 1
-                    ? row[column]
-                    : row[column]
-                        + String(repeating: " ", count: widths[column] - row[column].count)
-            }
-            return "  " + cells.joined(separator: "  ")
-        }
     }
 }

@@ -1,3 +1,4 @@
+import Basics
 import Faults
 import Histories
 import Verdicts
@@ -127,19 +128,9 @@ struct SummaryMarkdown {
 
     /// A table whose columns line up in a terminal too.
     private static func table(_ heads: [String], _ rows: [[String]]) -> String {
-        let lines = ([heads] + rows).map { $0.map(Self.escape) }
-        let widths = heads.indices.map { column in
-            max(3, lines.map { $0[column].count }.max() ?? 0)
-        }
-        func line(_ cells: [String]) -> String {
-            let padded = cells.enumerated().map { column, cell in
-                cell + String(repeating: " ", count: widths[column] - cell.count)
-            }
-            return "| \(padded.joined(separator: " | ")) |"
-        }
-        let rule =
-            "| \(widths.map { String(repeating: "-", count: $0) }.joined(separator: " | ")) |"
-        return ([line(lines[0]), rule] + lines.dropFirst().map(line)).joined(separator: "\n")
+        var lines = TextTable.padded(([heads] + rows).map { $0.map(Self.escape) }, widthMin: 3)
+        lines.insert(lines[0].map { String(repeating: "-", count: $0.count) }, at: 1)
+        return lines.map { "| \($0.joined(separator: " | ")) |" }.joined(separator: "\n")
     }
 
     /// Text that stays text: no table cell, tag, link, emphasis or code, and no line of its own.

@@ -56,3 +56,45 @@ import Testing
         #expect(throws: JSONError.self) { try splitter.take(UInt8(ascii: "[")) }
     }
 }
+
+@Suite struct JSONTextTests {
+    private static let value = JSONText.object([
+        ("a", .integers([1, -2])), ("<", .array([.object([]), .null])), ("c", .array([])),
+    ])
+
+    @Test func `a value has three layouts`() {
+        #expect(Self.value.compact() == #"{"a":[1,-2],"\u003c":[{},null],"c":[]}"#)
+        let tail = ": [\n    {},\n    null\n  ],\n  \"c\": []\n}\n"
+        #expect(Self.value.pretty == "{\n  \"a\": [1, -2],\n  \"<\"" + tail)
+        #expect(
+            Self.value.indented() == "{\n  \"a\": [\n    1,\n    -2\n  ],\n  \"\\u003c\"" + tail
+        )
+    }
+
+    @Test(arguments: [Int64.min, -1, 0, 10, .max])
+    func `an integer is read as it was written`(_ number: Int64) throws {
+        var writer = JSONWriter()
+        writer.int64(number)
+        #expect(writer.bytes == Array("\(number)".utf8))
+        var reader = JSONReader(writer.bytes)
+        #expect(try reader.int64() == number)
+    }
+}
+
+@Suite struct MeasureTests {
+    @Test(
+        arguments: [
+            ("1m30s", 90_000_000_000), ("1.s.5ms", 1_000_500_000), ("1.5ns", 2), (".4ns.4ns", 1),
+            ("9223372036854775807ns", Int128(Int64.max)),
+            (String(repeating: "9", count: 50) + "h", 1 << 64),
+        ] as [(String, Int128)]
+    )
+    func `a span is the exact sum of its parts`(_ text: String, _ nanoseconds: Int128) {
+        #expect(Measure.spans.total(of: text) == nanoseconds)
+    }
+
+    @Test(arguments: ["", ".s", "1.2.3s", "1 s", "1s ", "1", "-1s", "1d", "٣s"])
+    func `anything else is none`(_ text: String) {
+        #expect(Measure.spans.total(of: text) == nil)
+    }
+}

@@ -33,15 +33,10 @@ package enum FaultText {
         only phase: ProbeResult.Phase? = nil
     ) -> [String] {
         let probes = record.probes.filter { phase == nil || $0.phase == phase }
-        let width = probes.map(\.name.count).max() ?? 0
-        return probes.map { probe in
-            let padding = String(repeating: " ", count: width - probe.name.count)
-            let verdict = !probe.passed ? "FAILED" : probe.wasAsked ? "ok    " : "--    "
-            return self.row(
-                probe.phase.rawValue,
-                "\(probe.name)\(padding)  \(verdict)  \(probe.detail)"
-            )
+        let rows = probes.map {
+            [$0.name, !$0.passed ? "FAILED" : $0.wasAsked ? "ok    " : "--    ", $0.detail]
         }
+        return zip(probes, TextTable.lines(rows)).map { self.row($0.phase.rawValue, $1) }
     }
 
     /// What the looks during a fault allow to be said of it: one that could not ask proves nothing.

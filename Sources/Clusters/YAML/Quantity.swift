@@ -6,27 +6,25 @@ package enum Quantity {
     package static let durationPattern = "([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+"
     package static let bytesPattern = "[0-9]+(\\.[0-9]+)?(B|kB|KB|MB|GB|KiB|MiB|GiB)"
 
-    private static let byteUnits: [(unit: String, count: Double)] = [
-        ("B", 1), ("kB", 1e3), ("KB", 1e3), ("MB", 1e6), ("GB", 1e9),
-        ("KiB", 1024), ("MiB", 1_048_576), ("GiB", 1_073_741_824),
-    ]
+    private static let sizes = Measure([
+        ("B", 1), ("kB", 1_000), ("KB", 1_000), ("MB", 1_000_000), ("GB", 1_000_000_000),
+        ("KiB", 1 << 10), ("MiB", 1 << 20), ("GiB", 1 << 30),
+    ])
 
     /// The span of time that `text` spells, such as `500ms`, `2s` or `1m30s`; nil when it spells none.
     package static func duration(parsing text: String) -> Duration? {
-        guard Self.isWritten(text), let total = Measure.nanoseconds(in: text) else { return nil }
+        guard Self.isWritten(text), let total = Measure.spans.total(of: text) else { return nil }
         // Half the 64-bit limit, so that two can be added; nobody waits for 146 years.
-        guard total < 4.6e18 else { return nil }
-        return .nanoseconds(Int64(total.rounded()))
+        guard total < Int128(4.6e18) else { return nil }
+        return .nanoseconds(Int64(total))
     }
 
     /// The number of bytes that `text` spells, such as `64MiB`; nil when it spells none.
     package static func bytes(parsing text: String) -> Int? {
-        guard Self.isWritten(text), let parts = Measure.parts(of: text), parts.count == 1,
-            let part = parts.first,
-            let unit = Self.byteUnits.first(where: { $0.unit == part.unit })
+        guard Self.isWritten(text), Self.sizes.thousandths(of: text)?.count == 1,
+            let total = Self.sizes.total(of: text), total < Int128(9.2e18)
         else { return nil }
-        let total = part.number * unit.count
-        return total < 9.2e18 ? Int(total.rounded()) : nil
+        return Int(total)
     }
 
     /// The shortest spelling of a duration in one unit: `500ms`, `90s`, `2m`.
@@ -34,8 +32,8 @@ package enum Quantity {
         let (seconds, attoseconds) = duration.components
         let nanoseconds = seconds * 1_000_000_000 + attoseconds / 1_000_000_000
         guard nanoseconds != 0 else { return "0s" }
-        for (unit, count) in Measure.spans.reversed() where nanoseconds % Int64(count) == 0 {
-            return "\(nanoseconds / Int64(count))\(unit)"
+        for (unit, count) in Measure.spans.units.reversed() where nanoseconds % count == 0 {
+            return "\(nanoseconds / count)\(unit)"
         }
         return "\(nanoseconds)ns"
     }

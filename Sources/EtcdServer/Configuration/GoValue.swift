@@ -1,3 +1,5 @@
+import Basics
+
 /// Values as Go's flag package reads them, with its words for what it refuses.
 enum GoValue {
     static func boolean(_ text: String) -> Bool? {
@@ -36,57 +38,15 @@ enum GoValue {
     /// Nanoseconds of a Go duration such as "1h2m3.5s"; nil when it is none.
     static func nanoseconds(_ text: String) -> Int64? {
         let isNegative = text.first == "-"
-        var rest = isNegative || text.first == "+" ? text.dropFirst() : text[...]
+        let rest = isNegative || text.first == "+" ? text.dropFirst() : text[...]
         if rest == "0" { return 0 }
-        guard !rest.isEmpty else { return nil }
-        var total: Int128 = 0
-        while !rest.isEmpty {
-            guard let part = Self.spanPart(&rest) else { return nil }
-            total += part
-            // The earliest of all spans has no positive counterpart.
-            guard total <= Int128(Int64.max) + (isNegative ? 1 : 0) else { return nil }
-        }
-        return Int64(isNegative ? -total : total)
+        // Of each part, what is less than a nanosecond is cut off.
+        let total = Self.spans.thousandths(of: rest)?.reduce(0) { $0 + $1 / 1_000 }
+        return total.flatMap { Int64(exactly: isNegative ? -$0 : $0) }
     }
 
-    /// Takes one number and its unit off the front; nil when there is none or it is too large.
-    private static func spanPart(_ rest: inout Substring) -> Int128? {
-        let whole = Self.takeDigits(&rest)
-        var fraction = Substring()
-        if rest.first == "." {
-            rest.removeFirst()
-            fraction = Self.takeDigits(&rest)
-        }
-        let unit = rest.prefix { $0 != "." && !Self.isDigit($0) }
-        rest.removeFirst(unit.count)
-        guard !whole.isEmpty || !fraction.isEmpty, let scale = Self.scale(unit),
-            let count = whole.isEmpty ? 0 : Int128(whole), count <= 1 << 63
-        else { return nil }
-        // What is less than a nanosecond is cut off; eighteen digits reach below that in any unit.
-        let digits = fraction.prefix(18)
-        let divisor = digits.reduce(Int128(1)) { product, _ in product * 10 }
-        return count * scale + (Int128(digits) ?? 0) * scale / divisor
-    }
-
-    private static func takeDigits(_ rest: inout Substring) -> Substring {
-        let digits = rest.prefix(while: Self.isDigit)
-        rest.removeFirst(digits.count)
-        return digits
-    }
-
-    private static func scale(_ unit: Substring) -> Int128? {
-        switch unit {
-        case "ns": 1
-        case "us", "µs", "μs": 1_000
-        case "ms": 1_000_000
-        case "s": 1_000_000_000
-        case "m": 60_000_000_000
-        case "h": 3_600_000_000_000
-        default: nil
-        }
-    }
-
-    private static func isDigit(_ character: Character) -> Bool { ("0"..."9") ~= character }
+    /// Go takes the Greek letter beside the micro sign.
+    private static let spans = Measure(Measure.spans.units + [("\u{3BC}s", 1_000)])
 
     private static func isDigit(_ byte: UInt8) -> Bool {
         (UInt8(ascii: "0")...UInt8(ascii: "9")) ~= byte

@@ -1,3 +1,4 @@
+import Basics
 import Clusters
 import Faults
 import Platform
@@ -138,20 +139,5 @@ package enum ClusterText {
             answer.map { "\($0.term)" } ?? "-", answer.map { "\($0.revision)" } ?? "-",
             member.lag.map { "\($0)" } ?? "-", member.clientURL,
         ]
-    }
-}
-
-package enum TextTable {
-    /// Rows under headings, each column as wide as it needs to be; no blanks at the ends of lines.
-    package static func lay(_ headings: [String], _ rows: [[String]]) -> String {
-        let table = [headings] + rows
-        let widths = headings.indices.map { column in table.map { $0[column].count }.max() ?? 0 }
-        return table.map { row in
-            var line = zip(row, widths).map { text, width in
-                text + String(repeating: " ", count: width - text.count)
-            }.joined(separator: "  ")
-            while line.last == " " { line.removeLast() }
-            return line
-        }.joined(separator: "\n")
     }
 }

@@ -52,7 +52,7 @@ public struct LongRange: Sendable {
     var valueBytes = 0
     /// The sorted runs of `found`, and a heap of those that are not read to their end.
     var runs: [Run] = []
-    var heap: [Int] = []
+    var heap = Heap<Int>()
 
     struct Run: Sendable {
         /// Its first key that was not answered, and its end.
@@ -203,11 +203,8 @@ extension Keyspace {
             if range.request.sortTarget == .value {
                 range.runs[run].value = self.value(range.found[next])
             }
-        } else {
-            range.heap[0] = range.heap[range.heap.count - 1]
-            range.heap.removeLast()
         }
-        range.sink(0)
+        range.reorder(run)
     }
 }
 
@@ -252,21 +249,22 @@ extension LongRange {
 
     /// Puts the runs in their order.
     fileprivate mutating func beginMerge() {
-        self.heap = Array(self.runs.indices)
-        for place in self.heap.indices.reversed() { self.sink(place) }
+        var heap = Heap<Int>()
+        for run in self.runs.indices { heap.push(run) { self.precedes($0, $1) } }
+        self.heap = heap
     }
 
-    fileprivate mutating func sink(_ place: Int) {
-        var place = place
-        while true {
-            var first = place
-            for child in [2 * place + 1, 2 * place + 2] where child < self.heap.count {
-                if self.precedes(self.heap[child], self.heap[first]) { first = child }
-            }
-            guard first != place else { return }
-            self.heap.swapAt(place, first)
-            place = first
+    /// Gives the run that stood first the place of its next key; none when it has no more.
+    fileprivate mutating func reorder(_ run: Int) {
+        // The order looks at the range, so the heap is changed outside of it.
+        var heap = Heap<Int>()
+        swap(&heap, &self.heap)
+        if self.runs[run].keys.isEmpty {
+            heap.pop { self.precedes($0, $1) }
+        } else {
+            heap.replaceFirst(with: run) { self.precedes($0, $1) }
         }
+        self.heap = heap
     }
 
     /// Whether the next key of a run comes before that of another.

@@ -1,8 +1,5 @@
-import EtcdAPI
-
-#if PlantedBugs
 import Basics
-#endif
+import EtcdAPI
 
 /// The leases of a store: which there are, what is attached to them, and when they expire.
 ///
@@ -40,7 +37,7 @@ public struct Lessor: Sendable {
     }
 
     /// A deadline in the queue; it is void when the lease has another by now.
-    private struct Deadline: Sendable {
+    private struct Deadline: Comparable, Sendable {
         var tick: UInt64
         var id: Int64
 
@@ -53,8 +50,7 @@ public struct Lessor: Sendable {
     var leases: [Int64: Lease] = [:]
     /// The lease of each key that has one, by the key's handle.
     private var attached: [UInt32: Int64] = [:]
-    /// A binary heap, the earliest deadline first.
-    private var queue: [Deadline] = []
+    private var queue = Heap<Deadline>()
     private var now: UInt64 = 0
     private var isPrimary = false
     /// The tick at which the last round began that confirmed this member as leader.
@@ -139,7 +135,7 @@ extension Lessor {
     mutating func forgetAll() {
         self.leases = [:]
         self.attached = [:]
-        self.queue = []
+        self.queue = Heap()
         self.isPrimary = false
     }
 
@@ -163,7 +159,7 @@ extension Lessor {
     public mutating func promote(extension extra: UInt64) {
         self.isPrimary = true
         self.confirmed = self.now
-        self.queue = []
+        self.queue = Heap()
         for id in self.leases.keys.sorted() {
             guard let row = self.leases[id]?.row else { continue }
             self.leases[id]?.hasCheckpoint = false
@@ -179,7 +175,7 @@ extension Lessor {
 
     public mutating func demote() {
         self.isPrimary = false
-        self.queue = []
+        self.queue = Heap()
         for id in self.leases.keys.sorted() { self.leases[id]?.deadline = nil }
     }
 
@@ -221,10 +217,10 @@ extension Lessor {
         while expired.count < limit {
             self.dropVoid()
             guard let first = self.queue.first, first.tick <= self.confirmed else { break }
-            self.pop()
+            self.queue.pop()
             let retry = self.now + self.settings.retryTicks
             self.leases[first.id]?.retry = retry
-            self.push(Deadline(tick: retry, id: first.id))
+            self.queue.push(Deadline(tick: retry, id: first.id))
             expired.append(first.id)
         }
         return expired
@@ -255,7 +251,7 @@ extension Lessor {
         self.leases[id]?.deadline = deadline
         self.leases[id]?.retry = 0
         self.leases[id]?.checkpoint = self.now + self.settings.checkpointTicks
-        self.push(Deadline(tick: deadline, id: id))
+        self.queue.push(Deadline(tick: deadline, id: id))
     }
 
     /// Takes deadlines off the head of the queue that were put off, or whose lease is gone.
@@ -265,35 +261,7 @@ extension Lessor {
                 let stands = lease.retry == 0 ? lease.deadline : lease.retry
                 if stands == first.tick { return }
             }
-            self.pop()
-        }
-    }
-
-    private mutating func push(_ deadline: Deadline) {
-        self.queue.append(deadline)
-        var place = self.queue.count - 1
-        while place > 0 {
-            let parent = (place - 1) / 2
-            guard self.queue[place] < self.queue[parent] else { return }
-            self.queue.swapAt(place, parent)
-            place = parent
-        }
-    }
-
-    private mutating func pop() {
-        let last = self.queue.removeLast()
-        guard !self.queue.isEmpty else { return }
-        self.queue[0] = last
-        var place = 0
-        while true {
-            var least = place
-            for child in [2 * place + 1, 2 * place + 2]
-            where child < self.queue.count && self.queue[child] < self.queue[least] {
-                least = child
-            }
-            guard least != place else { return }
-            self.queue.swapAt(place, least)
-            place = least
+            self.queue.pop()
         }
     }
 }

@@ -1,0 +1,23 @@
+/// Rows of equally many cells, each column as wide as it needs to be.
+package enum TextTable {
+    /// The cells, with blanks behind them up to the width of their column.
+    package static func padded(_ rows: [[String]], widthMin: Int = 0) -> [[String]] {
+        let widths = (rows.first ?? []).indices.map { column in
+            rows.reduce(widthMin) { max($0, $1[column].count) }
+        }
+        return rows.map { zip($0, widths).map { $0 + repeatElement(" ", count: $1 - $0.count) } }
+    }
+
+    /// A line a row: two blanks between columns, and none at its end.
+    package static func lines(_ rows: [[String]]) -> [String] {
+        self.padded(rows).map { cells in
+            var line = cells.joined(separator: "  ")
+            while line.last == " " { line.removeLast() }
+            return line
+        }
+    }
+
+    package static func lay(_ headings: [String], _ rows: [[String]]) -> String {
+        self.lines([headings] + rows).joined(separator: "\n")
+    }
+}
