@@ -130,12 +130,12 @@ let package = Package(
         core("Verdicts", ["Checkers", "Faults", "Histories"]),
 
         // What the lab and its simulation say to the store.
-        core("Calls", ["EtcdAPI", "Histories", "Workloads"]),
+        core("WorkloadMessages", ["EtcdAPI", "Histories", "Workloads"]),
         core(
             "Simulator",
             [
-                "Basics", "Calls", "Checkers", "EtcdAPI", "Faults", "Histories", "MVCC", "Raft",
-                "ReplicaCore", "Storage", "Verdicts", "Workloads",
+                "Basics", "Checkers", "EtcdAPI", "Faults", "Histories", "MVCC", "Raft",
+                "ReplicaCore", "Storage", "Verdicts", "WorkloadMessages", "Workloads",
             ]
         ),
 
@@ -160,9 +160,9 @@ let package = Package(
         edge(
             "Lab",
             [
-                "Basics", "Calls", "Chaos", "Checkers", "Clusters", "EtcdAPI", "EtcdClient",
+                "Basics", "Chaos", "Checkers", "Clusters", "EtcdAPI", "EtcdClient",
                 "Faults", "GRPCTransport", "Histories", "Platform", "Reports", "Simulator",
-                "Verdicts", "Workloads",
+                "Verdicts", "WorkloadMessages", "Workloads",
             ] + nio
         ),
 

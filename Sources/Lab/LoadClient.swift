@@ -1,9 +1,9 @@
-import Calls
 import Clusters
 import EtcdAPI
 import EtcdClient
 import GRPCTransport
 import Histories
+import WorkloadMessages
 
 /// One client of the load: at most one operation open, always through the same member, from an
 /// address of its own so that the lab's proxies know it.

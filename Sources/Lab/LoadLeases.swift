@@ -1,6 +1,6 @@
-import Calls
 import EtcdAPI
 import EtcdClient
+import WorkloadMessages
 
 extension EtcdClient {
     /// Sends a request about a lease, once.

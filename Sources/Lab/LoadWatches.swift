@@ -1,8 +1,8 @@
-import Calls
 import EtcdAPI
 import EtcdClient
 import Histories
 import Synchronization
+import WorkloadMessages
 
 /// The watches of one client: each takes the place of the one before it in its slot.
 ///

@@ -1,6 +1,6 @@
-import Calls
 import EtcdAPI
 import Histories
+import WorkloadMessages
 import Workloads
 
 extension RunRecorder {

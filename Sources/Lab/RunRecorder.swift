@@ -1,11 +1,11 @@
 import Basics
-import Calls
 import EtcdAPI
 import Faults
 import Glibc
 package import Histories
 import Synchronization
 import Verdicts
+import WorkloadMessages
 package import Workloads
 
 /// The one place where a run's history grows, in memory and in its file.

@@ -1,8 +1,8 @@
 import Basics
-import Calls
 import EtcdAPI
 import Histories
 import ReplicaCore
+import WorkloadMessages
 
 /// A request on its way, at its member, or on its way back.
 struct Call {

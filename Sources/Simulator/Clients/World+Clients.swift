@@ -1,8 +1,8 @@
 import Basics
-import Calls
 import EtcdAPI
 import Histories
 import ReplicaCore
+import WorkloadMessages
 import Workloads
 
 extension World {

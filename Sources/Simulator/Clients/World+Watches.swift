@@ -1,9 +1,9 @@
 import Basics
-import Calls
 import EtcdAPI
 import Histories
 import MVCC
 import ReplicaCore
+import WorkloadMessages
 import Workloads
 
 extension World {

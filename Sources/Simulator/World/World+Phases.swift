@@ -1,5 +1,4 @@
 import Basics
-import Calls
 import Checkers
 import EtcdAPI
 import Histories
@@ -7,6 +6,7 @@ import MVCC
 import Raft
 import ReplicaCore
 import Verdicts
+import WorkloadMessages
 import Workloads
 
 /// From faults over a healed quorum to the last judgement.

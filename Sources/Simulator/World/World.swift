@@ -1,5 +1,4 @@
 import Basics
-import Calls
 import Checkers
 import EtcdAPI
 import Faults
@@ -9,6 +8,7 @@ import Raft
 import ReplicaCore
 import Storage
 package import Verdicts
+import WorkloadMessages
 import Workloads
 
 /// A cluster, its clients and everything between them, in one thread and in virtual time.
