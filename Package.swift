@@ -226,7 +226,7 @@ let package = Package(
                 "Backends", "Basics", "Bolt", "CheckerSupport", "Checkers", "Clusters", "EtcdAPI",
                 "EtcdAPISupport", "EtcdClient", "EtcdServer", "Faults", "GRPCTransport",
                 "Histories", "Lab", "MVCC", "MVCCSupport", "PeerTransport", "Platform", "Raft",
-                "ReplicaCore", "Reports", "Storage", "StorageSupport", "TestSupport", "Verdicts",
+                "ReplicaCore", "Reports", "Simulator", "Storage", "TestSupport", "Verdicts",
             ] + nio,
             path: "Benchmarks/Fuzz",
             swiftSettings: strict
@@ -258,12 +258,6 @@ let package = Package(
             swiftSettings: strict
         ),
         .target(
-            name: "StorageSupport",
-            dependencies: ["Basics", "Storage"],
-            path: "Tests/StorageSupport",
-            swiftSettings: strict
-        ),
-        .target(
             name: "TestSupport",
             dependencies: ["Platform"],
             path: "Tests/Support",
@@ -274,10 +268,10 @@ let package = Package(
         tests("BoltTests", ["Basics", "Bolt", "EtcdAPI"]),
         tests("RaftTests", ["Basics", "Raft"]),
         tests("MVCCTests", ["Basics", "EtcdAPI", "MVCC", "MVCCSupport"]),
-        tests("StorageTests", ["Basics", "Raft", "Storage", "StorageSupport"]),
+        tests("StorageTests", ["Basics", "Raft", "Simulator", "Storage"]),
         tests(
             "ReplicaCoreTests",
-            ["Basics", "EtcdAPI", "MVCC", "Raft", "ReplicaCore", "Storage", "StorageSupport"]
+            ["Basics", "EtcdAPI", "MVCC", "Raft", "ReplicaCore", "Simulator", "Storage"]
         ),
         tests(
             "ConformanceTests",
@@ -324,7 +318,7 @@ let package = Package(
             "SimulatorTests",
             [
                 "Basics", "Checkers", "Faults", "Histories", "Platform", "Simulator", "Storage",
-                "StorageSupport", "Verdicts", "Workloads",
+                "Verdicts", "Workloads",
             ]
         ),
         tests("ToolTests", ["Platform"], exclude: ["Seeds"]),

@@ -6,8 +6,8 @@ import NIOCore
 import PeerTransport
 import Raft
 import ReplicaCore
+import Simulator
 import Storage
-import StorageSupport
 
 extension Ear {
     /// Every message of the API, of the log and of raft.

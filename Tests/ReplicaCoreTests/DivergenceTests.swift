@@ -3,7 +3,7 @@ import EtcdAPI
 import MVCC
 import Raft
 import ReplicaCore
-import StorageSupport
+import Simulator
 import Testing
 
 /// Members whose files are not what they left: older copies, logs without their databases.

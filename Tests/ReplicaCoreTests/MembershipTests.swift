@@ -1,8 +1,8 @@
 import Basics
 import EtcdAPI
 import ReplicaCore
+import Simulator
 import Storage
-import StorageSupport
 import Testing
 
 @Suite struct MembershipTests {

@@ -6,46 +6,9 @@ import ReplicaCore
 import Storage
 import Testing
 
+/// What the seeds of `SimulatorTests` do not look at: they believe a core how far its log is durable, and
+/// crash where they happen to.
 @Suite struct SafetyTests {
-    /// Everything at once: crashes, pauses, cuts, losses and repetitions, snapshots and installs.
-    @Test(arguments: 1...8) func `acknowledged writes survive and none is applied twice`(
-        seed: UInt64
-    ) throws {
-        var settings = Simulation.Settings()
-        settings.loss = 0.02
-        settings.repetition = 0.02
-        settings.snapshotCount = seed % 2 == 0 ? 15 : 1_000_000
-        settings.snapshotCatchUp = 5
-        let simulation = try Simulation(3, seed: seed, settings)
-        let workload = Workload(simulation)
-        for _ in 0..<1500 {
-            try simulation.step()
-            if simulation.random.chance(0.3) { workload.write() }
-            if simulation.random.chance(0.1) { workload.read() }
-            if simulation.random.chance(0.01) { try self.disturb(simulation) }
-        }
-        try self.settle(simulation)
-        #expect(workload.acknowledged.count > 20, "\(workload.acknowledged.count) were told")
-        #expect(workload.readCount > 10)
-        #expect(try simulation.hashes().count == 1)
-        // The whole databases are equal, too: members, versions, configuration.
-        var databases: [Outcome] = []
-        for member in simulation.members {
-            simulation.ask(member.id, .hash(HashRequest())) { databases.append($0) }
-        }
-        #expect(try simulation.run { databases.count == simulation.members.count })
-        let hashes = try databases.map { outcome in
-            guard case .message(let bytes) = outcome else {
-                throw Simulation.Refusal(outcome: outcome)
-            }
-            return try HashResponse(decoding: bytes).hash
-        }
-        #expect(Set(hashes).count == 1)
-        for core in simulation.members.compactMap(\.core) {
-            #expect(workload.check(core) == [])
-        }
-    }
-
     private func disturb(_ simulation: Simulation) throws {
         let place = simulation.random.below(simulation.members.count)
         let member = simulation.members[place]
@@ -60,7 +23,9 @@ import Testing
             if member.isPaused {
                 member.isPaused = false
             } else if !member.isUp {
+                // It may die within its recovery, and is then started once more.
                 try simulation.start(member.id, crashAfter: simulation.random.below(6))
+                if !member.isUp { try simulation.start(member.id) }
             }
         }
     }
@@ -78,7 +43,7 @@ import Testing
 
     /// The order of durability, seen from outside: whatever a message promises must be on the disk
     /// as it would be after the worst crash at the moment the message leaves.
-    @Test(arguments: 1...2) func `no message leaves before what it depends on is durable`(
+    @Test(arguments: 1...4) func `no message leaves before what it depends on is durable`(
         seed: UInt64
     ) throws {
         var settings = Simulation.Settings()
@@ -105,13 +70,33 @@ import Testing
             #expect(last >= message.index, "entry \(message.index) acknowledged, \(last) durable")
         }
         let workload = Workload(simulation)
-        for _ in 0..<600 {
+        for _ in 0..<1500 {
             try simulation.step()
             if simulation.random.chance(0.2) { workload.write() }
+            if simulation.random.chance(0.1) { workload.read() }
             if simulation.random.chance(0.01) { try self.disturb(simulation) }
         }
         #expect(checked > 100)
-        #expect(!workload.acknowledged.isEmpty)
+        #expect(workload.acknowledged.count > 20 && workload.readCount > 10)
+        simulation.onSend = { _, _ in }
+        try self.settle(simulation)
+        #expect(try simulation.hashes().count == 1)
+        // The whole databases are equal, too: members, versions, configuration.
+        var databases: [Outcome] = []
+        for member in simulation.members {
+            simulation.ask(member.id, .hash(HashRequest())) { databases.append($0) }
+        }
+        #expect(try simulation.run { databases.count == simulation.members.count })
+        let hashes = try databases.map { outcome in
+            guard case .message(let bytes) = outcome else {
+                throw Simulation.Refusal(outcome: outcome)
+            }
+            return try HashResponse(decoding: bytes).hash
+        }
+        #expect(Set(hashes).count == 1)
+        for core in simulation.members.compactMap(\.core) {
+            #expect(workload.check(core) == [])
+        }
     }
 
     /// A member alone, which dies after every possible number of things it did.
@@ -135,23 +120,5 @@ import Testing
             #expect(workload.check(core) == [], "after a crash at turn \(crash)")
             #expect(workload.acknowledged.count == told)
         }
-    }
-
-    @Test func `the same seed gives the same history`() throws {
-        func history() throws -> [String] {
-            var settings = Simulation.Settings()
-            settings.loss = 0.05
-            let simulation = try Simulation(3, seed: 7, settings)
-            var sent: [String] = []
-            simulation.onSend = { member, message in sent.append("\(member.id) \(message)") }
-            let workload = Workload(simulation)
-            for _ in 0..<300 {
-                try simulation.step()
-                if simulation.random.chance(0.3) { workload.write() }
-                if simulation.random.chance(0.02) { try self.disturb(simulation) }
-            }
-            return sent
-        }
-        #expect(try history() == history())
     }
 }

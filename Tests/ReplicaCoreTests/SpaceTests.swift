@@ -2,8 +2,8 @@ import EtcdAPI
 import MVCC
 import Raft
 import ReplicaCore
+import Simulator
 import Storage
-import StorageSupport
 import Testing
 
 @Suite struct SpaceTests {

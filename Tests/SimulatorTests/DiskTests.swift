@@ -1,11 +1,80 @@
 import Basics
 import Simulator
 import Storage
-import StorageSupport
 import Testing
 
-/// The simulator's disk keeps patches where the tests' disk keeps whole copies: both must say the
-/// same.
+/// What a disk must say, in the plainest way: every file twice, as it is seen and as it is durable.
+private struct WholeCopies {
+    private struct File {
+        var seen: [UInt8] = []
+        var durable: [UInt8] = []
+        /// Which bytes a failed sync gave up: they are seen, and no later sync writes them.
+        var given: Set<Int> = []
+
+        func durableByte(_ place: Int) -> UInt8? {
+            place < self.durable.count ? self.durable[place] : nil
+        }
+    }
+
+    private var files: [File] = []
+    private var names: [StoredFile: Int] = [:]
+    private var durableNames: [StoredFile: Int] = [:]
+
+    var seen: [StoredFile: [UInt8]] { self.names.mapValues { self.files[$0].seen } }
+    var atWorst: [StoredFile: [UInt8]] { self.durableNames.mapValues { self.files[$0].durable } }
+
+    mutating func perform(_ step: DiskStep) {
+        switch step {
+        case .prepare(let file, let size):
+            self.perform(.truncate(file, size: 0))
+            self.perform(.zero(file, lower: 0, upper: size))
+        case .zero(let file, let lower, let upper):
+            self.perform(
+                .write(file, offset: lower, bytes: Array(repeating: 0, count: upper - lower))
+            )
+        case .write(let file, let offset, let bytes):
+            self.change(file) {
+                $0.seen += repeatElement(0, count: max(0, offset + bytes.count - $0.seen.count))
+                $0.seen.replaceSubrange(offset..<(offset + bytes.count), with: bytes)
+                if !$0.given.isEmpty { $0.given.subtract(offset..<(offset + bytes.count)) }
+            }
+        case .truncate(let file, let size):
+            self.change(file) { $0.seen = Array($0.seen.prefix(size)) }
+        case .sync(let file):
+            self.change(file) { file in
+                var durable = file.seen
+                for place in file.given where place < durable.count {
+                    durable[place] = file.durableByte(place) ?? 0
+                }
+                file.durable = durable
+            }
+        case .rename(let file, let target):
+            self.names[target] = self.names.removeValue(forKey: file)
+        case .remove(let file): self.names[file] = nil
+        case .syncDirectory(let directory):
+            for file in Set(self.names.keys).union(self.durableNames.keys)
+            where file.directory == directory {
+                self.durableNames[file] = self.names[file]
+            }
+        }
+    }
+
+    mutating func failSync(_ file: StoredFile) {
+        self.change(file) { file in
+            let changed = file.seen.indices.filter { file.durableByte($0) != file.seen[$0] }
+            file.given.formUnion(changed)
+        }
+    }
+
+    private mutating func change(_ file: StoredFile, _ change: (inout File) -> Void) {
+        let id = self.names[file] ?? self.files.count
+        if id == self.files.count { self.files.append(File()) }
+        self.names[file] = id
+        change(&self.files[id])
+    }
+}
+
+/// The simulator's disk keeps patches, and must say the same as whole copies.
 @Suite struct DiskTests {
     private static let files: [StoredFile] = [
         .segment(sequence: 0, index: 0), .segment(sequence: 1, index: 7), .spare(0),
@@ -36,13 +105,13 @@ import Testing
         seed: UInt64
     ) throws {
         var random = SeededRandom(seed: seed)
-        var disk = Simulator.SimulatedDisk()
-        var model = StorageSupport.SimulatedDisk()
+        var disk = SimulatedDisk()
+        var model = WholeCopies()
         for _ in 0..<80 {
             let step = self.step(&random)
             try disk.perform(step)
-            try model.perform(step)
-            try self.compare(disk, model)
+            model.perform(step)
+            try self.compare(disk, model.seen)
             try self.compare(disk.atWorst, model.atWorst)
         }
     }
@@ -52,8 +121,8 @@ import Testing
         seed: UInt64
     ) throws {
         var random = SeededRandom(seed: seed)
-        var disk = Simulator.SimulatedDisk()
-        var model = StorageSupport.SimulatedDisk()
+        var disk = SimulatedDisk()
+        var model = WholeCopies()
         let file = Self.files[0]
         for number in 0..<40 {
             let step: DiskStep =
@@ -72,32 +141,25 @@ import Testing
                 model.failSync(file)
             }
             try disk.perform(step)
-            try model.perform(step)
+            model.perform(step)
             try disk.perform(.syncDirectory(.wal))
-            try model.perform(.syncDirectory(.wal))
-            try self.compare(disk, model)
+            model.perform(.syncDirectory(.wal))
+            try self.compare(disk, model.seen)
             try self.compare(disk.atWorst, model.atWorst)
         }
     }
 
-    private func compare(
-        _ disk: Simulator.SimulatedDisk,
-        _ model: StorageSupport.SimulatedDisk
-    ) throws {
-        for directory in StoredFile.Directory.allCases {
-            let files = try disk.files(in: directory)
-            #expect(Set(files) == Set(try model.files(in: directory)))
-            for file in files {
-                #expect(try disk.contents(of: file) == model.contents(of: file), "\(file)")
-            }
-        }
+    private func compare(_ disk: SimulatedDisk, _ model: [StoredFile: [UInt8]]) throws {
+        let files = try StoredFile.Directory.allCases.flatMap { try disk.files(in: $0) }
+        #expect(Set(files) == Set(model.keys))
+        for file in files { #expect(try disk.contents(of: file) == model[file], "\(file)") }
     }
 
     @Test func `a power failure takes old or new sectors and nothing else`() throws {
         let file = Self.files[0]
         var seen: Set<[UInt8]> = []
         for seed in 0..<60 as Range<UInt64> {
-            var disk = Simulator.SimulatedDisk()
+            var disk = SimulatedDisk()
             try disk.perform(.write(file, offset: 0, bytes: [UInt8](repeating: 1, count: 1024)))
             try disk.perform(.sync(file))
             try disk.perform(.syncDirectory(.wal))

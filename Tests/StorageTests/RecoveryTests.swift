@@ -1,7 +1,7 @@
 import Basics
 import Raft
+import Simulator
 import Storage
-import StorageSupport
 import Testing
 
 private let segmentBytes = 4096

@@ -1,7 +1,7 @@
 import Basics
 import Raft
+import Simulator
 import Storage
-import StorageSupport
 import Testing
 
 /// A log of several segments, and two snapshots of it.

@@ -1,6 +1,5 @@
 import WorkloadMessages
 
-
 /// The watches of all clients: each is a stream of its own, on a connection that keeps the order of
 /// what it carries, and that breaks when it loses something.
 struct WatchTable {

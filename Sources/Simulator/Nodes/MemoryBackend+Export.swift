@@ -1,17 +1,17 @@
 import Basics
-import MVCC
+package import MVCC
 
 /// Databases as members send them to each other: all committed rows in one file, with a checksum.
 extension MemoryBackend {
     /// The rows that a crash now would leave.
-    var committed: MemoryBackend {
+    package var committed: MemoryBackend {
         var copy = self
         copy.crash()
         return copy
     }
 
     /// All rows in one file.
-    func exported() -> [UInt8] {
+    package func exported() -> [UInt8] {
         var writer = WireWriter()
         let first: [UInt8] = []
         for bucket in Bucket.allCases {
@@ -33,7 +33,7 @@ extension MemoryBackend {
     /// The rows of such a file, all committed.
     ///
     /// - Throws: `ExportError` when the file is not as it was written.
-    init(exported file: [UInt8]) throws {
+    package init(exported file: [UInt8]) throws {
         guard file.count >= 4 else { throw ExportError() }
         let rows = Array(file.dropLast(4))
         let checksum = file.suffix(4).reduce(0) { $0 << 8 | UInt32($1) }

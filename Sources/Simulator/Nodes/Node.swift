@@ -1,13 +1,15 @@
-import Basics
+package import Basics
 import EtcdAPI
-import MVCC
+package import MVCC
 import Raft
-import ReplicaCore
-import Storage
+package import ReplicaCore
+package import Storage
 
 /// A machine of the simulation with the member that runs on it: the core, its disk, its database,
 /// and what its threads are doing.
-final class Node {
+///
+/// `World` drives it in simulated time; the scenes of the cores' tests drive it turn by turn.
+package final class Node {
     enum State: Hashable {
         case up
         /// Its process does not run, and may be started.
@@ -34,16 +36,16 @@ final class Node {
     var state = State.down
     /// Which run of its process, or pause between two, this is; see `Event`.
     var life: UInt32 = 0
-    var core: ReplicaCore<MemoryBackend>?
-    var disk = SimulatedDisk()
+    package var core: ReplicaCore<MemoryBackend>?
+    package var disk = SimulatedDisk()
     /// The database while the process does not run.
-    var rows = MemoryBackend()
-    var effects = Effects()
+    package var rows = MemoryBackend()
+    package var effects = Effects()
     var isTurnPlanned = false
-    var isPaused = false
+    package var isPaused = false
     var held: [Event] = []
     /// How many more effects it has before it dies; the greatest number for any.
-    var fuse = Int.max
+    package var fuse = Int.max
     /// What the fuse does: whether the machine loses its power.
     var fuseCutsPower = false
     /// Whether it stops in an orderly way.
@@ -52,16 +54,16 @@ final class Node {
     var staysDown = false
 
     // What its threads are doing.
-    var batch: [DiskStep] = []
-    var batchNumber: UInt64?
-    var nextStep = 0
-    var cleaning: [DiskStep] = []
-    var cleaningNumber: UInt64?
-    var nextCleaning = 0
+    package var batch: [DiskStep] = []
+    package var batchNumber: UInt64?
+    package var nextStep = 0
+    package var cleaning: [DiskStep] = []
+    package var cleaningNumber: UInt64?
+    package var nextCleaning = 0
     /// The last time that it was seen to lead, where that is dangerous.
     var reign = Reign()
-    var commit: UInt64?
-    var install: StoredFile?
+    package var commit: UInt64?
+    package var install: StoredFile?
     /// The received database that a restart finds already, while the core still reads its rows.
     var installed: MemoryBackend?
 
@@ -110,48 +112,63 @@ final class Node {
         self.tickTime = 1_000_000_000 / Int64(options.ticksPerSecond)
     }
 
+    /// A machine outside of any world.
+    package convenience init(options: ReplicaOptions, founding: NewCluster?, segmentBytes: Int) {
+        self.init(
+            place: 0,
+            options: options,
+            founding: founding,
+            firstMembers: [],
+            segmentBytes: segmentBytes
+        )
+    }
+
     var id: UInt64 { self.options.memberID }
     var isUp: Bool { self.state == .up }
     /// Who takes part, as far as it knows, or knew when its process ended.
     var configuration: Configuration? { self.core?.configuration ?? self.lastConfiguration }
     var isAwake: Bool { self.state == .up && !self.isPaused }
 
-    enum StartFailure: Error {
+    package enum StartFailure: Error {
         /// The fuse ended it on the way.
         case died
         case refused(String)
     }
 
-    /// Recovers the log and makes the core, as a process does that begins.
-    ///
-    /// - Throws: `StartFailure`.
+    /// Starts with a seed and ids of requests that are drawn.
     func start(_ random: inout SeededRandom) throws(StartFailure) {
-        precondition(self.core == nil, "node \(self.place) runs already")
-        let core: ReplicaCore<MemoryBackend>
         do {
-            let log = try self.openLog()
-            var options = self.options
-            options.serverVersion = self.release.rawValue
-            options.seed = random.next()
-            options.firstRequestID = self.id << 48 | random.next() >> 16
-            core = try ReplicaCore(
-                options: options,
-                log: log,
-                store: self.rows,
-                members: self.firstMembers
-            )
-        } catch let failure as StartFailure {
-            throw failure
+            try self.start {
+                var options = self.options
+                options.serverVersion = self.release.rawValue
+                options.seed = random.next()
+                options.firstRequestID = self.id << 48 | random.next() >> 16
+                return options
+            }
         } catch {
-            throw .refused("\(error)")
+            throw error as? StartFailure ?? .refused("\(error)")
         }
+    }
+
+    /// Recovers the log and makes the core, as a process does that begins; `options` is asked once the
+    /// log is open.
+    ///
+    /// - Throws: `StartFailure.died`, and whatever log and core refuse with.
+    package func start(goesOnAlone: Bool = false, options: () -> ReplicaOptions) throws {
+        precondition(self.core == nil, "node \(self.place) runs already")
+        let log = try self.openLog(goesOnAlone: goesOnAlone)
+        self.core = try ReplicaCore(
+            options: options(),
+            log: log,
+            store: self.rows,
+            members: self.firstMembers
+        )
         // Two owners of the rows would make every change of them a copy.
         self.rows = MemoryBackend()
-        self.core = core
         self.state = .up
     }
 
-    private func openLog() throws -> ReplicaLog {
+    private func openLog(goesOnAlone: Bool) throws -> ReplicaLog {
         var steps: [DiskStep] = []
         var log: ReplicaLog
         if let recovered = try Recovery.open(self.disk, segmentBytes: self.segmentBytes) {
@@ -175,6 +192,7 @@ final class Node {
             self.rows = try MemoryBackend(exported: self.disk.contents(of: file))
             try self.perform([.remove(file), .syncDirectory(file.directory)])
         }
+        if goesOnAlone { try log.goOnAlone(self.id, peerURLs: [], rows: self.rows, into: &steps) }
         try self.perform(steps)
         return log
     }
@@ -187,8 +205,34 @@ final class Node {
         }
     }
 
+    /// Gives the core the database that it asked for.
+    package func installDatabase() throws {
+        guard let core = self.core, let file = self.install else { return }
+        self.install = nil
+        let rows = try MemoryBackend(exported: self.disk.contents(of: file))
+        core.databaseInstalled(rows)
+        self.installed = rows
+        try self.disk.perform([.remove(file), .syncDirectory(file.directory)])
+    }
+
+    /// Ends a turn of the core, and takes its effects.
+    package func flush(_ core: ReplicaCore<MemoryBackend>) {
+        core.flush(into: &self.effects)
+        if let rows = self.installed, core.appliedIndex >= MemberRows.consistentIndex(rows) {
+            self.installed = nil
+        }
+    }
+
+    /// The database's thread is done with its commit.
+    package func finishCommit() {
+        guard let core = self.core, let number = self.commit else { return }
+        self.commit = nil
+        core.keyspace.store.commit()
+        core.commitDone(number)
+    }
+
     /// Ends the process without a word; without power the machine loses what was not synced.
-    func crash(cutsPower: Bool, _ random: inout SeededRandom) {
+    package func crash(cutsPower: Bool, _ random: inout SeededRandom) {
         if let core = self.core {
             // A commit on its way is one transaction: it is there as a whole, or not at all.
             if self.commit != nil, random.chance(0.5) { core.keyspace.store.commit() }

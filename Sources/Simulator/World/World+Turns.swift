@@ -29,10 +29,7 @@ extension World {
         guard let node = self.awake(place, life, event), let core = node.core else { return }
         node.isTurnPlanned = false
         node.toldUnreachable.removeAll(keepingCapacity: true)
-        core.flush(into: &node.effects)
-        if let rows = node.installed, core.appliedIndex >= MemberRows.consistentIndex(rows) {
-            node.installed = nil
-        }
+        node.flush(core)
         node.noteCompaction(core)
         if let finding = self.logCheck.observe(place, core) { self.fail(finding) }
         if let finding = self.voteCheck.observeLog(
@@ -233,25 +230,17 @@ extension World {
     // The database.
 
     func commit(_ place: Int, _ life: UInt32, _ event: Event) {
-        guard let node = self.awake(place, life, event), let core = node.core,
-            let number = node.commit
-        else { return }
-        node.commit = nil
-        core.keyspace.store.commit()
-        core.commitDone(number)
+        guard let node = self.awake(place, life, event), node.commit != nil else { return }
+        node.finishCommit()
         self.planTurn(node)
     }
 
     func install(_ place: Int, _ life: UInt32, _ event: Event) {
         guard let node = self.awake(place, life, event), let core = node.core,
-            let file = node.install
+            node.install != nil
         else { return }
-        node.install = nil
         do {
-            let rows = try MemoryBackend(exported: node.disk.contents(of: file))
-            core.databaseInstalled(rows)
-            node.installed = rows
-            try node.disk.perform([.remove(file), .syncDirectory(file.directory)])
+            try node.installDatabase()
         } catch {
             return self.fail(.running, "n\(place + 1) cannot install a database: \(error)")
         }

@@ -3,39 +3,22 @@ import EtcdAPI
 import MVCC
 import Raft
 import ReplicaCore
+import Simulator
 import Storage
-import StorageSupport
 
-/// A member with a disk and a database that lose what was not made durable.
+/// A node of the simulator whose threads a scene moves step by step, and all that it has said.
 final class SimulatedMember {
     var options: ReplicaOptions
-    /// What the member's log begins with: a new cluster's entries, or nothing to join one.
-    private let cluster: NewCluster?
-    /// nil while it is down.
-    private(set) var core: ReplicaCore<MemoryBackend>?
-    private(set) var disk = SimulatedDisk()
-    /// The rows while it is down.
-    private var rows = MemoryBackend()
+    private let node: Node
     private var starts: UInt64 = 0
     private(set) var stopReason: StopReason?
-    /// Time stands still for it, and it does nothing.
-    var isPaused = false
     private var missedTicks: UInt64 = 0
     var diskStands = false
     /// Whether it counts ticks only when it must.
     var sleeps = false
 
-    // What is under way.
-    private(set) var effects = Effects()
-    private var batch: (number: UInt64, steps: ArraySlice<DiskStep>)?
-    private var housekeeping: (number: UInt64, steps: ArraySlice<DiskStep>)?
-    private var commit: UInt64?
-    private var install: StoredFile?
     /// Received snapshots whose database is being written.
     private var arriving: [Message] = []
-
-    /// How likely the database gets on with its commit when it could.
-    var commitChance = 0.3
 
     /// Snapshot messages with the database that goes with them, for the network.
     var snapshots: [(message: Message, rows: [UInt8])] = []
@@ -53,74 +36,52 @@ final class SimulatedMember {
         rows: MemoryBackend = MemoryBackend()
     ) {
         self.options = options
-        self.rows = rows
-        self.cluster = cluster
+        self.node = Node(options: options, founding: cluster, segmentBytes: Self.segmentBytes)
+        self.node.rows = rows
     }
+
+    private static let segmentBytes = 8192
 
     var id: UInt64 { self.options.memberID }
     var isUp: Bool { self.core != nil }
+    /// nil while it is down.
+    var core: ReplicaCore<MemoryBackend>? { self.node.core }
+    var disk: SimulatedDisk { self.node.disk }
+    var effects: Effects { self.node.effects }
+
+    /// Time stands still for it, and it does nothing.
+    var isPaused: Bool {
+        get { self.node.isPaused }
+        set { self.node.isPaused = newValue }
+    }
 
     /// All its files while it is down, to be kept aside and put back.
     var files: (disk: SimulatedDisk, rows: MemoryBackend) {
-        get { (self.disk, self.rows) }
-        set { (self.disk, self.rows) = newValue }
+        get { (self.node.disk, self.node.rows) }
+        set { (self.node.disk, self.node.rows) = newValue }
     }
 
     // Starting and crashing.
 
     /// Starts from what the disk and the database hold; a crash may come within.
     func start(crashAfter stepsMax: Int = Int.max, alone: Bool = false) throws {
-        precondition(self.core == nil, "member \(self.id) runs already")
         self.starts += 1
-        var steps: [DiskStep] = []
-        var log: ReplicaLog
-        if let recovered = try Recovery.open(self.disk, segmentBytes: 8192) {
-            try self.disk.perform(recovered.steps)
-            log = ReplicaLog(recovered)
-            if log.isBlank, let cluster {
-                log.bootstrap(cluster.entries, cluster.state, into: &steps)
-            }
-        } else {
-            log = ReplicaLog(
-                creating: WALMetadata(nodeID: self.id, clusterID: self.options.clusterID),
-                entries: self.cluster?.entries ?? [],
-                state: self.cluster?.state ?? HardState(),
-                segmentBytes: 8192,
-                into: &steps
-            )
-        }
-        if alone {
-            try log.goOnAlone(self.id, peerURLs: [], rows: self.rows, into: &steps)
-        }
-        for step in steps.prefix(stepsMax) { try self.disk.perform(step) }
-        guard steps.count <= stepsMax else { return }
-        if let file = log.receivedDatabase,
-            MemberRows.consistentIndex(self.rows) < log.snapshotIndex
-        {
-            self.rows = try MemoryBackend(imported: self.disk.contents(of: file))
-            try self.disk.perform(.remove(file))
-        }
         var options = self.options
         options.seed &+= self.starts
         options.firstRequestID = self.id << 48 | self.starts << 32
-        self.core = try ReplicaCore(options: options, log: log, store: self.rows)
+        self.node.fuse = stepsMax
+        do {
+            try self.node.start(goesOnAlone: alone) { options }
+        } catch Node.StartFailure.died {}
     }
 
     func crash(_ random: inout SeededRandom) {
-        if let core = self.core { self.rows = core.keyspace.store.committed }
-        self.disk = self.disk.crashed(&random)
-        self.core = nil
-        self.effects = Effects()
-        self.batch = nil
-        self.housekeeping = nil
-        self.commit = nil
-        self.install = nil
+        self.node.crash(cutsPower: true, &random)
         self.arriving = []
         self.messages = []
         self.snapshots = []
         self.replies = []
         self.parts = [:]
-        self.isPaused = false
         self.missedTicks = 0
     }
 
@@ -151,7 +112,7 @@ final class SimulatedMember {
     /// Takes a snapshot's database in; it counts when it is durable.
     func receive(_ message: Message, database: [UInt8]) throws {
         guard let index = message.snapshot?.metadata.index, self.isUp else { return }
-        try self.disk.perform(
+        try self.node.disk.perform(
             .write(.receivedDatabase(index: index), offset: 0, bytes: database)
         )
         self.arriving.append(message)
@@ -171,54 +132,45 @@ final class SimulatedMember {
     private func workOnce(_ random: inout SeededRandom) throws -> Bool {
         guard let core = self.core else { return false }
         var kinds: [() throws -> Void] = []
-        if self.batch != nil { kinds.append { try self.workOnBatch(core) } }
-        if self.housekeeping != nil { kinds.append { try self.workOnHousekeeping(core) } }
-        if let commit = self.commit, random.chance(self.commitChance) {
+        let node = self.node
+        if let number = node.batchNumber {
             kinds.append {
-                self.commit = nil
-                core.keyspace.store.commit()
-                core.commitDone(commit)
+                guard try !self.perform(node.batch, &node.nextStep) else { return }
+                node.batchNumber = nil
+                core.diskDone(number)
             }
         }
-        if let file = self.install { kinds.append { try self.install(file, core) } }
+        if let number = node.cleaningNumber {
+            kinds.append {
+                guard try !self.perform(node.cleaning, &node.nextCleaning) else { return }
+                node.cleaningNumber = nil
+                core.housekeepingDone(number)
+            }
+        }
+        // The database is slower than the log.
+        if node.commit != nil, random.chance(0.3) { kinds.append(node.finishCommit) }
+        if node.install != nil { kinds.append(node.installDatabase) }
         if !self.arriving.isEmpty { kinds.append { try self.finishArriving(core) } }
         guard !kinds.isEmpty else { return false }
         try kinds[random.below(kinds.count)]()
         return true
     }
 
-    private func workOnBatch(_ core: ReplicaCore<MemoryBackend>) throws {
-        guard let step = self.batch?.steps.popFirst() else {
-            guard let number = self.batch?.number else { return }
-            self.batch = nil
-            return core.diskDone(number)
-        }
-        try self.disk.perform(step)
-    }
-
-    private func workOnHousekeeping(_ core: ReplicaCore<MemoryBackend>) throws {
-        guard let step = self.housekeeping?.steps.popFirst() else {
-            guard let number = self.housekeeping?.number else { return }
-            self.housekeeping = nil
-            return core.housekeepingDone(number)
-        }
-        try self.disk.perform(step)
+    /// Does the next of some steps; false when none is left.
+    private func perform(_ steps: [DiskStep], _ next: inout Int) throws -> Bool {
+        guard next < steps.count else { return false }
+        try self.node.disk.perform(steps[next])
+        next += 1
+        return true
     }
 
     private func finishArriving(_ core: ReplicaCore<MemoryBackend>) throws {
         let message = self.arriving.removeFirst()
         guard let index = message.snapshot?.metadata.index else { return }
-        try self.disk.perform(.sync(.receivedDatabase(index: index)))
-        try self.disk.perform(.syncDirectory(.snap))
+        try self.node.disk.perform(.sync(.receivedDatabase(index: index)))
+        try self.node.disk.perform(.syncDirectory(.snap))
         self.countTicksIfSleepy()
         core.receive(message)
-    }
-
-    private func install(_ file: StoredFile, _ core: ReplicaCore<MemoryBackend>) throws {
-        self.install = nil
-        let rows = try MemoryBackend(imported: self.disk.contents(of: file))
-        try self.disk.perform(.remove(file))
-        core.databaseInstalled(rows)
     }
 
     /// Ends a turn; false when there was nothing to do.
@@ -227,23 +179,24 @@ final class SimulatedMember {
             return false
         }
         self.countTicksIfSleepy()
-        core.flush(into: &self.effects)
+        let node = self.node
+        node.flush(core)
         if let commit = self.effects.commit {
-            precondition(self.commit == nil, "two commits at a time")
+            precondition(node.commit == nil, "two commits at a time")
             core.keyspace.store.seal()
-            self.commit = commit
+            node.commit = commit
         }
         if let disk = self.effects.disk {
-            precondition(self.batch == nil, "two batches at a time")
-            self.batch = (disk.number, disk.steps[...])
+            precondition(node.batchNumber == nil, "two batches at a time")
+            (node.batchNumber, node.batch, node.nextStep) = (disk.number, disk.steps, 0)
         }
         if let batch = self.effects.housekeeping {
-            precondition(self.housekeeping == nil, "two housekeeping batches at a time")
-            self.housekeeping = (batch.number, batch.steps[...])
+            precondition(node.cleaningNumber == nil, "two housekeeping batches at a time")
+            (node.cleaningNumber, node.cleaning, node.nextCleaning) = (batch.number, batch.steps, 0)
         }
         if let file = self.effects.install {
-            precondition(self.commit == nil, "a database is replaced that is being written")
-            self.install = file
+            precondition(node.commit == nil, "a database is replaced that is being written")
+            node.install = file
         }
         self.messages += self.effects.messages
         for message in self.effects.snapshotsToSend {
@@ -284,7 +237,7 @@ final class SimulatedMember {
 
     /// What a log opened after the worst crash would hold.
     var durableLog: RecoveredLog? {
-        get throws { try Recovery.open(self.disk.atWorst, segmentBytes: 8192) }
+        get throws { try Recovery.open(self.disk.atWorst, segmentBytes: Self.segmentBytes) }
     }
 }
 

@@ -6,7 +6,10 @@ import ReplicaCore
 import Storage
 import Testing
 
-/// Members, a network that loses, repeats and delays, clients that remember what they were told.
+/// The stage of scripted scenes: nodes of the simulator, moved turn by turn, and any request with its answer.
+///
+/// `Simulator`'s world runs by itself and only lets its own clients ask. A scene has to stop a disk, lose
+/// the one message that it means, and look at a core between two turns.
 final class Simulation {
     struct Settings {
         var snapshotCount: UInt64 = 1_000_000
@@ -14,9 +17,8 @@ final class Simulation {
         var quotaBytes = 0
         var commitTicks: UInt64 = 1
         var leaseCheckpointTicks: UInt64 = 0
-        /// How likely a message is lost, or comes twice.
+        /// How likely a message is lost.
         var loss = 0.0
-        var repetition = 0.0
         /// Small, so that ranges, hashes and restorations take several turns.
         var sliceRows = 40
         var sliceBytes = 1_000
@@ -153,14 +155,8 @@ final class Simulation {
     }
 
     private func send(_ message: Message, _ rows: [UInt8]?) {
-        // A forwarded proposal that came twice would be proposed twice, as in etcd: streams do not
-        // repeat what they carry.
-        let repeats = message.type != .prop && self.random.chance(self.settings.repetition)
-        let copies = repeats ? 2 : 1
-        for _ in 0..<copies {
-            let due = self.turn + 1 + self.random.below(self.settings.delayMax)
-            self.network.append((message, rows, due))
-        }
+        let due = self.turn + 1 + self.random.below(self.settings.delayMax)
+        self.network.append((message, rows, due))
     }
 
     private func deliver() throws {
