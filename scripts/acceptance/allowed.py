@@ -97,6 +97,16 @@ ALLOWED = [
         only_beside=r"^status 404$",
     ),
     Allowance(
+        "3.6", "a downgrade is cancelled also when there is none",
+        r"maintenance/downgrade .*CANCEL", ANSWER, "",
+        only_beside="no inflight downgrade job", only_for=r"^status 200$",
+    ),
+    Allowance(
+        "3.6", "whoever enables or cancels a downgrade is answered; 3.5 does it and lets the call time out",
+        r"maintenance/downgrade .*(ENABLE|CANCEL)", ANSWER, "",
+        only_beside="request timed out", only_for=r"^status 200$",
+    ),
+    Allowance(
         "ternd", "users and roles are not provided",
         r"POST /v3/auth/", ANSWER, "",
         only_for=r'"code": 12, .*"Auth\.\w+ is not provided by ternd"',

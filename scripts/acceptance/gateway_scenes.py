@@ -390,6 +390,14 @@ def downgrade(s):
         post(s, "maintenance/downgrade", {"action": "VALIDATE", "version": target})
     post(s, "maintenance/downgrade")
     unreadable(s, "maintenance/downgrade")
+    below = f"3.{minor - 1}"
+    post(s, "maintenance/downgrade", {"action": "ENABLE", "version": f"3.{minor - 2}"})
+    post(s, "maintenance/downgrade", {"action": "ENABLE"})
+    post(s, "maintenance/downgrade", {"action": "CANCEL"})
+    post(s, "maintenance/downgrade", {"action": 7})
+    post(s, "maintenance/downgrade", {"action": "ENABLE", "version": below})
+    post(s, "maintenance/downgrade", {"action": "ENABLE", "version": below})
+    post(s, "maintenance/downgrade", {"action": "CANCEL"})
 
 
 @scene("gateway-auth", flags=["--bcrypt-cost=4"], own_flags=AS_35)
