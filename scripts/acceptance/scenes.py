@@ -538,9 +538,10 @@ def members(s):
           sort=True, capture=("id5", r"Member +([0-9a-f]+) added"))
     s.ctl("member add m6 --peer-urls=http://127.0.0.1:5")
     s.ctl("member remove ${id5}", until="removed")
-    for form, shape in (("json", '"member":{"ID":'), ("fields", '"ID" : '), ("protobuf", "^2.1: ")):
+    # Each at a port of its own: the same URL in the same second would get the id that was just removed.
+    for form, shape, port in (("json", '"member":{"ID":', 7), ("fields", '"ID" : ', 17), ("protobuf", "^2.1: ", 27)):
         # etcdctl adds the member and then finds that it cannot print it in fields: nothing to wait for.
-        s.ctl(f"member add m{form} --peer-urls=http://127.0.0.1:7 --learner -w {form}", sort=True,
+        s.ctl(f"member add m{form} --peer-urls=http://127.0.0.1:{port} --learner -w {form}", sort=True,
               until=None if form == "fields" else "7", capture=(f"id-{form}", rf"(?m){shape}(\d+)"))
         listed = s.quietly("member list").stdout.decode()
         unstarted = [line.split(",")[0] for line in listed.splitlines() if "unstarted" in line]
