@@ -81,6 +81,12 @@ let package = Package(
             linkerSettings: [.linkedLibrary("resolv")]
         ),
         .systemLibrary(
+            name: "CCrypt",
+            path: "Sources/CCrypt",
+            pkgConfig: "libcrypt",
+            providers: [.apt(["libcrypt-dev"])]
+        ),
+        .systemLibrary(
             name: "CGcrypt",
             path: "Sources/CGcrypt",
             pkgConfig: "libgcrypt",
@@ -114,11 +120,12 @@ let package = Package(
         // Vocabulary and deterministic cores.
         core("Basics", ["CChecksum"]),
         core("EtcdAPI", ["Basics"]),
+        core("Access", ["Basics", "EtcdAPI"]),
         core("Bolt", ["Basics"]),
         core("MVCC", ["Basics", "EtcdAPI"]),
         core("Raft", ["Basics"]),
         core("Storage", ["Basics", "Raft"]),
-        core("ReplicaCore", ["Basics", "EtcdAPI", "MVCC", "Raft", "Storage"]),
+        core("ReplicaCore", ["Access", "Basics", "EtcdAPI", "MVCC", "Raft", "Storage"]),
 
         // The lab's deterministic half. Nothing here may see the system under test.
         core("Histories", ["Basics"]),
@@ -140,7 +147,7 @@ let package = Package(
         ),
 
         // Edges: the only targets that touch the operating system or the network.
-        edge("Platform", ["Basics", "CGcrypt", "CPlatform", "CSystemd"]),
+        edge("Platform", ["Basics", "CCrypt", "CGcrypt", "CPlatform", "CSystemd"]),
         edge("Backends", ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage"]),
         edge("Listening", ["Basics", nioHTTP] + nio),
         edge("PeerTransport", ["Basics", "Listening", "Raft", nioHTTP] + nio),
@@ -151,9 +158,9 @@ let package = Package(
         edge(
             "EtcdServer",
             [
-                "Backends", "Basics", "CResolver", "EtcdAPI", "EtcdClient", "GRPCTransport",
-                "Listening", "MVCC", "PeerTransport", "Platform", "Raft", "ReplicaCore", "Storage",
-                nioHTTP, yams,
+                "Access", "Backends", "Basics", "COpenSSL", "CResolver", "EtcdAPI", "EtcdClient",
+                "GRPCTransport", "Listening", "MVCC", "PeerTransport", "Platform", "Raft",
+                "ReplicaCore", "Storage", nioHTTP, yams,
             ] + nio
         ),
         edge("Reports", ["Basics", "Checkers", "Faults", "Histories", "Verdicts"]),
@@ -265,6 +272,7 @@ let package = Package(
         ),
         tests("BasicsTests", ["Basics"]),
         tests("EtcdAPITests", ["Basics", "EtcdAPI", "EtcdAPISupport"]),
+        tests("AccessTests", ["Access", "Basics", "EtcdAPI"]),
         tests("BoltTests", ["Basics", "Bolt", "EtcdAPI"]),
         tests("RaftTests", ["Basics", "Raft"]),
         tests("MVCCTests", ["Basics", "EtcdAPI", "MVCC", "MVCCSupport"]),

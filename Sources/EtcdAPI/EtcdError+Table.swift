@@ -149,6 +149,8 @@ extension EtcdError {
         "cluster has a downgrade job in progress",
         since: "3.5"
     )
+    /// Not etcd's, whose database has room for longer ones.
+    public static let nameTooLong = EtcdError(.invalidArgument, "name is longer than 510 bytes")
     public static let unknownMethod = EtcdError(.unknown, "unknown method")
     public static let noInflightDowngrade = EtcdError(
         .failedPrecondition,

@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import MVCC
@@ -82,12 +83,13 @@ extension ReplicaCore {
     }
 
     private func apply(_ logged: InternalRaftRequest, _ entry: Entry) {
-        guard let request = logged.request, self.permits(logged, entry) else { return }
+        guard let request = logged.request else { return }
         let id = logged.id != 0 ? logged.id : logged.header?.id ?? 0
         let slot = self.proposals.pending.take(id)
         if slot == nil { self.scratch.removeAll() }
         let start = self.answers.bytes.count
         do throws(EtcdError) {
+            if self.permissions.accounts.isEnabled { try self.check(request, logged.header) }
             if slot == nil {
                 try self.apply(request, entry, into: &self.scratch)
             } else {
@@ -151,7 +153,10 @@ extension ReplicaCore {
                 )
             }
         case .alarm(let alarm): self.apply(alarm, into: &writer)
-        default: self.applyRare(request, entry)
+        case .clusterVersionSet, .clusterMemberAttrSet, .downgradeInfoSet:
+            let result = self.cluster.apply(request, to: &self.keyspace.store)
+            if let result { self.note(result, entry) }
+        default: try self.applyToAccounts(request, entry, into: &writer)
         }
     }
 
@@ -183,16 +188,6 @@ extension ReplicaCore {
         if request.memberID == self.id, request.alarm == .noSpace { self.proposals.alarmTick = nil }
         guard self.cluster.alarms != before else { return }
         self.out.events.append(.alarmsChanged(self.cluster.alarms.map(\.message)))
-    }
-
-    /// Requests that nobody waits for with an answer of its own.
-    private func applyRare(_ request: InternalRaftRequest.Request, _ entry: Entry) {
-        switch request {
-        case .clusterVersionSet, .clusterMemberAttrSet, .downgradeInfoSet:
-            let result = self.cluster.apply(request, to: &self.keyspace.store)
-            if let result { self.note(result, entry) }
-        default: self.applyToUsers(request, entry)
-        }
     }
 
     private func apply(_ request: V2Request, _ entry: Entry) {

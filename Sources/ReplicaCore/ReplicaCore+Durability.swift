@@ -93,7 +93,6 @@ extension ReplicaCore {
         // What is in the new rows is durable, and nothing else counts.
         for action in waiting { self.perform(action) }
         self.noteOwnRole()
-        self.notePermissions()
         self.out.membershipChanged = true
         self.out.events.append(.snapshotInstalled(index: metadata.index, term: metadata.term))
     }

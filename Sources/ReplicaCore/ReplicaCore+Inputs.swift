@@ -1,4 +1,3 @@
-public import EtcdAPI
 import MVCC
 public import Raft
 
@@ -115,12 +114,6 @@ extension ReplicaCore {
 
     // Watches.
 
-    /// Opens a watcher of a stream, or tells the stream why not.
-    public func watch(_ stream: UInt64, _ request: WatchCreateRequest) {
-        self.wantsTurn = true
-        self.keyspace.watch(stream, request)
-    }
-
     public func cancelWatch(_ stream: UInt64, _ id: Int64) {
         self.wantsTurn = true
         self.keyspace.cancelWatch(stream, id)
@@ -134,6 +127,7 @@ extension ReplicaCore {
     /// Closes all watchers of a stream that is gone.
     public func closeStream(_ stream: UInt64) {
         self.keyspace.closeStream(stream)
+        self.permissions.watching[stream] = nil
     }
 
     public func blockStream(_ stream: UInt64, _ isBlocked: Bool) {

@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import MVCC
@@ -103,6 +104,7 @@ extension ReplicaCore {
                         checkpoints: [LeaseCheckpoint(id: lease, remainingTTL: 0)]
                     )
                 ),
+                by: .member,
                 .keepAlive(lease)
             )
         }

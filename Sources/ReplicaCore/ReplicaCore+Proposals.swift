@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import Raft
@@ -6,16 +7,32 @@ extension ReplicaCore {
     func propose(
         _ token: UInt64,
         _ request: InternalRaftRequest.Request,
+        by caller: Caller,
         _ kind: PendingKind = .plain
     ) {
+        var logged = InternalRaftRequest(id: self.proposals.pending.nextID, request)
+        if self.permissions.accounts.isEnabled, !self.sign(&logged, by: caller) {
+            return self.reads.next.append(self.read(token, .doubted(request), by: caller))
+        }
         if let refusal = self.refusal(request) { return self.answer(token, refusal) }
-        let data = self.proposals.encode(
-            InternalRaftRequest(id: self.proposals.pending.nextID, request)
-        )
+        let data = self.proposals.encode(logged)
         guard data.count <= self.options.requestBytesMax else {
             return self.answer(token, .requestTooLarge)
         }
         self.enqueue(Entry(data: data), token, kind)
+    }
+
+    /// Writes into an entry whose it is; false when that one may not.
+    ///
+    /// Every member asks again when it applies the entry. This keeps strangers from filling the log, and keeps
+    /// from older members of etcd's what they would let pass.
+    private func sign(_ logged: inout InternalRaftRequest, by caller: Caller) -> Bool {
+        guard let request = logged.request, let principal = try? self.principal(caller) else {
+            return false
+        }
+        logged.header?.username = principal.name
+        logged.header?.authRevision = principal.revision
+        return (try? self.check(request, logged.header)) != nil
     }
 
     /// Why a request is not proposed, whatever it is.
@@ -35,10 +52,9 @@ extension ReplicaCore {
 
     /// Proposes something that nobody waits for; with a term, only as the leader of it.
     func proposeOwn(_ request: InternalRaftRequest.Request, term: UInt64 = 0) {
-        let data = self.proposals.encode(
-            InternalRaftRequest(id: self.proposals.pending.nextID, request)
-        )
-        self.enqueue(Entry(data: data), nil, .plain, term: term)
+        var logged = InternalRaftRequest(id: self.proposals.pending.nextID, request)
+        if self.permissions.accounts.isEnabled { _ = self.sign(&logged, by: .member) }
+        self.enqueue(Entry(data: self.proposals.encode(logged)), nil, .plain, term: term)
     }
 
     func enqueue(

@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import MVCC
@@ -74,7 +75,6 @@ extension ReplicaCore {
         guard let first = self.reads.confirmed.first, first.index <= self.appliedIndex else {
             return
         }
-        guard self.mayServe() else { return }
         var done = 0
         for (index, reads) in self.reads.confirmed {
             guard index <= self.appliedIndex else { break }
@@ -120,6 +120,7 @@ extension ReplicaCore {
         do throws(EtcdError) {
             switch read.kind {
             case .range(let range):
+                try self.rights(of: read.caller)?.read(range.key, range.rangeEnd)
                 if self.cluster.hasAlarm(.corrupt) { throw .corrupt }
                 let long = try self.keyspace.range(
                     range,
@@ -129,6 +130,7 @@ extension ReplicaCore {
                 )
                 if let long { return self.begin(token, long, read) }
             case .txn(let txn):
+                try self.check(.txn(txn), by: read.caller)
                 if self.cluster.hasAlarm(.corrupt) { throw .corrupt }
                 try self.keyspace.txn(txn, header: self.header, into: &self.answers)
             case .memberList:
@@ -137,6 +139,11 @@ extension ReplicaCore {
                     .write(to: &self.answers)
             case .barrier: break
             case .downgrade(let wish): return try self.serve(token, wish)
+            case .accounts(let request):
+                return try self.serve(token, accounts: request, by: read.caller)
+            case .doubted(let request):
+                try self.check(request, by: read.caller)
+                return self.propose(token, request, by: read.caller)
             case .keepAlive(let lease): return self.renew(token, lease)
             case .timeToLive(let request): return self.describe(token, request)
             case .leadership: return

@@ -1,3 +1,4 @@
+public import Access
 import Basics
 import EtcdAPI
 import MVCC
@@ -9,7 +10,8 @@ extension ReplicaCore {
     /// - Parameters:
     ///   - token: A number that no request has whose reply is to come.
     ///   - request: What is asked.
-    public func request(_ token: UInt64, _ request: ReplicaRequest) {
+    ///   - caller: Who asks.
+    public func request(_ token: UInt64, _ request: ReplicaRequest, by caller: Caller = .nobody) {
         self.wantsTurn = true
         if self.isStopped { return self.answer(token, .stopped) }
         if self.peers.isRefused(at: self.now), !request.isForLearners {
@@ -19,42 +21,51 @@ extension ReplicaCore {
             return self.answer(token, .notSupportedForLearner)
         }
         do throws(EtcdError) {
-            try self.take(token, request)
+            if self.permissions.accounts.isEnabled { try self.admit(request, by: caller) }
+            try self.take(token, request, caller)
         } catch {
             self.answer(token, error)
         }
     }
 
-    private func take(_ token: UInt64, _ request: ReplicaRequest) throws(EtcdError) {
+    private func take(
+        _ token: UInt64,
+        _ request: ReplicaRequest,
+        _ caller: Caller
+    ) throws(EtcdError) {
         switch request {
-        case .range(let range): try self.take(token, range)
-        case .txn(let txn): try self.take(token, txn)
+        case .range(let range): try self.take(token, range, caller)
+        case .txn(let txn): try self.take(token, txn, caller)
         case .put(let put):
             if self.hasRoom(for: .put(put)) { try RequestChecks.check(put) }
-            self.propose(token, .put(put))
+            self.propose(token, .put(put), by: caller)
         case .deleteRange(let deletion):
             try RequestChecks.check(deletion)
-            self.propose(token, .deleteRange(deletion))
+            self.propose(token, .deleteRange(deletion), by: caller)
         case .downgrade(let downgrade):
             let wish = try DowngradeWish(downgrade)
             self.reads.next.append(self.read(token, .downgrade(wish)))
-        case .compact(let compaction): self.propose(token, .compaction(compaction))
+        case .accounts(let request):
+            self.reads.next.append(self.read(token, .accounts(request), by: caller))
+        case .login(let login): self.propose(token, .authenticate(login), by: .nobody)
+        case .compact(let compaction): self.propose(token, .compaction(compaction), by: caller)
         case .leaseGrant, .leaseRevoke, .leaseKeepAlive, .leaseTimeToLive, .leaseLeases:
-            self.takeLease(token, request)
+            self.takeLease(token, request, caller)
         case .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .memberList:
             self.takeMember(token, request)
-        default: self.takeMaintenance(token, request)
+        default: self.takeMaintenance(token, request, caller)
         }
     }
 
-    private func take(_ token: UInt64, _ request: RangeRequest) throws(EtcdError) {
+    private func take(_ token: UInt64, _ request: RangeRequest, _ caller: Caller) throws(EtcdError)
+    {
         do throws(EtcdError) {
             try RequestChecks.check(request)
         } catch {
             // Before 3.6 such an order was no order.
             guard error == .invalidSortOption, !self.options.answersAs36 else { throw error }
         }
-        let read = self.read(token, .range(request))
+        let read = self.read(token, .range(request), by: caller)
         if request.serializable {
             self.serveOrPostpone(read)
         } else {
@@ -62,12 +73,12 @@ extension ReplicaCore {
         }
     }
 
-    private func take(_ token: UInt64, _ request: TxnRequest) throws(EtcdError) {
+    private func take(_ token: UInt64, _ request: TxnRequest, _ caller: Caller) throws(EtcdError) {
         if self.hasRoom(for: .txn(request)) {
             try RequestChecks.check(request, operationsMax: self.options.operationsMax)
         }
-        guard request.onlyReads else { return self.propose(token, .txn(request)) }
-        let read = self.read(token, .txn(request))
+        guard request.onlyReads else { return self.propose(token, .txn(request), by: caller) }
+        let read = self.read(token, .txn(request), by: caller)
         if request.isSerializable {
             self.serveOrPostpone(read)
         } else {
@@ -75,13 +86,13 @@ extension ReplicaCore {
         }
     }
 
-    private func takeLease(_ token: UInt64, _ request: ReplicaRequest) {
+    private func takeLease(_ token: UInt64, _ request: ReplicaRequest, _ caller: Caller) {
         switch request {
         case .leaseGrant(var grant):
             // Positive, and as rarely used twice as the ids of requests.
             if grant.id == 0 { grant.id = Int64(self.proposals.pending.nextID & (1 << 63 - 1)) }
-            self.propose(token, .leaseGrant(grant))
-        case .leaseRevoke(let revocation): self.propose(token, .leaseRevoke(revocation))
+            self.propose(token, .leaseGrant(grant), by: caller)
+        case .leaseRevoke(let revocation): self.propose(token, .leaseRevoke(revocation), by: caller)
         case .leaseKeepAlive(let renewal): self.askLeader(token, .keepAlive(renewal.id))
         case .leaseTimeToLive(let request): self.askLeader(token, .timeToLive(request))
         default:
@@ -102,9 +113,9 @@ extension ReplicaCore {
         }
     }
 
-    private func takeMaintenance(_ token: UInt64, _ request: ReplicaRequest) {
+    private func takeMaintenance(_ token: UInt64, _ request: ReplicaRequest, _ caller: Caller) {
         switch request {
-        case .alarm(let alarm): self.propose(token, .alarm(alarm))
+        case .alarm(let alarm): self.propose(token, .alarm(alarm), by: caller)
         case .status: self.answer(token, self.status)
         case .hash: self.answer(token, HashResponse(header: self.fullHeader, hash: self.hash()))
         case .hashKV(let request):
@@ -117,12 +128,14 @@ extension ReplicaCore {
         }
     }
 
-    func read(_ token: UInt64, _ kind: PendingRead.Kind) -> PendingRead {
+    func read(_ token: UInt64, _ kind: PendingRead.Kind, by caller: Caller = .nobody) -> PendingRead
+    {
         PendingRead(
             token: token,
             deadline: self.now + self.options.requestTicks,
             start: self.now,
-            kind: kind
+            kind: kind,
+            caller: caller
         )
     }
 

@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 public import MVCC
@@ -69,6 +70,7 @@ extension ReplicaCore {
             self.replayed =
                 index > snapshot.metadata.index ? try Self.model(of: snapshot) : nil
             self.cluster = try ClusterModel(rows: image.store)
+            self.noteAccounts(try Accounts(rows: image.store))
             try self.cluster.check(program: self.options.serverVersion)
             self.cluster.learnersMax = self.options.learnersMax
             self.replayed?.learnersMax = self.options.learnersMax

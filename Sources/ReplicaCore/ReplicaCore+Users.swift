@@ -1,68 +1,104 @@
+import Access
+import Basics
 import EtcdAPI
 import MVCC
 import Raft
 
-/// What stands between the cluster's permissions and this member's clients.
-struct Access {
-    /// Whether permissions are in force, which nobody here can check.
-    var hasPermissions = false
-    /// Whether any read was answered since the start.
-    var hasServed = false
-}
-
-/// Users and roles, which only members of etcd's in the same cluster can change.
+/// The service Auth: what is asked and changed of users and roles, and logins.
 extension ReplicaCore {
-    func applyToUsers(_ request: InternalRaftRequest.Request, _ entry: Entry) {
-        do throws(ClusterError) {
-            try UserRows.apply(request, to: &self.keyspace.store)
-        } catch {
+    /// Answers a question, or proposes a change; all that was agreed on before it came is applied.
+    func serve(
+        _ token: UInt64,
+        accounts request: AccountsRequest,
+        by caller: Caller
+    ) throws(EtcdError) {
+        try self.check(request, by: caller)
+        if let answer = try self.permissions.accounts.answer(request, self.fullHeader) {
+            let start = self.answers.bytes.count
+            self.answers.raw(answer.span)
+            return self.answer(token, from: start)
+        }
+        guard request.newName.utf8.count <= Accounts.nameBytesMax else { throw .nameTooLong }
+        // etcd 3.4 reads no hash from an entry, and would not know the password.
+        if request.hasHash, self.hasMemberBefore35 { throw .notCapable }
+        self.propose(token, request, by: caller)
+    }
+
+    /// Carries out an entry of the service Auth, whose author may.
+    func applyToAccounts(
+        _ request: AccountsRequest,
+        _ entry: Entry,
+        into writer: inout WireWriter
+    ) throws(EtcdError) {
+        if case .authenticate(let login) = request {
+            return try self.logIn(login, entry, into: &writer)
+        }
+        guard request.newName.utf8.count <= Accounts.nameBytesMax else {
             return self.refuse(
                 entry,
-                "changes users or roles: \(error); have etcd take this member's place"
+                "adds a user or a role whose name has more than \(Accounts.nameBytesMax) bytes;"
+                    + " have etcd take this member's place"
             )
         }
-        self.notePermissions()
-    }
-
-    /// Whether a request is carried out, as members of etcd's decide it while permissions are in force.
-    ///
-    /// The member stops where it cannot tell: it would come to other rows than they.
-    func permits(_ logged: InternalRaftRequest, _ entry: Entry) -> Bool {
-        guard self.access.hasPermissions, let request = logged.request else { return true }
-        do throws(ClusterError) {
-            let verdict = try UserRows.allows(request, by: logged.header, self.keyspace.store)
-            if let verdict { return verdict }
-            self.refuse(
-                entry,
-                "was written while authentication was enabled, and this version cannot check who may"
-                    + " do what: \(StopReason.replacement)"
-            )
-        } catch {
-            self.refuse(entry, "depends on users or roles: \(error)")
+        let rows = try self.permissions.accounts.apply(request, hash: self.options.hashPassword)
+        for row in rows {
+            if let value = row.value {
+                self.keyspace.store.put(row.table.bucket, row.key.span, value.span)
+            } else {
+                self.keyspace.store.delete(row.table.bucket, row.key.span)
+            }
         }
-        return false
+        switch request {
+        case .authDisable: self.permissions.tokens.forgetAll()
+        case .authUserDelete(let deleted): self.permissions.tokens.forget(deleted.name)
+        case .authUserChangePassword(let changed): self.permissions.tokens.forget(changed.name)
+        default: break
+        }
+        if !rows.isEmpty { self.reviewWatches() }
+        // The answers to all changes have this one field.
+        AuthEnableResponse(header: self.fullHeader).write(to: &writer)
     }
 
-    /// Looks up whether permissions are in force, and stops if clients are being served.
-    ///
-    /// A member that starts goes on until the first read: they may have been lifted again by an entry
-    /// that it has yet to apply.
-    func notePermissions() {
-        self.access.hasPermissions = UserRows.areInForce(self.keyspace.store)
-        if self.access.hasServed { _ = self.mayServe() }
+    private func logIn(
+        _ login: InternalAuthenticateRequest,
+        _ entry: Entry,
+        into writer: inout WireWriter
+    ) throws(EtcdError) {
+        guard self.permissions.accounts.isEnabled else { throw .authNotEnabled }
+        guard let user = self.permissions.accounts.user(login.name),
+            user.options?.noPassword != true
+        else { throw .authFailed }
+        self.permissions.tokens.add(login.simpleToken, of: login.name, at: self.now)
+        // The place that etcd's members expect behind the secret: from 3.5 on that of the entry before.
+        let index = self.hasMemberBefore35 ? entry.index : entry.index - 1
+        AuthenticateResponse(header: self.fullHeader, token: "\(login.simpleToken).\(index)")
+            .write(to: &writer)
     }
 
-    /// Whether clients may be answered; the member stops when they may not, since it would give everybody
-    /// what the others refuse.
-    func mayServe() -> Bool {
-        self.access.hasServed = true
-        guard self.access.hasPermissions else { return true }
-        self.stop(
-            .entryNotUnderstood(
-                "authentication is enabled in this cluster, and this version cannot check who may do"
-                    + " what: disable it, or have etcd take this member's place"
-            )
-        )
-        return false
+    /// Takes over the users and roles of a received database.
+    func noteAccounts(_ accounts: Accounts) {
+        self.permissions.accounts = accounts
+        // Among the entries that it stands for may be some that ended logins.
+        self.permissions.tokens.forgetAll()
+        self.reviewWatches()
+    }
+}
+
+extension AccountsRequest {
+    /// The name of the user or role that it adds, if it does.
+    fileprivate var newName: String {
+        switch self {
+        case .authUserAdd(let added): added.name
+        case .authRoleAdd(let added): added.name
+        default: ""
+        }
+    }
+
+    fileprivate var hasHash: Bool {
+        switch self {
+        case .authUserAdd(let added): !added.hashedPassword.isEmpty
+        case .authUserChangePassword: true
+        default: false
+        }
     }
 }

@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import Raft
@@ -13,6 +14,12 @@ extension ReplicaCore {
             return ClusterVersion(self.options.serverVersion)?.release
         }
         return max(version, ClusterVersion(major: 3, minor: 5))
+    }
+
+    /// Whether etcd 3.4 is known to be among the members.
+    var hasMemberBefore35: Bool {
+        let old = ClusterVersion(major: 3, minor: 4)
+        return self.cluster.version == old || self.reportedVersions.contains { $0?.release == old }
     }
 
     /// Takes note of a version that was applied.
@@ -77,7 +84,7 @@ extension ReplicaCore {
         if let change = try self.cluster.downgrade.change(for: wish, from: version) {
             // etcd 3.4 panics at such an entry.
             guard version >= ClusterVersion(major: 3, minor: 5) else { throw .notCapable }
-            return self.propose(token, .downgradeInfoSet(change), .downgrade)
+            return self.propose(token, .downgradeInfoSet(change), by: .member, .downgrade)
         }
         // 3.6 keeps to itself that there was nothing to cancel.
         if case .cancel = wish, !self.options.answersAs36 { throw .noInflightDowngrade }

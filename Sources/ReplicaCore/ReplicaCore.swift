@@ -1,3 +1,4 @@
+import Access
 import Basics
 public import EtcdAPI
 public import MVCC
@@ -66,7 +67,7 @@ public final class ReplicaCore<Store: Backend> {
     var chores = Chores()
     var leadership = Leadership()
     var peers: Peers
-    var access = Access()
+    var permissions: Permissions
 
     /// What the next flush gives away.
     var out = Effects()
@@ -110,6 +111,10 @@ public final class ReplicaCore<Store: Backend> {
         self.keyspace = try Self.keyspace(of: store, options)
         do throws(ClusterError) {
             self.cluster = try ClusterModel(rows: store)
+            self.permissions = Permissions(
+                accounts: try Accounts(rows: store),
+                tokens: SimpleTokens(lifeTicks: options.tokenTicks)
+            )
             try self.cluster.check(program: options.serverVersion)
             self.replayed =
                 index > metadata.index
@@ -146,7 +151,6 @@ public final class ReplicaCore<Store: Backend> {
         )
         self.keyspace.watchHeader = self.header
         self.noteOwnRole()
-        self.access.hasPermissions = UserRows.areInForce(self.keyspace.store)
     }
 
     private static func consistentIndex(

@@ -72,6 +72,13 @@ public struct ReplicaOptions: Sendable {
     /// Ticks between reports of progress to watchers that ask for them.
     public var watchProgressTicks: UInt64 = 6_000
 
+    /// For how many ticks a simple token lives after it was last used.
+    public var tokenTicks: UInt64 = 3_000
+    /// Hashes a password that a member of etcd 3.4 has put into the log in the clear.
+    ///
+    /// Every member does that for itself, with a salt of its own. Without a hash the user cannot log in here.
+    public var hashPassword: @Sendable (String) -> [UInt8] = { _ in [] }
+
     /// The name and client URLs that the member makes known once it takes part; nil for nothing.
     public var published: (name: String, clientURLs: [String])?
     /// The version that `Status` and the cluster's version tell.

@@ -1,5 +1,8 @@
 public import EtcdAPI
 
+/// One of the cases of a log entry that begin with `auth`.
+public typealias AccountsRequest = InternalRaftRequest.Request
+
 /// What a client asks of a member.
 ///
 /// Ids that come from a clock or a hash are given by the shell.
@@ -34,12 +37,16 @@ public enum ReplicaRequest: Sendable {
     /// `Maintenance.MoveLeader`; only the leader can.
     case moveLeader(MoveLeaderRequest)
     case downgrade(DowngradeRequest)
+    /// A question or a change of the service Auth; a password in it is a hash by now.
+    case accounts(AccountsRequest)
+    /// `Auth.Authenticate` with a password that was found right, and the secret of the token to be.
+    case login(InternalAuthenticateRequest)
     /// Hands leadership to a voter that answers now, before the member stops; answered with an empty
     /// message, at once when there is nobody or this member does not lead.
     case handOver
     /// Nothing, answered with an empty message once a read would be linearizable.
     case readBarrier
     /// Nothing, answered with an empty message once all that was applied before is committed to the
-    /// database: then it can be exported, hashed or defragmented.
+    /// database: then it can be exported, hashed or defragmented, which is for root alone.
     case commitBarrier
 }

@@ -54,7 +54,6 @@ import Testing
             let endless = Array(#"{"key":""#.utf8) + repeatElement(65, count: 1_200_000)
             #expect(askHTTP(port, "POST /v3/\(path)", body: endless).hasPrefix("429 "))
         }
-        #expect(askHTTP(port, "POST /v3/auth/user/add").contains("Auth.UserAdd is not provided"))
     }
 
     @Test

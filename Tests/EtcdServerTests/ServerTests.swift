@@ -30,9 +30,6 @@ private final class Counter: Sendable {
         try await etcdctl.run(["endpoint", "health"])
         #expect(try await etcdctl.run(["defrag"]).contains("Finished defragmenting"))
         #expect(try await etcdctl.run(["member", "list"]).contains(", started, m1, "))
-        await #expect(throws: FixtureError.self, "auth is not there yet and must not pretend") {
-            try await etcdctl.run(["user", "list"])
-        }
     }
 
     @Test func `what is acknowledged survives kill -9 and a graceful end`() async throws {

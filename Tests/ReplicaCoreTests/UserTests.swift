@@ -5,7 +5,7 @@ import Raft
 import ReplicaCore
 import Testing
 
-/// Users and roles that members of etcd's change in a cluster that ours are part of.
+/// Users and roles as entries of the log leave them, whichever member proposed those.
 @Suite struct UserTests {
     private typealias Request = InternalRaftRequest.Request
 
@@ -34,10 +34,6 @@ import Testing
         _ = try simulation.run(400) {
             simulation.members.allSatisfy { ($0.core?.appliedIndex ?? 0) >= last }
         }
-    }
-
-    private func sentence(_ member: SimulatedMember) -> String {
-        if case .entryNotUnderstood(let sentence)? = member.stopReason { sentence } else { "" }
     }
 
     @Test func `users and roles are kept in etcd's rows while permissions are not in force`() throws
@@ -80,41 +76,6 @@ import Testing
         }
     }
 
-    @Test func `a member that serves stops when permissions come into force, and says why`() throws
-    {
-        let simulation = try Simulation(3, seed: 42)
-        #expect(try simulation.waitForAgreement())
-        for id: UInt64 in 1...3 { _ = try simulation.call(id, .readBarrier) }
-        // Without a root nobody could ever lift them: etcd refuses.
-        try self.propose(simulation, [.authEnable(AuthEnableRequest())])
-        #expect(simulation.members.allSatisfy { $0.stopReason == nil })
-        try self.propose(simulation, Self.root + [.authEnable(AuthEnableRequest())])
-        for member in simulation.members {
-            #expect(self.sentence(member).hasPrefix("authentication is enabled in this cluster"))
-            #expect(member.core?.isStopped == true)
-        }
-    }
-
-    @Test(arguments: [true, false])
-    func `a member that starts serves only if permissions were lifted again`(
-        isLifted: Bool
-    ) throws {
-        let simulation = try Simulation(3, seed: 43)
-        try self.propose(simulation, Self.root + [.authEnable(AuthEnableRequest())])
-        // Nobody in particular may not.
-        try self.propose(simulation, [.authDisable(AuthDisableRequest())])
-        if isLifted {
-            try self.propose(simulation, [.authDisable(AuthDisableRequest())], by: "root")
-        }
-        for _ in 0..<2 {
-            let outcome = try simulation.call(1, .readBarrier)
-            #expect(outcome == (isLifted ? .message([]) : .failed(.stopped)))
-            #expect(self.sentence(simulation[1]).isEmpty == isLifted)
-            simulation.crash(1)
-            try simulation.start(1)
-        }
-    }
-
     @Test func `what members of etcd's refuse is not done here either`() throws {
         let simulation = try Simulation(3, seed: 44)
         let other = AuthUserAddRequest(name: "u", options: .init(noPassword: true))
@@ -129,12 +90,30 @@ import Testing
         for core in cores {
             #expect(core.value([1]) == nil && core.value([2]) == nil && core.value([3]) != nil)
         }
-        // That depends on the roles of a user, which nobody looks up here.
-        try self.propose(simulation, [.put(PutRequest(key: [4]))], by: "u")
-        for member in simulation.members {
-            #expect(member.core?.value([4]) == nil)
-            #expect(self.sentence(member).contains("was written while authentication was enabled"))
-        }
+        let permission = Permission(permType: .write, key: [5])
+        let grant: [Request] = [
+            .authRoleAdd(.init(name: "r")), .authUserGrantRole(.init(user: "u", role: "r")),
+            .authRoleGrantPermission(.init(name: "r", perm: permission)),
+        ]
+        let puts: [Request] = [.put(PutRequest(key: [4])), .put(PutRequest(key: [5]))]
+        try self.propose(simulation, grant + puts, by: "u")
+        #expect(cores.allSatisfy { $0.value([5]) == nil })
+        try self.propose(simulation, grant, by: "root")
+        try self.propose(simulation, puts, by: "u")
+        #expect(cores.allSatisfy { $0.value([4]) == nil && $0.value([5]) != nil })
+    }
+
+    @Test func `a write that nobody may do makes no entry, also after a restart`() throws {
+        let simulation = try Simulation(3, seed: 42)
+        try self.propose(simulation, Self.root + [.authEnable(AuthEnableRequest())])
+        let follower = try simulation.waitForLeader() % 3 + 1
+        simulation.crash(follower)
+        try simulation.start(follower)
+        _ = try simulation.call(follower, .readBarrier)
+        _ = try simulation.waitForQuiet()
+        let last = simulation[follower].core?.lastIndex
+        #expect(try simulation.call(follower, .put(PutRequest(key: [1]))) == .failed(.userEmpty))
+        #expect(simulation[follower].core?.lastIndex == last)
     }
 }
 

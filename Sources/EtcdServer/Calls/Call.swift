@@ -1,3 +1,4 @@
+import Access
 import GRPCTransport
 import NIOCore
 
@@ -94,4 +95,9 @@ typealias StreamHandler = GRPCServerStreamHandler
 extension GRPCError {
     /// How a call ends that nobody waits for any more.
     static var callerLeft: GRPCError { GRPCError(code: .cancelled, message: "context canceled") }
+
+    /// An error of Go's that etcd passes on as it is.
+    static func unknown(_ message: String) -> GRPCError {
+        GRPCError(code: .unknown, message: message)
+    }
 }

@@ -9,6 +9,8 @@ final class CountedStream: StreamOutlet, StreamHandler {
     private let method: Int
     private let began: Int64
     private let outlet: any StreamOutlet
+    /// What came while the handler was not to hear it, with nil for the end of the requests.
+    private var held: [ByteBuffer?]?
 
     init(_ member: Member, _ method: Method, _ outlet: any StreamOutlet) {
         self.member = member
@@ -18,14 +20,30 @@ final class CountedStream: StreamOutlet, StreamHandler {
         member.counts.methods[method.number].started += 1
     }
 
+    /// Keeps requests from the handler until `release`.
+    func hold() {
+        self.held = []
+        self.outlet.pauseReading()
+    }
+
+    func release() {
+        for message in self.held.take() ?? [] { self.pass(message) }
+        self.outlet.resumeReading()
+    }
+
+    private func pass(_ message: ByteBuffer?) {
+        if self.held?.append(message) != nil { return }
+        if let message { self.handler?.received(message) } else { self.handler?.requestsEnded() }
+    }
+
     // From the port.
 
     func received(_ message: ByteBuffer) {
         self.member.countReceived(message, self.method)
-        self.handler?.received(message)
+        self.pass(message)
     }
 
-    func requestsEnded() { self.handler?.requestsEnded() }
+    func requestsEnded() { self.pass(nil) }
     func becameWritable() { self.handler?.becameWritable() }
 
     func closed(_ error: GRPCError?) {

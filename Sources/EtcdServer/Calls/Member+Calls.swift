@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import GRPCTransport
@@ -14,13 +15,13 @@ extension Member {
         _ request: ByteBuffer,
         _ context: CallContext,
         _ way: CallWay,
-        isPeers: Bool = false
+        ofPeerFor behalf: Caller? = nil
     ) {
         guard case .unary(let serve) = method.serving else {
             preconditionFailure("\(method.shape.name) is a stream")
         }
         self.beginTurn()
-        if !isPeers {
+        if behalf == nil {
             self.counts.methods[method.number].started &+= 1
             self.countReceived(request, method.number)
         }
@@ -29,14 +30,27 @@ extension Member {
             began: self.now,
             deadline: context.deadline ?? .distantFuture,
             demandsLeader: context.metadata.demandsLeader,
-            isPeers: isPeers,
-            caller: Caller(context.metadata),
+            isPeers: behalf != nil,
+            caller: behalf ?? self.caller(context),
             way: way
         )
+        guard !self.core.isBehind(call.caller) else { return self.serveLater(call, request, serve) }
         do throws(GRPCError) {
             try serve(self, request, call)
         } catch {
             self.refuse(call, error)
+        }
+    }
+
+    /// A client may bring its token sooner than the log does.
+    private func serveLater(_ call: Call, _ request: ByteBuffer, _ serve: @escaping Method.Unary) {
+        self.ask(.readBarrier) { outcome in
+            do throws(GRPCError) {
+                if case .failed(let error) = outcome { throw self.status(error) }
+                try serve(self, request, call)
+            } catch {
+                self.refuse(call, error)
+            }
         }
     }
 
@@ -52,6 +66,12 @@ extension Member {
                 servesLearner: servesLearner
             )
             stream.handler = make(self, stream)
+            guard self.core.isBehind(self.caller(outlet.context)) else { return stream }
+            stream.hold()
+            self.ask(.readBarrier) { outcome in
+                guard case .failed(let error) = outcome else { return stream.release() }
+                stream.fail(self.status(error))
+            }
         } catch {
             outlet.fail(error)
         }
@@ -60,16 +80,27 @@ extension Member {
 
     /// Refuses what this member does not take as it stands, in etcd's order.
     ///
-    /// Alarms and limits are the core's to judge, which knows what a request costs.
+    /// Rights, alarms and limits are the core's to judge, which knows what a request touches and costs.
     func admit(demandsLeader: Bool, servesLearner: Bool) throws(GRPCError) {
         if self.core.isLearner, !servesLearner { throw self.status(.notSupportedForLearner) }
         if demandsLeader, self.core.leader == 0 { throw self.status(.noLeader) }
     }
 
-    /// Has the core answer a call; `forwarded` is what to send to the leader if only it can.
-    func ask(_ request: ReplicaRequest, for call: Call, _ forwarded: ForwardedRequest? = nil) {
-        self.core.request(self.pending.add(.call(call, forwarded)), request)
+    /// Has the core answer a call.
+    func ask(_ request: ReplicaRequest, for call: Call) {
+        self.core.request(self.pending.add(.call(call)), request, by: call.caller)
         self.scheduleTurn()
+    }
+
+    /// What the core has answered, for a service that goes on from there.
+    func message<Message: WireMessage>(
+        of outcome: PendingCalls.Outcome
+    ) throws(GRPCError) -> Message {
+        switch outcome {
+        case .message(let bytes): return try ByteBuffer(bytes: bytes).message()
+        case .failed(let error): throw self.status(error)
+        case .forward: throw self.status(.notLeader)
+        }
     }
 
     // The end of a call.

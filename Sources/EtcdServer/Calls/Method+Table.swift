@@ -16,16 +16,14 @@ extension Method.Serving {
             RPC.leaseGrant: .core(ReplicaRequest.leaseGrant),
             RPC.leaseRevoke: .core(ReplicaRequest.leaseRevoke),
             RPC.leaseKeepAlive: .stream(servesLearner: false) { KeepAliveStream($0, $1) },
-            RPC.leaseTimeToLive: .shell { $0.ask(.leaseTimeToLive($1), for: $2, .timeToLive($1)) },
+            RPC.leaseTimeToLive: .shell { $0.timeToLive($1, $2) },
             RPC.leaseLeases: .core(ReplicaRequest.leaseLeases),
 
             RPC.memberAdd: .shell { $0.addMember($1, $2) },
             RPC.memberRemove: .core(ReplicaRequest.memberRemove),
             RPC.memberUpdate: .core(ReplicaRequest.memberUpdate),
             RPC.memberList: .core(ReplicaRequest.memberList),
-            RPC.memberPromote: .shell {
-                $0.ask(.memberPromote($1), for: $2, .promote($1, $2.caller))
-            },
+            RPC.memberPromote: .shell { $0.promote($1, $2) },
 
             RPC.alarm: .core(ReplicaRequest.alarm),
             RPC.status: .core(ReplicaRequest.status, servesLearner: { _ in true }),
@@ -44,8 +42,23 @@ extension Method.Serving {
             RPC.observe: .stream(servesLearner: false) { ObserveStream($0, $1) },
             RPC.resign: .shell { $0.resign($1, $2) },
 
-            RPC.authStatus: .shell { $0.authStatus($1, $2) },
             RPC.authenticate: .shell { $0.authenticate($1, $2) },
+            RPC.authEnable: .core { .accounts(.authEnable($0)) },
+            RPC.authDisable: .core { .accounts(.authDisable($0)) },
+            RPC.authStatus: .core { .accounts(.authStatus($0)) },
+            RPC.userAdd: .shell { $0.addUser($1, $2) },
+            RPC.userChangePassword: .shell { $0.changePassword($1, $2) },
+            RPC.userGet: .core { .accounts(.authUserGet($0)) },
+            RPC.userList: .core { .accounts(.authUserList($0)) },
+            RPC.userDelete: .core { .accounts(.authUserDelete($0)) },
+            RPC.userGrantRole: .core { .accounts(.authUserGrantRole($0)) },
+            RPC.userRevokeRole: .core { .accounts(.authUserRevokeRole($0)) },
+            RPC.roleAdd: .core { .accounts(.authRoleAdd($0)) },
+            RPC.roleGet: .core { .accounts(.authRoleGet($0)) },
+            RPC.roleList: .core { .accounts(.authRoleList($0)) },
+            RPC.roleDelete: .core { .accounts(.authRoleDelete($0)) },
+            RPC.roleGrantPermission: .core { .accounts(.authRoleGrantPermission($0)) },
+            RPC.roleRevokePermission: .core { .accounts(.authRoleRevokePermission($0)) },
 
             RPC.healthCheck: .shell(servesLearner: { _ in true }, { $0.healthCheck($1, $2) }),
             RPC.healthWatch: .stream(servesLearner: true) { HealthStream($1) },

@@ -6,9 +6,11 @@ import ReplicaCore
 
 /// How the member serves one RPC; `Method.all` is the table of them.
 final class Method: Sendable {
+    /// Decodes the request, has the call admitted, and sees to it that the member replies, once.
+    typealias Unary = @Sendable (Member, ByteBuffer, Call) throws(GRPCError) -> Void
+
     enum Serving: Sendable {
-        /// Decodes the request, has the call admitted, and sees to it that the member replies, once.
-        case unary(@Sendable (Member, ByteBuffer, Call) throws(GRPCError) -> Void)
+        case unary(Unary)
         case stream(servesLearner: Bool, @Sendable (Member, any StreamOutlet) -> any StreamHandler)
     }
 

@@ -271,9 +271,14 @@ enum FlagTable {
     ]
 
     static let auth = [
-        Flag("auth-token", .text, "simple", "Kind of authentication token.", .notYet),
-        Flag("bcrypt-cost", .unsigned, "10", "Work of hashing a password.", .notYet),
-        Flag("auth-token-ttl", .unsigned, "300", "Seconds a simple token lives.", .notYet),
+        Flag(
+            "auth-token",
+            .text,
+            "simple",
+            "simple, or jwt,sign-method=RS256,priv-key=FILE[,pub-key=FILE][,ttl=5m]."
+        ),
+        Flag("bcrypt-cost", .unsigned, "10", "Work of hashing a password, 4 to 31."),
+        Flag("auth-token-ttl", .unsigned, "300", "Seconds a simple token lives unused."),
     ]
 
     static let monitoring = [

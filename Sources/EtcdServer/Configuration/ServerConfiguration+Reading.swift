@@ -76,6 +76,7 @@ extension ServerConfiguration {
         self.peerWriteTimeout = max(Self.peerTimeoutMin, values.nanoseconds("raft-write-timeout"))
         self.watchProgressInterval = Self.watchProgressInterval(values)
         self.downgradeCheckInterval = values.nanoseconds("downgrade-check-time")
+        self.logins = try LoginConfiguration(values)
         self.autoCompaction = try Self.autoCompaction(values)
         self.corruptionChecks = CorruptionChecks(values)
         let slowApply = values.nanoseconds("warning-apply-duration")

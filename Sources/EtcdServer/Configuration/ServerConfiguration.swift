@@ -91,6 +91,7 @@ package struct ServerConfiguration: Sendable {
     package var watchProgressInterval: Int64
     /// Nanoseconds between looks whether a downgrade is complete; 0 for none.
     package var downgradeCheckInterval: Int64
+    package var logins: LoginConfiguration
     package var autoCompaction: AutoCompaction
     package var corruptionChecks: CorruptionChecks
     /// Nanoseconds beyond which a turn that applies entries is told of in the log.

@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import Listening
@@ -55,7 +56,10 @@ extension Member {
         }
         guard !isKnown else { return }
         self.logger.error("found hash mismatch", .id("corrupt-member-id", id))
-        self.ask(.alarm(AlarmRequest(action: .activate, memberID: id, alarm: .corrupt))) { _ in }
+        self.ask(
+            .alarm(AlarmRequest(action: .activate, memberID: id, alarm: .corrupt)),
+            by: .member
+        ) { _ in }
     }
 
     /// Hashes the current revision and has those peers do so that are heard.
@@ -66,7 +70,7 @@ extension Member {
         let (revision, keyspace) = (self.core.revision, self.core.keyspace)
         // Without a key that lives, etcd hashes the rows that its compaction has not deleted yet.
         guard keyspace.keyCount > 0 || keyspace.compactRevision <= 0 else { return body(nil, 0) }
-        self.ask(.hashKV(HashKVRequest(revision: revision))) { outcome in
+        self.ask(.hashKV(HashKVRequest(revision: revision)), by: .member) { outcome in
             guard case .message(let bytes) = outcome, let own = try? HashKVResponse(decoding: bytes)
             else {
                 return body(nil, 0)

@@ -1,3 +1,4 @@
+import Access
 import EtcdAPI
 import ReplicaCore
 
@@ -68,7 +69,7 @@ extension Member {
                 isLeader: self.core.isLeader
             )
         else { return }
-        self.ask(.compact(.init(revision: revision))) { outcome in
+        self.ask(.compact(.init(revision: revision)), by: .member) { outcome in
             switch outcome {
             case .message:
                 self.logger.info("compacted by itself", .number("revision", revision))

@@ -1,3 +1,4 @@
+import Access
 import EtcdAPI
 import NIOCore
 import PeerTransport
@@ -8,11 +9,11 @@ extension Member {
     func shutDown(_ body: @escaping () -> Void) {
         guard !self.isEnding else { return }
         self.isEnding = true
-        self.ask(.handOver) { _ in
+        self.ask(.handOver, by: .member) { _ in
             // What was applied is in the log; the commit only spares the next start its replay.
-            self.ask(.commitBarrier) { _ in
+            self.ask(.commitBarrier, by: .member) { _ in
                 // Another one that stops may have handed over to this one meanwhile.
-                self.ask(.handOver) { _ in self.stopCore(body) }
+                self.ask(.handOver, by: .member) { _ in self.stopCore(body) }
             }
         }
     }

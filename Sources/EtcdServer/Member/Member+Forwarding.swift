@@ -1,5 +1,7 @@
+import Access
 import Basics
 import EtcdAPI
+import GRPCTransport
 import Listening
 import NIOCore
 import PeerTransport
@@ -13,30 +15,63 @@ extension Member {
     /// How long a member waits before it tries another time, for a leader that can answer.
     private static let retryPause: TimeAmount = .milliseconds(50)
 
-    /// Asks the leader, and the one after it should that be necessary; `body` is called on the loop.
-    func forward(
+    func promote(_ request: MemberPromoteRequest, _ call: Call) {
+        guard !call.isPeers else { return self.ask(.memberPromote(request), for: call) }
+        self.askLeader(.promote(request), by: call.caller) {
+            self.reply(to: call, $0.mapError(self.status))
+        }
+    }
+
+    /// Which keys a lease has is known from the answer alone, so that is what the caller needs the right to.
+    func timeToLive(_ request: LeaseTimeToLiveRequest, _ call: Call) {
+        guard !call.isPeers else { return self.ask(.leaseTimeToLive(request), for: call) }
+        self.askLeader(.timeToLive(request), by: call.caller) { answer in
+            do throws(EtcdError) {
+                let bytes = try answer.get()
+                try self.core.rights(of: call.caller)?
+                    .read(attached: { (try? LeaseTimeToLiveResponse(decoding: bytes))?.keys ?? [] })
+                self.reply(to: call, .success(bytes))
+            } catch {
+                self.refuse(call, self.status(error))
+            }
+        }
+    }
+
+    /// Asks this member's core, the leader if that is another, and the one after it should that be necessary.
+    func askLeader(
         _ request: ForwardedRequest,
-        to leader: UInt64,
+        by caller: Caller,
         _ body: @escaping (Forwarded) -> Void
     ) {
         let milliseconds = Int64(self.configuration.requestTimeoutMilliseconds)
         let errand = Errand(
             request: request,
+            caller: caller,
             deadline: .now() + .milliseconds(milliseconds),
             isForVoter: self.isForVoter(request),
             body: body
         )
-        self.forward(errand, to: leader)
+        self.attempt(errand)
+    }
+
+    private func attempt(_ errand: Errand) {
+        self.ask(errand.request.asked, by: errand.caller) { outcome in
+            switch outcome {
+            case .message(let bytes): errand.body(.success(bytes))
+            case .failed(let error): self.finish(errand, .failure(error))
+            case .forward(let leader): self.forward(errand, to: leader)
+            }
+        }
     }
 
     private func isForVoter(_ request: ForwardedRequest) -> Bool {
-        guard case .promote(let asked, _) = request else { return false }
+        guard case .promote(let asked) = request else { return false }
         return self.core.cluster.member(asked.id)?.isLearner == false
     }
 
     private func forward(_ errand: Errand, to leader: UInt64) {
         let (path, content) = errand.request.posted
-        let (deadline, headers) = (errand.deadline, errand.request.headers)
+        let (deadline, headers) = (errand.deadline, errand.headers)
         let bound = NIOLoopBound((self, errand), eventLoop: self.loop)
         let loop = self.loop
         PeerHTTP.first(of: self.urls(of: leader), on: loop) { url in
@@ -71,13 +106,7 @@ extension Member {
         let bound = NIOLoopBound((self, errand), eventLoop: self.loop)
         self.loop.scheduleTask(in: Self.retryPause) {
             let (member, errand) = bound.value
-            member.ask(errand.request.asked) { outcome in
-                switch outcome {
-                case .message(let bytes): errand.body(.success(bytes))
-                case .failed(let error): member.finish(errand, .failure(error))
-                case .forward(let leader): member.forward(errand, to: leader)
-                }
-            }
+            member.attempt(errand)
         }
     }
 
@@ -129,12 +158,28 @@ extension Member {
 /// A request that is passed on until a leader has answered it.
 private struct Errand {
     let request: ForwardedRequest
+    let caller: Caller
     let deadline: NIODeadline
     /// Whether it is to promote a member that had a vote already when this was asked.
     let isForVoter: Bool
     /// Whether a leader may have done it without its answer coming through.
     var isRepeated = false
     let body: (Member.Forwarded) -> Void
+
+    /// The leader looks at who asks for a promotion, and leaves the rights to a lease to this member.
+    var headers: [(name: String, value: String)] {
+        switch (self.request, self.caller) {
+        case (.promote, .token(let token)), (.promote, .signed(let token, _)):
+            [("Authorization", token)]
+        default: []
+        }
+    }
+}
+
+enum ForwardedRequest {
+    case keepAlive(LeaseKeepAliveRequest)
+    case timeToLive(LeaseTimeToLiveRequest)
+    case promote(MemberPromoteRequest)
 }
 
 extension ForwardedRequest {
@@ -143,20 +188,15 @@ extension ForwardedRequest {
         case .keepAlive(let asked): ("/leases", asked.encode())
         case .timeToLive(let asked):
             ("/leases/internal", LeaseInternalRequest(leaseTimeToLiveRequest: asked).encode())
-        case .promote(let asked, _): ("/members/promote/\(asked.id)", [])
+        case .promote(let asked): ("/members/promote/\(asked.id)", [])
         }
-    }
-
-    fileprivate var headers: [(name: String, value: String)] {
-        guard case .promote(_, let caller) = self else { return [] }
-        return caller.headers
     }
 
     fileprivate var asked: ReplicaRequest {
         switch self {
         case .keepAlive(let asked): .leaseKeepAlive(asked)
         case .timeToLive(let asked): .leaseTimeToLive(asked)
-        case .promote(let asked, _): .memberPromote(asked)
+        case .promote(let asked): .memberPromote(asked)
         }
     }
 }

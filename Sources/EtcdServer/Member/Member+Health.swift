@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import Listening
@@ -52,7 +53,7 @@ extension Member {
             limit: 1,
             serializable: isSerializable
         )
-        self.ask(.range(request)) { outcome in
+        self.ask(.range(request), by: .member) { outcome in
             switch outcome {
             // The alarm is told by itself, and is no reason to restart a member.
             case .message, .failed(.corrupt): body(nil)

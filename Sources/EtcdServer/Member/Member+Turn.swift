@@ -60,8 +60,8 @@ extension Member {
                 continue
             }
             switch self.pending.take(reply.token) {
-            case .call(let call, let forwarded)?:
-                self.answer(call, forwarded, reply, bytes)
+            case .call(let call)?:
+                self.answer(call, reply, bytes)
             case .closure(let body)?:
                 body(self.outcome(reply))
             case nil:
@@ -70,12 +70,7 @@ extension Member {
         }
     }
 
-    private func answer(
-        _ call: Call,
-        _ forwarded: ForwardedRequest?,
-        _ reply: Reply,
-        _ bytes: ByteBuffer
-    ) {
+    private func answer(_ call: Call, _ reply: Reply, _ bytes: ByteBuffer) {
         let token = reply.token
         switch reply.result {
         case .message(let range):
@@ -90,14 +85,8 @@ extension Member {
         case .failed(let error):
             _ = self.takeLongAnswer(token)
             self.refuse(call, self.status(error))
-        case .forward(let leader):
-            guard let forwarded, !call.isPeers else {
-                self.refuse(call, self.status(.notLeader))
-                return
-            }
-            self.forward(forwarded, to: leader) { result in
-                self.reply(to: call, result.mapError { self.status($0) })
-            }
+        // Only a peer's call comes here, and that peer looks for the leader itself.
+        case .forward: self.refuse(call, self.status(.notLeader))
         }
     }
 
@@ -109,12 +98,12 @@ extension Member {
         guard var piece else { return }
         if self.longAnswers[token]?.writeBuffer(&piece) != nil { return }
         self.longAnswers[token] = ByteBuffer(buffer: piece)
-        guard case .call(let call, _)? = self.pending.waiter(token) else { return }
+        guard case .call(let call)? = self.pending.waiter(token) else { return }
         call.way.onCancel(on: self.loop) { self.giveUp(token) }
     }
 
     private func giveUp(_ token: UInt64) {
-        guard case .call(let call, _)? = self.pending.take(token) else { return }
+        guard case .call(let call)? = self.pending.take(token) else { return }
         self.longAnswers[token] = nil
         self.core.cancel(token)
         self.refuse(call, .callerLeft)

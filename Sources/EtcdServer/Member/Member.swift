@@ -1,3 +1,4 @@
+import Access
 import Backends
 import EtcdAPI
 import GRPCTransport
@@ -40,6 +41,10 @@ final class Member {
     var pending = PendingCalls()
     /// When the log last told of a slow call, and of how many it has not told since.
     var slowCalls = (toldAt: Int64(0), untold: 0)
+
+    let passwordWork: PasswordWork
+    /// Nil where tokens are simple ones, which the core keeps.
+    var signedTokens: SignedTokens?
 
     /// The open watch streams by number; numbers are not used again.
     var watchStreams: [UInt64: WatchStream] = [:]
@@ -87,6 +92,10 @@ final class Member {
         self.disk = parts.disk
         self.directory = parts.directory
         self.tickNanoseconds = parts.tickNanoseconds
+        self.passwordWork = PasswordWork(on: loop)
+        if case .signed(let signing) = parts.configuration.logins.tokens {
+            self.signedTokens = try SignedTokens(signing)
+        }
         self.founding = parts.log.lastFounding.map { Founding(lastEntry: $0) }
         do {
             self.core = try ReplicaCore(
@@ -205,9 +214,13 @@ final class Member {
     // Requests of the shell's own.
 
     /// Asks the core for something; `body` is called in a later turn.
-    func ask(_ request: ReplicaRequest, _ body: @escaping (PendingCalls.Outcome) -> Void) {
+    func ask(
+        _ request: ReplicaRequest,
+        by caller: Caller = .nobody,
+        _ body: @escaping (PendingCalls.Outcome) -> Void
+    ) {
         self.beginTurn()
-        self.core.request(self.pending.add(.closure(body)), request)
+        self.core.request(self.pending.add(.closure(body)), request, by: caller)
         self.scheduleTurn()
     }
 

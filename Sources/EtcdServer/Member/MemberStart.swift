@@ -356,6 +356,9 @@ struct MemberStart {
         let downgradeCheck = configuration.downgradeCheckInterval
         options.downgradeCheckTicks =
             downgradeCheck == 0 ? 0 : timing.ticks(nanoseconds: max(1, downgradeCheck))
+        options.tokenTicks = timing.ticks(nanoseconds: configuration.logins.simpleLife)
+        let cost = configuration.logins.bcryptCost
+        options.hashPassword = { Bcrypt.hash($0, cost: cost) ?? [] }
         options.published = (
             name: configuration.name,
             clientURLs: configuration.advertiseClientURLs.map(\.text)

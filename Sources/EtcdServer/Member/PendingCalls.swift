@@ -3,8 +3,7 @@ import EtcdAPI
 /// Who waits for the answers of the core: tokens are slots with a generation, nothing is hashed.
 struct PendingCalls {
     enum Waiter {
-        /// A unary call, and what to send to the leader if only it can answer.
-        case call(Call, ForwardedRequest?)
+        case call(Call)
         case closure((Outcome) -> Void)
     }
 
@@ -56,11 +55,4 @@ struct PendingCalls {
         self.free.append(UInt32(slot))
         return waiter
     }
-}
-
-enum ForwardedRequest {
-    case keepAlive(LeaseKeepAliveRequest)
-    case timeToLive(LeaseTimeToLiveRequest)
-    /// The leader looks at who asks for this one.
-    case promote(MemberPromoteRequest, Caller)
 }

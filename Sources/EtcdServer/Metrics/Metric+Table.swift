@@ -1,3 +1,4 @@
+import Access
 import Backends
 import MVCC
 import PeerTransport
@@ -102,6 +103,9 @@ extension Metric {
         ) { $0.core.keyspace.counts.putBytes },
         Metric(.gauge, "etcd_debugging_mvcc_keys_total", "Keys that live.") {
             $0.core.keyspace.keyCount
+        },
+        Metric(.gauge, "etcd_debugging_auth_revision", "The revision of users and roles.") {
+            Int(clamping: $0.core.accounts.revision)
         },
         Metric(.gauge, "etcd_debugging_mvcc_current_revision", "The newest revision.") {
             Int($0.core.revision)

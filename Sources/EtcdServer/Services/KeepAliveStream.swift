@@ -30,15 +30,8 @@ final class KeepAliveStream: StreamHandler {
         }
         self.unanswered += 1
         if self.unanswered == Self.unansweredMax { self.stream.pauseReading() }
-        self.member.ask(.leaseKeepAlive(request)) { outcome in
-            switch outcome {
-            case .message(let bytes): self.answer(.success(bytes))
-            case .failed(let error): self.answer(.failure(self.member.status(error)))
-            case .forward(let leader):
-                self.member.forward(.keepAlive(request), to: leader) { result in
-                    self.answer(result.mapError { self.member.status($0) })
-                }
-            }
+        self.member.askLeader(.keepAlive(request), by: self.member.caller(self.stream.context)) {
+            self.answer($0.mapError(self.member.status))
         }
     }
 

@@ -11,7 +11,7 @@ extension Member {
     /// Rewrites the database without its gaps while reads and writes go on.
     func defragment(_ request: DefragmentRequest, _ call: Call) {
         let before = self.database.sizeOnDisk
-        self.ask(.commitBarrier) { outcome in
+        self.ask(.commitBarrier, by: call.caller) { outcome in
             if case .failed(let error) = outcome { return self.refuse(call, self.status(error)) }
             self.counts.defragmenting += 1
             self.rewrite { failure in
@@ -61,7 +61,7 @@ extension Member {
 
     /// Hashes all rows as they were committed last, beside the turns of the loop.
     func hash(_ request: HashRequest, _ call: Call) {
-        self.ask(.commitBarrier) { outcome in
+        self.ask(.commitBarrier, by: call.caller) { outcome in
             if case .failed(let error) = outcome { return self.refuse(call, self.status(error)) }
             let bound = NIOLoopBound((self, call), eventLoop: self.loop)
             let database = self.database

@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import GRPCTransport
@@ -13,6 +14,7 @@ final class RangeStream: StreamHandler {
     private var hasRequest = false
     /// Nil until it may be read, and when the stream is over.
     private var range: StreamedRange?
+    private var asked = RangeRequest()
     private var isClosed = false
     private var isDue = false
 
@@ -39,7 +41,7 @@ final class RangeStream: StreamHandler {
     private func begin(_ request: RangeRequest) {
         var first = request
         (first.rangeEnd, first.countOnly) = ([], true)
-        self.member.ask(.range(first)) { outcome in
+        self.member.ask(.range(first), by: self.caller) { outcome in
             do throws(GRPCError) {
                 try self.begin(request, outcome)
             } catch {
@@ -50,19 +52,16 @@ final class RangeStream: StreamHandler {
 
     private func begin(_ request: RangeRequest, _ outcome: PendingCalls.Outcome) throws(GRPCError) {
         guard !self.isClosed else { return }
-        let answer: RangeResponse
-        switch outcome {
-        case .message(let bytes): answer = try ByteBuffer(bytes: bytes).message()
-        case .failed(let error): throw self.member.status(error)
-        case .forward: throw self.member.status(.notLeader)
-        }
+        let answer: RangeResponse = try self.member.message(of: outcome)
         guard let range = StreamedRange(request, header: answer.header ?? ResponseHeader()) else {
             throw Self.unsupported("custom sort orders")
         }
         guard !request.filters else { throw Self.unsupported("revision filters") }
-        self.range = range
+        (self.range, self.asked) = (range, request)
         self.advance()
     }
+
+    private var caller: Caller { self.member.caller(self.stream.context) }
 
     private static func unsupported(_ what: String) -> GRPCError {
         GRPCError(code: .unimplemented, message: "RangeStream does not support \(what)")
@@ -76,6 +75,7 @@ final class RangeStream: StreamHandler {
         do throws(EtcdError) {
             guard !self.member.isEnding else { throw .stopped }
             let core = self.member.core
+            try core.rights(of: self.caller)?.read(self.asked.key, self.asked.rangeEnd)
             isLast = try core.keyspace.rangeStep(&range, limit: core.slice, into: &piece)
         } catch {
             return self.stream.fail(self.member.status(error))

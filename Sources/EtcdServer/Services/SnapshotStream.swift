@@ -32,7 +32,7 @@ final class SnapshotStream: StreamHandler {
 
     func requestsEnded() {
         // What was answered so far must be in the file.
-        self.member.ask(.commitBarrier) { outcome in
+        self.member.ask(.commitBarrier, by: self.member.caller(self.stream.context)) { outcome in
             if case .failed(let error) = outcome {
                 self.stream.fail(self.member.status(error))
                 return

@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import GRPCTransport
@@ -27,15 +28,15 @@ final class WatchStream: StreamHandler {
 
     func received(_ message: ByteBuffer) {
         do throws(GRPCError) {
-            self.take(try message.message())
+            self.take(try message.message(), by: self.member.caller(self.stream.context))
         } catch {
             self.stream.fail(error)
         }
     }
 
-    func take(_ request: WatchRequest) {
+    func take(_ request: WatchRequest, by caller: Caller) {
         switch request.requestUnion {
-        case .createRequest(let create)?: self.member.core.watch(self.number, create)
+        case .createRequest(let create)?: self.member.core.watch(self.number, create, by: caller)
         case .cancelRequest(let cancel)?:
             self.member.core.cancelWatch(self.number, cancel.watchID)
         case .progressRequest?: self.member.core.requestProgress(self.number)

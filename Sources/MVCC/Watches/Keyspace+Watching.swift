@@ -25,11 +25,7 @@ extension Keyspace {
         let key = request.key.isEmpty ? [0] : request.key
         let end = request.rangeEnd
         if let refusal = self.refusal(stream, request, key, end) {
-            return self.tell(stream, -1) { writer in
-                writer.bool(3, true)
-                writer.bool(4, true)
-                writer.string(6, refusal)
-            }
+            return self.refuseWatch(stream, because: refusal)
         }
         let isSynced = request.startRevision == 0 || request.startRevision > self.currentRevision
         let watcher = Watcher(
@@ -49,11 +45,35 @@ extension Keyspace {
         self.watches.add(watcher)
     }
 
+    /// Tells a stream that a watcher was not opened.
+    public func refuseWatch(_ stream: UInt64, because reason: String) {
+        self.tell(stream, -1) { writer in
+            writer.bool(3, true)
+            writer.bool(4, true)
+            writer.string(6, reason)
+        }
+    }
+
+    /// Closes every watcher for whose stream and keys there is a reason to.
+    public func cancelWatches(
+        _ reason: (_ stream: UInt64, _ key: [UInt8], _ rangeEnd: [UInt8]) -> String?
+    ) {
+        for slot in self.watches.watchers.indices {
+            guard let watcher = self.watches.watchers[slot],
+                let reason = reason(watcher.stream, watcher.key, watcher.end)
+            else { continue }
+            self.cancelWatch(watcher.stream, watcher.id, because: reason)
+        }
+    }
+
     /// Closes a watcher; an id that the stream does not have is passed over, as etcd does.
-    public func cancelWatch(_ stream: UInt64, _ id: Int64) {
+    public func cancelWatch(_ stream: UInt64, _ id: Int64, because reason: String = "") {
         guard let slot = self.watches.streams[stream]?.watchers[id] else { return }
         self.watches.remove(slot)
-        self.tell(stream, id) { $0.bool(4, true) }
+        self.tell(stream, id) { writer in
+            writer.bool(4, true)
+            writer.string(6, reason)
+        }
         self.payProgress(stream)
     }
 

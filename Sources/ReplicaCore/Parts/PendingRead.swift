@@ -1,3 +1,4 @@
+import Access
 import EtcdAPI
 
 /// A request that changes nothing and waits until it may be answered.
@@ -9,6 +10,9 @@ struct PendingRead {
         case barrier
         /// Judged by what all have agreed on so far; it may become a proposal then.
         case downgrade(DowngradeWish)
+        case accounts(AccountsRequest)
+        /// A write that its caller may not do as far as is known here, which may be behind a grant.
+        case doubted(InternalRaftRequest.Request)
         case keepAlive(Int64)
         case timeToLive(LeaseTimeToLiveRequest)
         /// The member's own wish to know whether it still leads.
@@ -22,6 +26,7 @@ struct PendingRead {
     /// The tick at which it came.
     var start: UInt64
     var kind: Kind
+    var caller = Caller.nobody
 
     var needsLeader: Bool {
         switch self.kind {

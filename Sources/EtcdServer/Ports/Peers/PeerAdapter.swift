@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import GRPCTransport
@@ -115,7 +116,9 @@ struct PeerAdapter {
             }
         }
         let bytes = ByteBuffer(bytes: asked.encode())
-        self.member.call(method, bytes, context, .other(outlet), isPeers: true)
+        // Who reaches the peer port could say the same in raft's words; etcd asks for a token here alone.
+        let caller = method === Method.promotion ? self.member.caller(context) : .member
+        self.member.call(method, bytes, context, .other(outlet), ofPeerFor: caller)
     }
 }
 

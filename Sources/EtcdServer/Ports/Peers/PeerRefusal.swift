@@ -26,7 +26,10 @@ enum PeerRefusal {
         case 412 where text.contains(EtcdError.learnerNotReady.message): return .learnerNotReady
         case 412 where text.contains("can only promote a learner member"): return .memberNotLearner
         case 500:
-            let told = [EtcdError.memberNotEnoughStarted, .unhealthy, .tooManyRequests, .noSpace]
+            let told = [
+                EtcdError.memberNotEnoughStarted, .unhealthy, .tooManyRequests, .noSpace,
+                .userEmpty, .permissionDenied, .invalidAuthToken,
+            ]
             return told.first { text.contains($0.message) }
         default: return nil
         }

@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import GRPCTransport
@@ -95,7 +96,8 @@ final class Candidacy {
 
     private func awaitEnd(of key: [UInt8], behind revision: Int64) {
         let request = WatchCreateRequest(key: key, startRevision: revision + 1, filters: [.noPut])
-        self.watch = OwnWatch(self.member, request) { result in
+        // Nothing of what it hears reaches the client, whose rights the next look needs.
+        self.watch = OwnWatch(self.member, request, by: .member) { result in
             switch result {
             // A watch that compaction has overtaken may have missed the end.
             case .success(let told): if told.canceled || !told.events.isEmpty { self.look() }
@@ -108,7 +110,7 @@ final class Candidacy {
         _ request: ReplicaRequest,
         _ body: @escaping (Answer) -> Void
     ) {
-        self.member.askAsClient(request, failed: self.fail, body)
+        self.member.askAsClient(request, by: self.call.caller, failed: self.fail, body)
     }
 
     // The end.
@@ -142,9 +144,11 @@ final class Candidacy {
 
     private func leave() {
         if self.ownsLease {
-            self.member.ask(.leaseRevoke(LeaseRevokeRequest(id: self.place.lease))) { _ in }
+            self.member.ask(.leaseRevoke(LeaseRevokeRequest(id: self.place.lease)), by: .member) {
+                _ in
+            }
         } else if self.place.rev != 0 {
-            self.member.ask(.txn(self.line.leaving(self.place))) { _ in }
+            self.member.ask(.txn(self.line.leaving(self.place)), by: .member) { _ in }
         }
     }
 }

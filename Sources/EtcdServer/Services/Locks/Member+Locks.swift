@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import GRPCTransport
@@ -48,16 +49,17 @@ extension Member {
         _ call: Call,
         _ body: @escaping (Answer) -> Void
     ) {
-        self.askAsClient(request, failed: { self.refuse(call, $0) }, body)
+        self.askAsClient(request, by: call.caller, failed: { self.refuse(call, $0) }, body)
     }
 
     /// Asks the core on behalf of one of these services, whose errors have the store's words and no code.
     func askAsClient<Answer: WireMessage>(
         _ request: ReplicaRequest,
+        by caller: Caller,
         failed: @escaping (GRPCError) -> Void,
         _ body: @escaping (Answer) -> Void
     ) {
-        self.ask(request) { outcome in
+        self.ask(request, by: caller) { outcome in
             switch outcome {
             case .message(let bytes):
                 guard let answer = try? Answer(decoding: bytes) else {
@@ -79,9 +81,5 @@ extension GRPCError {
     fileprivate static var nobodyElected: GRPCError { .unknown("election: no leader") }
     fileprivate static var leaderMissing: GRPCError {
         .unknown(#""leader" field must be provided"#)
-    }
-
-    fileprivate static func unknown(_ message: String) -> GRPCError {
-        GRPCError(code: .unknown, message: message)
     }
 }

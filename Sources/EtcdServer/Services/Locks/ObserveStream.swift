@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import GRPCTransport
@@ -30,9 +31,11 @@ final class ObserveStream: StreamHandler {
         }
     }
 
+    private var caller: Caller { self.member.caller(self.stream.context) }
+
     private func look(at line: Line) {
         self.watch?.cancel()
-        self.member.askAsClient(.range(line.first), failed: self.stream.fail) {
+        self.member.askAsClient(.range(line.first), by: self.caller, failed: self.stream.fail) {
             (answer: RangeResponse) in
             guard !self.isOver else { return }
             guard let leader = answer.kvs.first else {
@@ -79,7 +82,7 @@ final class ObserveStream: StreamHandler {
     ) {
         self.watch?.cancel()
         guard !self.isOver else { return }
-        self.watch = OwnWatch(self.member, request, for: self.stream) { result in
+        self.watch = OwnWatch(self.member, request, by: self.caller, for: self.stream) { result in
             switch result {
             case .success(let told): if told.canceled { self.look(at: line) } else { body(told) }
             case .failure(let error): self.stream.fail(error)

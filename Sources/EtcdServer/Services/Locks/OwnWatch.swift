@@ -1,3 +1,4 @@
+import Access
 import Basics
 import EtcdAPI
 import GRPCTransport
@@ -17,6 +18,7 @@ final class OwnWatch: StreamOutlet {
     init(
         _ member: Member,
         _ request: WatchCreateRequest,
+        by caller: Caller,
         for reader: (any StreamOutlet)? = nil,
         _ told: @escaping Told
     ) {
@@ -24,7 +26,7 @@ final class OwnWatch: StreamOutlet {
         self.reader = reader
         self.told = told
         self.stream = WatchStream(member, self)
-        self.stream?.take(WatchRequest(requestUnion: .createRequest(request)))
+        self.stream?.take(WatchRequest(requestUnion: .createRequest(request)), by: caller)
     }
 
     /// Nothing is told afterwards.

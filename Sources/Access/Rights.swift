@@ -1,0 +1,119 @@
+public import EtcdAPI
+
+/// What one principal may do while permissions are in force.
+///
+/// Every question throws what its client is told when the answer is no.
+public struct Rights {
+    private let principal: Principal
+    private let user: User?
+    private let isRoot: Bool
+    /// Whether users or roles changed since it was found out who this is.
+    private let isOutdated: Bool
+    private let reads: [KeySet]
+    private let writes: [KeySet]
+
+    public init(of principal: Principal, in accounts: Accounts) {
+        self.principal = principal
+        self.user = accounts.user(principal.name)
+        self.isRoot = self.user?.has(Accounts.root) ?? false
+        self.isOutdated = principal.revision < accounts.revision
+        let roles =
+            self.isRoot ? [] : self.user?.roles.compactMap { accounts.roles[Array($0.utf8)] }
+        self.reads = roles?.map(\.reads) ?? []
+        self.writes = roles?.map(\.writes) ?? []
+    }
+
+    /// Has said who it is; the name of a certificate need not be a user's.
+    public func beSomebody() throws(EtcdError) {
+        if self.principal.revision == 0 { throw .userEmpty }
+    }
+
+    public func beRoot() throws(EtcdError) {
+        if self.principal.name.isEmpty { throw .userEmpty }
+        if self.user == nil { throw .userNotFound }
+        if !self.isRoot { throw .permissionDenied }
+    }
+
+    public func read(_ key: [UInt8], _ rangeEnd: [UInt8] = []) throws(EtcdError) {
+        try self.use(self.reads, key, rangeEnd)
+    }
+
+    public func write(_ key: [UInt8], _ rangeEnd: [UInt8] = []) throws(EtcdError) {
+        try self.use(self.writes, key, rangeEnd)
+    }
+
+    /// Whoever is told of a lease's keys reads them; root need not have them listed.
+    public func read(attached keys: () -> [[UInt8]]) throws(EtcdError) {
+        guard !self.isRoot else { return }
+        for key in keys() { try self.read(key) }
+    }
+
+    /// Whoever prolongs, ends or shares a lease decides over the keys that hang on it.
+    public func write(attached keys: () -> [[UInt8]]) throws(EtcdError) {
+        guard !self.isRoot else { return }
+        for key in keys() { try self.write(key) }
+    }
+
+    private func use(_ sets: [KeySet], _ key: [UInt8], _ rangeEnd: [UInt8]) throws(EtcdError) {
+        try self.beSomebody()
+        if self.isOutdated { throw .authOldRevision }
+        guard self.isRoot || KeySet.cover(sets, key, rangeEnd) else { throw .permissionDenied }
+    }
+
+    // Whole requests.
+
+    /// What every member asks of an entry, and so must be what etcd's ask: they would come to other rows.
+    ///
+    /// Compactions, alarms and the like are asked about by the member that proposes them.
+    public func carryOut(
+        _ request: InternalRaftRequest.Request,
+        keysOf: (_ lease: Int64) -> [[UInt8]]
+    ) throws(EtcdError) {
+        // A transaction may name one lease in every put.
+        var leases: Set<Int64> = [0]
+        func share(_ lease: Int64) throws(EtcdError) {
+            if leases.insert(lease).inserted { try self.write(attached: { keysOf(lease) }) }
+        }
+        switch request {
+        case .range(let range): try self.carryOut(.requestRange(range), share)
+        case .put(let put): try self.carryOut(.requestPut(put), share)
+        case .deleteRange(let deletion): try self.carryOut(.requestDeleteRange(deletion), share)
+        case .txn(let txn): try self.carryOut(.requestTxn(txn), share)
+        case .leaseRevoke(let revocation): try share(revocation.id)
+        case .authUserGet(let asked) where self.user?.name == Array(asked.name.utf8): break
+        case .authRoleGet(let asked) where self.user?.has(asked.role) == true: break
+        case .authEnable, .authDisable, .authStatus, .authUserAdd, .authUserDelete, .authUserGet,
+            .authUserChangePassword, .authUserGrantRole, .authUserRevokeRole, .authUserList,
+            .authRoleList, .authRoleAdd, .authRoleDelete, .authRoleGet, .authRoleGrantPermission,
+            .authRoleRevokePermission:
+            try self.beRoot()
+        case .v2, .compaction, .leaseGrant, .alarm, .leaseCheckpoint, .authenticate,
+            .clusterVersionSet, .clusterMemberAttrSet, .downgradeInfoSet, .downgradeVersionTest:
+            break
+        }
+    }
+
+    /// A transaction needs the rights of both its branches, at any depth, and of what it compares.
+    private func carryOut(
+        _ operation: RequestOp.Request,
+        _ share: (Int64) throws(EtcdError) -> Void
+    ) throws(EtcdError) {
+        switch operation {
+        case .requestRange(let range): try self.read(range.key, range.rangeEnd)
+        case .requestPut(let put):
+            try self.write(put.key)
+            try share(put.lease)
+            if put.prevKV { try self.read(put.key) }
+        case .requestDeleteRange(let deletion):
+            try self.write(deletion.key, deletion.rangeEnd)
+            if deletion.prevKV { try self.read(deletion.key, deletion.rangeEnd) }
+        case .requestTxn(let txn):
+            for compared in txn.compare { try self.read(compared.key, compared.rangeEnd) }
+            for branch in [txn.success, txn.failure] {
+                for step in branch {
+                    if let request = step.request { try self.carryOut(request, share) }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,152 @@
+import Access
+import Basics
+import EtcdAPI
+import GRPCTransport
+import Platform
+import ReplicaCore
+
+/// What of the service Auth needs a clock, chance or time: who a caller says it is, logins and passwords.
+extension Member {
+    /// Asked anew for every message of a stream, since a signed token ends.
+    func caller(_ context: CallContext) -> Caller {
+        let metadata = context.metadata
+        // etcd's client has the first name, the gateway and peers the second.
+        let said =
+            metadata.isEmpty ? nil : metadata.first("token") ?? metadata.first("authorization")
+        guard let said else { return .nobody }
+        let token = String(said.trimmingPrefix("Bearer "))
+        guard self.signedTokens != nil else { return .token(token) }
+        return .signed(
+            token,
+            self.signedTokens?.principal(of: token, at: MonotonicClock.wallSeconds())
+        )
+    }
+
+    // Logins.
+
+    func authenticate(_ request: AuthenticateRequest, _ call: Call) {
+        self.ask(.readBarrier) { outcome in
+            if case .failed(let error) = outcome { return self.refuse(call, self.status(error)) }
+            guard self.core.accounts.isEnabled else {
+                return self.refuse(call, self.status(.authNotEnabled))
+            }
+            guard let user = self.core.accounts.user(request.name) else {
+                return self.refuseLogin(request.name, call)
+            }
+            guard user.options?.noPassword != true else {
+                let words = "auth: authentication failed, password was given for no password user"
+                return self.refuse(call, .unknown(words))
+            }
+            self.passwordWork.run(for: call, { Bcrypt.matches(request.password, user.password) }) {
+                guard let isRight = $0 else {
+                    return self.refuse(call, self.status(.tooManyRequests))
+                }
+                guard isRight else { return self.refuseLogin(request.name, call) }
+                self.logIn(request.name, user.password, call)
+            }
+        }
+    }
+
+    private func logIn(_ name: String, _ hash: [UInt8], _ call: Call) {
+        func answer(_ token: String) {
+            // The password may have been changed while it was looked at, and that ends logins by the old one.
+            guard self.core.accounts.user(name)?.password == hash else {
+                return self.refuseLogin(name, call)
+            }
+            self.reply(to: call, with: AuthenticateResponse(header: self.header, token: token))
+        }
+        switch self.configuration.logins.tokens {
+        case .none: self.refuse(call, self.status(.authFailed))
+        case .signed:
+            let principal = Principal(name: name, revision: self.core.accounts.revision)
+            guard
+                let token = self.signedTokens?.token(
+                    for: principal,
+                    at: MonotonicClock.wallSeconds()
+                )
+            else {
+                return self.refuse(
+                    call,
+                    .unknown("auth: token signing attempted with verify-only key")
+                )
+            }
+            answer(token)
+        case .simple:
+            self.ask(.login(InternalAuthenticateRequest(name: name, simpleToken: Self.secret()))) {
+                do throws(GRPCError) {
+                    let login: AuthenticateResponse = try self.message(of: $0)
+                    answer(login.token)
+                } catch {
+                    self.refuse(call, error)
+                }
+            }
+        }
+    }
+
+    private func refuseLogin(_ name: String, _ call: Call) {
+        // A name that is nobody's is often a password in the wrong field.
+        let user = self.core.accounts.user(name) == nil ? "(unknown)" : name
+        self.logger.warn(
+            "invalid authentication was requested",
+            .text("user", user),
+            .text("remote", call.way.peer)
+        )
+        self.refuse(call, self.status(.authFailed))
+    }
+
+    /// Sixteen letters, as etcd's: 91 bits.
+    private static func secret() -> String {
+        var letters: [UInt8] = []
+        while letters.count < 16 {
+            letters += Entropy.bytes(128).filter { 65...90 ~= $0 || 97...122 ~= $0 }
+        }
+        return String(decoding: letters.prefix(16), as: UTF8.self)
+    }
+
+    // Passwords.
+
+    func addUser(_ request: AuthUserAddRequest, _ call: Call) {
+        var request = request
+        guard request.options?.noPassword != true else {
+            (request.password, request.hashedPassword) = ("", "")
+            return self.ask(.accounts(.authUserAdd(request)), for: call)
+        }
+        self.hash(request.password, call) { hash in
+            (request.password, request.hashedPassword) = (Self.secret(), hash)
+            self.ask(.accounts(.authUserAdd(request)), for: call)
+        }
+    }
+
+    func changePassword(_ request: AuthUserChangePasswordRequest, _ call: Call) {
+        func change(to hash: String) {
+            let change = AuthUserChangePasswordRequest(
+                name: request.name,
+                password: hash.isEmpty ? "" : Self.secret(),
+                hashedPassword: hash
+            )
+            self.ask(.accounts(.authUserChangePassword(change)), for: call)
+        }
+        guard !request.password.isEmpty else { return change(to: request.hashedPassword) }
+        self.hash(request.password, call, change)
+    }
+
+    /// Makes a password what the log takes.
+    ///
+    /// Beside the hash its entry gets a password that nobody knows: a member of etcd 3.4 that applies it later
+    /// reads that one alone, and would let in whoever gives the empty one.
+    private func hash(_ password: String, _ call: Call, _ body: @escaping (String) -> Void) {
+        guard password.utf8.count <= Bcrypt.passwordBytesMax else {
+            return self.refuse(call, .unknown("bcrypt: password length exceeds 72 bytes"))
+        }
+        let cost = self.configuration.logins.bcryptCost
+        self.passwordWork.run(for: call, { Bcrypt.hash(password, cost: cost) }) { result in
+            guard let result else { return self.refuse(call, self.status(.tooManyRequests)) }
+            guard let hash = result else {
+                return self.refuse(call, .unknown("bcrypt: password has a zero byte"))
+            }
+            var text: [UInt8] = []
+            Base64.append(hash.span, to: &text)
+            body(String(decoding: text, as: UTF8.self))
+        }
+    }
+}

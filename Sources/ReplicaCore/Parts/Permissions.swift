@@ -1,0 +1,47 @@
+import Access
+import Basics
+import MVCC
+
+/// Who may do what at this member.
+struct Permissions {
+    var accounts: Accounts
+    var tokens: SimpleTokens
+    /// Whose each stream of watches is; one that is missing is nobody's.
+    var watching: [UInt64: String] = [:]
+
+    /// Who a caller is, as far as this member knows; nil for a token that is nobody's.
+    mutating func principal(_ caller: Caller, at now: UInt64) -> Principal? {
+        let name: String?
+        switch caller {
+        case .nobody: return Principal()
+        case .signed(_, let principal): return principal
+        case .member: name = Accounts.root
+        case .token(let token): name = self.tokens.use(token, at: now)
+        case .certificate(let commonName): name = commonName
+        }
+        return name.map { Principal(name: $0, revision: self.accounts.revision) }
+    }
+}
+
+extension Accounts {
+    init<Store: Backend>(rows store: borrowing Store) throws(ClusterError) {
+        self.init()
+        for table in Row.Table.allCases {
+            for (key, value) in ClusterRows.all(table.bucket, of: store) {
+                do throws(WireError) { try self.load(Row(table, key, value)) } catch {
+                    throw ClusterError("the row of a user or a role is damaged: \(error)")
+                }
+            }
+        }
+    }
+}
+
+extension Accounts.Row.Table {
+    var bucket: Bucket {
+        switch self {
+        case .settings: .auth
+        case .users: .authUsers
+        case .roles: .authRoles
+        }
+    }
+}
