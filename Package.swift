@@ -58,7 +58,7 @@ let package = Package(
     products: [
         .executable(name: "tern", targets: ["tern"]),
         .executable(name: "ternd", targets: ["ternd"]),
-        .library(name: "EtcdClient", targets: ["EtcdClient", "EtcdAPI"]),
+        .library(name: "EtcdClient", targets: ["EtcdClient", "EtcdAPI", "TLS"]),
     ],
     traits: [
         .trait(
@@ -149,10 +149,11 @@ let package = Package(
         // Edges: the only targets that touch the operating system or the network.
         edge("Platform", ["Basics", "CCrypt", "CGcrypt", "CPlatform", "CSystemd"]),
         edge("Backends", ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage"]),
+        edge("TLS", ["COpenSSL"] + nio),
         edge("Listening", ["Basics", nioHTTP] + nio),
-        edge("PeerTransport", ["Basics", "Listening", "Raft", nioHTTP] + nio),
-        edge("GRPCTransport", ["Basics", "CNGHTTP2"] + nio),
-        edge("EtcdClient", ["Basics", "EtcdAPI", "GRPCTransport"] + nio),
+        edge("PeerTransport", ["Basics", "Listening", "Raft", "TLS", nioHTTP] + nio),
+        edge("GRPCTransport", ["Basics", "CNGHTTP2", "TLS"] + nio),
+        edge("EtcdClient", ["Basics", "EtcdAPI", "GRPCTransport", "TLS"] + nio),
         edge("Clusters", ["Basics", "EtcdAPI", "EtcdClient", "Faults", "Platform", yams] + nio),
         edge("Chaos", ["Basics", "Clusters", "Faults", "Platform"] + nio),
         edge(
@@ -160,7 +161,7 @@ let package = Package(
             [
                 "Access", "Backends", "Basics", "COpenSSL", "CResolver", "EtcdAPI", "EtcdClient",
                 "GRPCTransport", "Listening", "MVCC", "PeerTransport", "Platform", "Raft",
-                "ReplicaCore", "Storage", nioHTTP, yams,
+                "ReplicaCore", "Storage", "TLS", nioHTTP, yams,
             ] + nio
         ),
         edge("Reports", ["Basics", "Checkers", "Faults", "Histories", "Verdicts"]),
@@ -305,7 +306,7 @@ let package = Package(
             "EtcdServerTests",
             [
                 "Backends", "Basics", "EtcdAPI", "EtcdClient", "EtcdServer", "GRPCTransport",
-                "Platform", "Raft", "ReplicaCore", "Storage",
+                "Platform", "Raft", "ReplicaCore", "Storage", "TLS",
             ] + nio
         ),
         tests("ClustersTests", ["Basics", "Clusters", "Platform"]),

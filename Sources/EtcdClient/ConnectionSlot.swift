@@ -1,6 +1,7 @@
 import GRPCTransport
 import NIOCore
 import Synchronization
+import TLS
 
 /// The one connection that a client keeps to an endpoint, opened when a call needs it.
 ///
@@ -31,6 +32,8 @@ final class ConnectionSlot: Sendable {
     init(endpoint: Endpoint, group: any EventLoopGroup, options: GRPCClientOptions) {
         self.endpoint = endpoint
         self.group = group
+        var options = options
+        if endpoint.isSecure, options.tls == nil { options.tls = .anonymous }
         self.options = options
     }
 

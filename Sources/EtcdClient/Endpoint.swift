@@ -8,6 +8,8 @@ public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
     public var port: Int
     /// The file of a Unix socket; nil for a TCP port.
     public var path: String?
+    /// Whether it is known to speak TLS.
+    public var isSecure = false
 
     /// Makes an endpoint of its parts.
     public init(host: String, port: Int) {
@@ -15,28 +17,31 @@ public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
         self.port = port
     }
 
-    /// Reads `http://host:port`, `host:port` or `unix://path`; the port is 2379 when there is none.
+    /// Reads `http://host:port`, `host:port` or `unix://path`, or the same with `https` and `unixs`;
+    /// the port is 2379 when there is none.
     ///
     /// - Throws: `EndpointError`, which says what is wrong with the text.
     public init(parsing text: String) throws(EndpointError) {
         do throws(MemberURL.Flaw) {
             let whole = text.contains("://") ? text : "http://\(text)"
             let url = try MemberURL(parsing: whole, defaultPort: 2379)
-            guard !url.isSecure else { throw .scheme }
             guard url.isUnix || url.isBare && !url.host.isEmpty else { throw .more }
             guard url.isUnix || url.port > 0 else { throw .port }
+            self.isSecure = url.isSecure
             self.host = url.host
             self.port = url.port
             self.path = url.isUnix ? url.path : nil
         } catch {
-            let problem = error == .scheme ? "only http:// and unix:// are supported" : "\(error)"
+            let schemes = "only http://, https://, unix:// and unixs:// are supported"
+            let problem = error == .scheme ? schemes : "\(error)"
             throw EndpointError(text: text, problem: problem)
         }
     }
 
-    /// `http://host:port` or `unix://path`.
+    /// As `init(parsing:)` reads it.
     public var description: String {
-        self.path.map { "unix://\($0)" } ?? MemberURL(.http, self.host, self.port).text
+        self.path.map { "\(self.isSecure ? "unixs" : "unix")://\($0)" }
+            ?? MemberURL(self.isSecure ? .https : .http, self.host, self.port).text
     }
 }
 

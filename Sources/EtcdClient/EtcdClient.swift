@@ -212,6 +212,7 @@ extension EtcdClientOptions {
         var transport = GRPCClientOptions()
         transport.connectTimeout = TimeAmount(self.connectTimeout)
         transport.localAddress = self.localAddress
+        transport.tls = self.tls
         transport.keepaliveInterval = self.keepaliveInterval
         if let timeout = self.keepaliveTimeout { transport.keepaliveTimeout = timeout }
         if let bytes = self.maxReceiveBytes { transport.maxReceiveBytes = bytes }

@@ -1,4 +1,5 @@
 public import NIOCore
+public import TLS
 
 /// How a client behaves.
 public struct EtcdClientOptions: Sendable {
@@ -30,6 +31,12 @@ public struct EtcdClientOptions: Sendable {
 
     /// The token of a user who has authenticated; nil for none.
     public var token: String?
+
+    /// How the client proves itself and whom it trusts; with it, every endpoint is spoken to by TLS.
+    ///
+    /// Without it only `https` and `unixs` endpoints are, with no certificate of the client's and the
+    /// system's authorities.
+    public var tls: TLSContext?
 
     /// The largest response accepted, in bytes; nil for what the transport accepts.
     public var maxReceiveBytes: Int?

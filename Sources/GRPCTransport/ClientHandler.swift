@@ -37,7 +37,8 @@ final class ClientHandler: HTTP2Handler {
         self.draining = draining
         self.requestHeaders = RequestHeaders(
             authority: options.authority ?? endpoint,
-            userAgent: options.userAgent
+            userAgent: options.userAgent,
+            isSecure: options.tls != nil
         )
         super.init(
             loop: loop,

@@ -1,4 +1,5 @@
 public import NIOCore
+public import TLS
 
 public struct GRPCClientOptions: Sendable {
     /// The largest message accepted, in bytes; a larger one ends its call with ResourceExhausted.
@@ -29,6 +30,9 @@ public struct GRPCClientOptions: Sendable {
 
     /// The `:authority` of requests; nil means "host:port".
     public var authority: String?
+
+    /// How this end proves itself and whom it trusts; nil for plain text.
+    public var tls: TLSContext?
 
     public var userAgent = "tern"
 

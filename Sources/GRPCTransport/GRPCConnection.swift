@@ -2,6 +2,7 @@ import Basics
 public import NIOCore
 import NIOPosix
 import Synchronization
+import TLS
 
 /// One connection to a gRPC server; it never reconnects by itself.
 ///
@@ -51,7 +52,7 @@ public final class GRPCConnection: Sendable {
         group: any EventLoopGroup,
         options: GRPCClientOptions = GRPCClientOptions()
     ) async throws(GRPCError) -> GRPCConnection {
-        try await Self.connect(MemberURL.authority(host, port), group, options) {
+        try await Self.connect(MemberURL.authority(host, port), host, group, options) {
             $0.connect(host: host, port: port)
         }
     }
@@ -65,7 +66,7 @@ public final class GRPCConnection: Sendable {
         var options = options
         options.authority = options.authority ?? "localhost"
         options.localAddress = nil
-        return try await Self.connect(path, group, options) {
+        return try await Self.connect(path, TLSHandler.host(ofSocket: path), group, options) {
             $0.connect(unixDomainSocketPath: path)
         }
     }
@@ -74,12 +75,13 @@ public final class GRPCConnection: Sendable {
 
     private static func connect(
         _ endpoint: String,
+        _ host: String,
         _ group: any EventLoopGroup,
         _ options: GRPCClientOptions,
         _ dial: Dial
     ) async throws(GRPCError) -> GRPCConnection {
         do {
-            return try await Self.open(dial, endpoint, group.next(), options)
+            return try await Self.open(dial, endpoint, host, group.next(), options)
         } catch {
             throw GRPCError(
                 code: .unavailable,
@@ -92,6 +94,7 @@ public final class GRPCConnection: Sendable {
     private static func open(
         _ dial: Dial,
         _ endpoint: String,
+        _ host: String,
         _ loop: any EventLoop,
         _ options: GRPCClientOptions
     ) async throws -> GRPCConnection {
@@ -101,6 +104,11 @@ public final class GRPCConnection: Sendable {
         let giveUpAt = NIODeadline.now() + options.connectTimeout
         let bootstrap = try Self.bootstrap(loop, options).channelInitializer { channel in
             channel.eventLoop.makeCompletedFuture {
+                if let tls = options.tls {
+                    try channel.pipeline.syncOperations.addHandler(
+                        TLSHandler(dialling: host, tls, protocols: ["h2"])
+                    )
+                }
                 let handler = ClientHandler(
                     loop: loop,
                     endpoint: endpoint,

@@ -52,8 +52,17 @@ public struct GRPCCallContext: Sendable {
     public let deadline: NIODeadline?
     /// The caller's address, "ip:port".
     public let peer: String
+    /// The common name of the caller's certificate, if it has shown one that was verified and has one.
+    public let commonName: String?
 
-    package init(path: String, metadata: GRPCMetadata, deadline: NIODeadline?, peer: String) {
+    package init(
+        path: String,
+        metadata: GRPCMetadata,
+        deadline: NIODeadline?,
+        peer: String,
+        commonName: String? = nil
+    ) {
+        self.commonName = commonName
         self.path = path
         self.metadata = metadata
         self.deadline = deadline

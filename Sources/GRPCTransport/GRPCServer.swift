@@ -1,6 +1,7 @@
 public import NIOCore
 import NIOPosix
 import Synchronization
+import TLS
 
 /// What a server serves, on whatever connections it is handed.
 ///
@@ -20,7 +21,8 @@ public final class GRPCService: Sendable {
 
     /// Serves a connection from here on; for the channel's event loop only.
     ///
-    /// Whoever has read from the channel already passes those bytes on afterwards.
+    /// Whoever has read from the channel already passes those bytes on afterwards. A handshake of
+    /// TLS must be over.
     public func attach(to channel: any Channel) throws {
         let connections = self.connections
         let id = connections.nextID()
@@ -29,6 +31,7 @@ public final class GRPCService: Sendable {
             options: self.options,
             table: self.table,
             peer: channel.remoteAddress.map(Self.text) ?? "",
+            commonName: TLSHandler.of(channel)?.commonName,
             ended: { connections.remove(id) }
         )
         connections.add(id, NIOLoopBound(handler, eventLoop: channel.eventLoop), channel)

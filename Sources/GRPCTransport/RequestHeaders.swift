@@ -81,7 +81,7 @@ final class RequestHeaders {
     )
     private static let values = (
         post: StaticBytes("POST"), http: StaticBytes("http"), trailers: StaticBytes("trailers"),
-        grpc: StaticBytes("application/grpc")
+        grpc: StaticBytes("application/grpc"), https: StaticBytes("https")
     )
     private static let pathIndex = 2
     private static let timeoutIndex = 7
@@ -91,7 +91,7 @@ final class RequestHeaders {
     private let fields: UnsafeMutableBufferPointer<nghttp2_nv>
     private let timeoutText: UnsafeMutablePointer<UInt8>
 
-    init(authority: String, userAgent: String) {
+    init(authority: String, userAgent: String, isSecure: Bool) {
         self.authority = StaticBytes(authority)
         self.userAgent = StaticBytes(userAgent)
         self.timeoutText = .allocate(capacity: 16)
@@ -100,7 +100,7 @@ final class RequestHeaders {
         let values = Self.values
         let all = [
             HeaderField.fixed(names.method, values.post),
-            HeaderField.fixed(names.scheme, values.http),
+            HeaderField.fixed(names.scheme, isSecure ? values.https : values.http),
             HeaderField.fixed(names.path, values.http),
             HeaderField.fixed(names.authority, self.authority),
             HeaderField.fixed(names.te, values.trailers),

@@ -80,7 +80,8 @@ extension ServerHandler {
             path: call.method.map { self.table.methods[$0].path } ?? call.unknownPath,
             metadata: call.metadata,
             deadline: call.deadline,
-            peer: self.peer
+            peer: self.peer,
+            commonName: self.commonName
         )
     }
 

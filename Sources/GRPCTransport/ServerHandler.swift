@@ -6,6 +6,7 @@ final class ServerHandler: HTTP2Handler {
     let options: GRPCServerOptions
     let table: MethodTable
     let peer: String
+    let commonName: String?
 
     private let ended: @Sendable () -> Void
 
@@ -40,11 +41,13 @@ final class ServerHandler: HTTP2Handler {
         options: GRPCServerOptions,
         table: MethodTable,
         peer: String,
+        commonName: String?,
         ended: @escaping @Sendable () -> Void
     ) {
         self.options = options
         self.table = table
         self.peer = peer
+        self.commonName = commonName
         self.ended = ended
         super.init(
             loop: loop,

@@ -2,16 +2,22 @@ import Basics
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import TLS
 
-/// What stands in the pipelines of peer connections: the one place where TLS will go in front.
+/// What stands in the pipelines of peer connections.
 enum PeerChannels {
     /// What is read at once: little from a quiet peer, much of a snapshot or a long append.
     static var receiveBuffers: AdaptiveRecvByteBufferAllocator {
         AdaptiveRecvByteBufferAllocator(minimum: 1024, initial: 4096, maximum: 256 << 10)
     }
 
-    static func accept(_ channel: any Channel, for transport: PeerTransport) throws {
+    static func accept(
+        _ channel: any Channel,
+        tls: TLSContext?,
+        for transport: PeerTransport
+    ) throws {
         let pipeline = channel.pipeline.syncOperations
+        if let tls { try pipeline.addHandler(TLSHandler(serving: tls, protocols: ["http/1.1"])) }
         let encoder = HTTPResponseEncoder()
         let handler = PeerServerHandler(transport: transport)
         try pipeline.addHandlers(
@@ -26,21 +32,18 @@ enum PeerChannels {
     ///
     /// - Parameters:
     ///   - url: Whom.
+    ///   - tls: For a URL that asks for TLS; nil shows no certificate and trusts the system's authorities.
     ///   - timeout: How long it may take.
     ///   - loop: The loop, which must be the current one.
     ///   - handler: What speaks HTTP.
     /// - Returns: The connection, or what the system said.
     static func connect(
         _ url: MemberURL,
+        tls: TLSContext?,
         timeout: TimeAmount,
         on loop: any EventLoop,
         handler: some ChannelInboundHandler
     ) -> EventLoopFuture<any Channel> {
-        guard !url.isSecure else {
-            return loop.makeFailedFuture(
-                PeerTransportError(operation: "dialling \(url)", reason: "TLS is not supported yet")
-            )
-        }
         let bound = NIOLoopBound(handler, eventLoop: loop)
         let bootstrap = ClientBootstrap(group: loop)
             .connectTimeout(timeout)
@@ -48,6 +51,12 @@ enum PeerChannels {
             .channelOption(.recvAllocator, value: Self.receiveBuffers)
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
+                    if url.isSecure {
+                        let host = url.isUnix ? TLSHandler.host(ofSocket: url.path) : url.host
+                        try channel.pipeline.syncOperations.addHandler(
+                            TLSHandler(dialling: host, tls ?? .anonymous, protocols: ["http/1.1"])
+                        )
+                    }
                     try channel.pipeline.syncOperations.addHandlers(
                         HTTPRequestEncoder(),
                         ByteToMessageHandler(

@@ -2,6 +2,7 @@ package import Basics
 package import Listening
 package import NIOCore
 import NIOHTTP1
+package import TLS
 
 /// Single requests to a peer URL, for a member that joins or forwards to the leader.
 ///
@@ -17,6 +18,7 @@ package enum PeerHTTP {
     ///   - url: Whom.
     ///   - path: Path and query.
     ///   - body: What the question is about; etcd asks for hashes so.
+    ///   - tls: For a URL that asks for TLS.
     ///   - timeout: How long it may take altogether.
     ///   - loop: The loop that carries the connection.
     /// - Returns: The answer, whatever its status, or `PeerTransportError`.
@@ -24,11 +26,12 @@ package enum PeerHTTP {
         _ url: MemberURL,
         path: String,
         body: [UInt8] = [],
+        tls: TLSContext? = nil,
         timeout: TimeAmount,
         on loop: any EventLoop
     ) -> EventLoopFuture<HTTPResponse> {
         let head = HTTPRequestHead(version: .http1_1, method: .GET, uri: path)
-        return self.ask(url, head, body: body, timeout, loop)
+        return self.ask(url, head, body: body, tls, timeout, loop)
     }
 
     /// Posts a body.
@@ -39,6 +42,7 @@ package enum PeerHTTP {
     ///   - body: What.
     ///   - contentType: What kind of body that is.
     ///   - headers: Further headers, such as `Authorization`.
+    ///   - tls: For a URL that asks for TLS.
     ///   - timeout: How long it may take altogether.
     ///   - loop: The loop that carries the connection.
     /// - Returns: The answer, whatever its status, or `PeerTransportError`.
@@ -48,13 +52,14 @@ package enum PeerHTTP {
         body: [UInt8],
         contentType: String = "application/protobuf",
         headers: [(name: String, value: String)] = [],
+        tls: TLSContext? = nil,
         timeout: TimeAmount,
         on loop: any EventLoop
     ) -> EventLoopFuture<HTTPResponse> {
         var head = HTTPRequestHead(version: .http1_1, method: .POST, uri: path)
         head.headers.add(name: "Content-Type", value: contentType)
         for (name, value) in headers { head.headers.add(name: name, value: value) }
-        return self.ask(url, head, body: body, timeout, loop)
+        return self.ask(url, head, body: body, tls, timeout, loop)
     }
 
     /// Puts the fields of a form, as the v2 API takes a key's value.
@@ -67,7 +72,7 @@ package enum PeerHTTP {
     ) -> EventLoopFuture<HTTPResponse> {
         var head = HTTPRequestHead(version: .http1_1, method: .PUT, uri: path)
         head.headers.add(name: "Content-Type", value: "application/x-www-form-urlencoded")
-        return self.ask(url, head, body: Array(form.utf8), timeout, loop)
+        return self.ask(url, head, body: Array(form.utf8), nil, timeout, loop)
     }
 
     /// Asks one URL after the other until one answers, with whatever status.
@@ -97,6 +102,7 @@ package enum PeerHTTP {
         _ url: MemberURL,
         _ head: HTTPRequestHead,
         body: [UInt8],
+        _ tls: TLSContext?,
         _ timeout: TimeAmount,
         _ loop: any EventLoop
     ) -> EventLoopFuture<HTTPResponse> {
@@ -109,7 +115,7 @@ package enum PeerHTTP {
             let promise = loop.makePromise(of: HTTPResponse.self)
             let exchange = HTTPExchange(operation: operation, bodyBytesMax: Self.bodyBytesMax)
             let deadline = NIODeadline.now() + timeout
-            PeerChannels.connect(url, timeout: timeout, on: loop, handler: exchange)
+            PeerChannels.connect(url, tls: tls, timeout: timeout, on: loop, handler: exchange)
                 .assumeIsolated()
                 .whenComplete { result in
                     switch result {

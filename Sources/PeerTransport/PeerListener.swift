@@ -2,6 +2,7 @@ package import Basics
 import Listening
 package import NIOCore
 import NIOPosix
+package import TLS
 
 /// The sockets on which a member waits for its peers.
 ///
@@ -22,14 +23,16 @@ package final class PeerListener: Sendable {
     ///
     /// - Parameters:
     ///   - urls: Where to listen; port 0 lets the system choose.
+    ///   - tls: For the URLs that ask for TLS.
     ///   - loop: The loop that serves the connections; the transport's.
     /// - Returns: The listener, or `PeerTransportError` with the URL and the system's reason.
     package static func bind(
         _ urls: [MemberURL],
+        tls: TLSContext? = nil,
         on loop: any EventLoop
     ) -> EventLoopFuture<PeerListener> {
         let server = NIOLoopBoundBox<PeerTransport?>.makeBoxSendingValue(nil, eventLoop: loop)
-        let bound = urls.map { Self.bind($0, loop, server) }
+        let bound = urls.map { Self.bind($0, $0.isSecure ? tls : nil, loop, server) }
         return EventLoopFuture.whenAllComplete(bound, on: loop).flatMapThrowing { results in
             let channels = results.compactMap { try? $0.get() }
             for case .failure(let error) in results {
@@ -69,11 +72,12 @@ package final class PeerListener: Sendable {
 
     private static func bind(
         _ url: MemberURL,
+        _ tls: TLSContext?,
         _ loop: any EventLoop,
         _ server: NIOLoopBoundBox<PeerTransport?>
     ) -> EventLoopFuture<any Channel> {
-        guard !url.isSecure else {
-            let reason = "TLS is not supported yet"
+        guard !url.isSecure || tls?.settings.pair != nil else {
+            let reason = "TLS needs a certificate"
             return loop.makeFailedFuture(
                 PeerTransportError(operation: "listening on \(url)", reason: reason)
             )
@@ -87,7 +91,7 @@ package final class PeerListener: Sendable {
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     guard let transport = server.value else { throw ChannelError.alreadyClosed }
-                    try PeerChannels.accept(channel, for: transport)
+                    try PeerChannels.accept(channel, tls: tls, for: transport)
                 }
             }
         return bootstrap.bind(listeningOn: url).flatMapErrorThrowing { error in

@@ -1,5 +1,6 @@
 package import Basics
 package import NIOCore
+package import TLS
 
 package struct PeerOptions: Sendable {
     package var localID: UInt64
@@ -12,6 +13,8 @@ package struct PeerOptions: Sendable {
     /// Where the others reach this member, told in every request, so that a member that does not
     /// know this one yet can answer it.
     package var advertisedURLs: [MemberURL]
+    /// How this member proves itself to peers with https URLs, and which of them it trusts.
+    package var tls: TLSContext?
     /// How long a connection may take to come about; etcd: a second and an election timeout.
     package var dialTimeout: TimeAmount = .seconds(2)
     /// After how long without a byte a stream counts as broken.

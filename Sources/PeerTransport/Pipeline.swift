@@ -127,6 +127,7 @@ final class Pipeline {
         PeerChannels
             .connect(
                 url,
+                tls: self.transport.options.tls,
                 timeout: self.transport.options.dialTimeout,
                 on: self.transport.loop,
                 handler: exchange

@@ -44,6 +44,7 @@ final class SnapshotSender {
         PeerChannels
             .connect(
                 url,
+                tls: self.options.tls,
                 timeout: self.options.dialTimeout,
                 on: self.link.transport.loop,
                 handler: self.exchange

@@ -73,6 +73,7 @@ final class StreamReader {
         PeerChannels
             .connect(
                 url,
+                tls: self.options.tls,
                 timeout: self.options.dialTimeout,
                 on: self.link.transport.loop,
                 handler: handler

@@ -119,7 +119,8 @@ final class StreamWriter {
     private func makesProgress() -> Bool {
         let queued = self.queuedBytes
         let left = self.writtenBytes - queued
-        self.stuckBeats = queued > 0 && left == self.leftBytes ? self.stuckBeats + 1 : 0
+        // What TLS adds to each write is queued too, so that a stuck stream seems to go backwards.
+        self.stuckBeats = queued > 0 && left <= self.leftBytes ? self.stuckBeats + 1 : 0
         self.leftBytes = left
         let options = self.link.transport.options
         return options.beat * self.stuckBeats < options.writeTimeout

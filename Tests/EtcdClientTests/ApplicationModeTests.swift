@@ -94,7 +94,7 @@ struct EndpointTests {
     }
 
     @Test(arguments: [
-        "https://n1:2379", "unixs://x", "", "http://", "n1:0", "n1:65536", "n1:x", "a:b:c", "[::1",
+        "ftp://n1:2379", "unixs://", "", "http://", "n1:0", "n1:65536", "n1:x", "a:b:c", "[::1",
         "http://n1:1/path", "[::1]5", ":2379", "unix://",
     ])
     func `that are wrong are refused with a sentence that quotes them`(text: String) {

@@ -150,9 +150,8 @@ private func read(
                 + #""discovery", "discovery-endpoints" or "discovery-srv""#
         ),
         (
-            ["--discovery-token=t", "--discovery-endpoints=https://a:1"],
-            #"--discovery-endpoints has the endpoint "https://a:1": only http:// and unix:// are "#
-                + "supported"
+            ["--discovery-token=t", "--discovery-endpoints=https://a:1", "--discovery-key=k"],
+            "--discovery-cert and --discovery-key must both be present or both absent"
         ),
         (
             ["--discovery-token=t", "--discovery-endpoints=a:1", "--discovery-user=u"],
@@ -160,19 +159,20 @@ private func read(
         ),
         (["--discovery=a:1/t"], "--discovery has a:1/t; write http://HOST:PORT/PATH"),
         (
-            ["--discovery=https://a/t"],
-            "--discovery has https://a/t, but ternd cannot speak TLS yet"
+            ["--cipher-suites=TLS_RSA_WITH_NULL_SHA"],
+            #"unexpected TLS cipher suite "TLS_RSA_WITH_NULL_SHA""#
         ),
         (["--logger=capnslog"], #"unknown logger option "capnslog""#),
         (["--log-level=loud"], #"unrecognized level: "loud""#),
         (["--log-outputs=default,stderr"], #"multi logoutput for "default" is not supported yet"#),
         (
             ["--cert-file=a.pem"],
-            "--cert-file is set, but ternd cannot do this yet; start without it or use etcd"
+            "--cert-file and --key-file must both be present or both absent"
         ),
         (
             ["--listen-peer-urls=https://127.0.0.1:1"],
-            "--listen-peer-urls has https://127.0.0.1:1, but ternd cannot serve TLS yet"
+            "TLS key/cert (--peer-cert-file, --peer-key-file) must be provided for peer url"
+                + " https://127.0.0.1:1 with HTTPS scheme"
         ),
     ])
     func `what cannot be started is refused with status 1`(arguments: [String], sentence: String) {

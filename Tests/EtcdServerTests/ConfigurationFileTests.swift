@@ -95,11 +95,11 @@ private func configuration(
         ("- a", "FILE must be a mapping of flags' names to values"),
         (
             "client-transport-security:\n  cert-file: /a",
-            "--cert-file is set, but ternd cannot do this yet; start without it or use etcd"
+            "--cert-file and --key-file must both be present or both absent"
         ),
         (
-            "peer-transport-security:\n  auto-tls: true",
-            "--peer-auto-tls is set, but ternd cannot do this yet; start without it or use etcd"
+            "peer-transport-security:\n  allowed-cn: a\n  allowed-hostname: b",
+            "--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive"
         ),
     ])
     func `what a file may not say is refused with its line`(text: String, sentence: String) throws {

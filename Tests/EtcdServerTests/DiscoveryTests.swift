@@ -172,7 +172,8 @@ import Testing
                 ]
         }
         for (number, colour, sentence) in [
-            (9, "blue", "cannot find local etcd member"), (2, "red", "names members with TLS"),
+            (9, "blue", "cannot find local etcd member"),
+            (2, "red", "https://a.test:22 from DNS has scheme mismatch"),
             (2, "green", "_etcd-server-green._tcp.test: no such record"),
             (2, "cut", "answer cannot be read"),
         ] {

@@ -1,5 +1,6 @@
 import Basics
 import EtcdClient
+import TLS
 
 /// How a member without data learns of the initial cluster when it is not written down.
 enum Discovery: Sendable {
@@ -13,6 +14,8 @@ enum Discovery: Sendable {
     struct Service: Sendable {
         let token: String
         let endpoints: [Endpoint]
+        /// Nil leaves it to each endpoint's scheme.
+        let tls: TLSSettings?
         let dialTimeout: Duration
         let requestTimeout: Duration
         let keepaliveInterval: Duration
@@ -51,13 +54,11 @@ enum Discovery: Sendable {
 
     private static func url(_ values: FlagValues) throws(ProgramError) -> MemberURL {
         let text = values["discovery"]
-        guard let url = try? MemberURL(parsing: text, defaultPort: 80), !url.isUnix,
+        let port = text.lowercased().hasPrefix("https:") ? 443 : 80
+        guard let url = try? MemberURL(parsing: text, defaultPort: port), !url.isUnix,
             !url.host.isEmpty, !url.isBare,
             !url.text.contains(where: { "@?#".contains($0) || $0.isWhitespace })
         else { throw ProgramError("--discovery has \(text); write http://HOST:PORT/PATH") }
-        guard !url.isSecure else {
-            throw ProgramError("--discovery has \(text), but ternd cannot speak TLS yet")
-        }
         guard values["discovery-proxy"].isEmpty else {
             throw ProgramError(
                 "--discovery-proxy is not provided; name a service that is reached directly"
@@ -82,9 +83,16 @@ extension Discovery.Service {
         } catch {
             throw ProgramError("--discovery-endpoints has the \(error)")
         }
+        var tls = TLSSettings(
+            pair: try values.pair("discovery-cert", "discovery-key"),
+            authorities: values["discovery-cacert"].isEmpty ? nil : values["discovery-cacert"]
+        )
+        tls.verifiesServers = !values.boolean("discovery-insecure-skip-tls-verify")
+        let isAsked = tls != TLSSettings() || !values.boolean("discovery-insecure-transport")
         self.init(
             token: token,
             endpoints: endpoints,
+            tls: isAsked ? tls : nil,
             dialTimeout: span("dial-timeout"),
             requestTimeout: span("request-timeout"),
             // gRPC's own least: members hang up on those who ping much more often.

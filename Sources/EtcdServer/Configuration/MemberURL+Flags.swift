@@ -41,7 +41,13 @@ extension MemberURL {
 
 extension [MemberURL] {
     /// Those that need a socket of their own: a wildcard serves its port on every address.
+    ///
+    /// It does so for its own scheme alone, so that no address is served otherwise than it is written.
     var sockets: [MemberURL] {
+        self.filter { !$0.isSecure }.socketsOfOneScheme + self.filter(\.isSecure).socketsOfOneScheme
+    }
+
+    private var socketsOfOneScheme: [MemberURL] {
         let open = Set(self.filter(\.isWildcard).map(\.port))
         var taken: Set<Int> = []
         return self.filter { url in

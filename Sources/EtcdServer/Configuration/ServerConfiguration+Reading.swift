@@ -86,7 +86,11 @@ extension ServerConfiguration {
         self.timesCalls = values["metrics"] == "extensive"
         self.logging = try LoggingConfiguration(values)
         self.compatibility = compatibility
-        self.remarks = values.remarks + advertising.remarks
+        self.clientEncryption = try Encryption(.client, values)
+        self.peerEncryption = try Encryption(.peer, values)
+        self.remarks =
+            values.remarks + advertising.remarks + self.clientEncryption.remarks
+            + self.peerEncryption.remarks
         try self.refuseWhatIsMissing(values)
         try self.validate()
     }
@@ -144,24 +148,13 @@ extension ServerConfiguration {
         return mode == "periodic" ? .periodic(amount) : .revision(amount)
     }
 
-    /// Stops a start that would quietly be less than was asked for, such as plain text for TLS.
+    /// Stops a start that would quietly be less than was asked for.
     private func refuseWhatIsMissing(_ values: FlagValues) throws(ProgramError) {
         for flag in values.changed {
             guard case .refused = flag.standing else { continue }
             throw ProgramError(
                 "--\(flag.name) is set, but ternd cannot do this yet; start without it or use etcd"
             )
-        }
-        let places = [
-            ("listen-client-urls", self.listenClientURLs),
-            ("listen-client-http-urls", self.listenClientHTTPURLs),
-            ("listen-metrics-urls", self.listenMetricsURLs),
-            ("listen-peer-urls", self.listenPeerURLs),
-            ("initial-advertise-peer-urls", self.advertisePeerURLs),
-        ]
-        for (name, urls) in places {
-            guard let url = urls.first(where: \.isSecure) else { continue }
-            throw ProgramError("--\(name) has \(url.text), but ternd cannot serve TLS yet")
         }
     }
 }

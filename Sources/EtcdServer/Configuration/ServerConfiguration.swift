@@ -1,4 +1,5 @@
 package import Basics
+import TLS
 
 package struct ServerConfiguration: Sendable {
     /// The version of etcd whose behaviour is shown where versions differ.
@@ -100,6 +101,11 @@ package struct ServerConfiguration: Sendable {
     package var slowCall: Int64
     /// Whether the metrics say how long calls take.
     package var timesCalls: Bool
+
+    var clientEncryption: Encryption
+    var peerEncryption: Encryption
+    /// What `peerEncryption` comes to; nil until the start has read the files.
+    var peerTLS: TLSContext?
 
     package var logging: LoggingConfiguration
     package var compatibility: Compatibility

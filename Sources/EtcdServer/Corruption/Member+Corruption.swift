@@ -102,8 +102,16 @@ extension Member {
     private func askHash(of id: UInt64, at revision: Int64) -> EventLoopFuture<HTTPResponse> {
         let (loop, question) = (self.loop, PeerHash.encodeJSON(revision: revision))
         let timeout = TimeAmount.milliseconds(Int64(self.configuration.requestTimeoutMilliseconds))
-        return PeerHTTP.first(of: self.urls(of: id), on: loop) { url in
-            PeerHTTP.get(url, path: "/members/hashkv", body: question, timeout: timeout, on: loop)
+        return PeerHTTP.first(of: self.urls(of: id), on: loop) {
+            [tls = self.configuration.peerTLS] url in
+            PeerHTTP.get(
+                url,
+                path: "/members/hashkv",
+                body: question,
+                tls: tls,
+                timeout: timeout,
+                on: loop
+            )
         }
     }
 }

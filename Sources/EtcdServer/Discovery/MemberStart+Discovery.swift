@@ -14,7 +14,7 @@ extension MemberStart {
                 .cluster(domain: domain, suffix: suffix)
         case .service(let service):
             found.initialCluster = try self.register(
-                at: V3Registry(service, self.loop),
+                at: try V3Registry(service, self.loop),
                 service.token
             )
             found.clusterToken = service.token

@@ -12,17 +12,17 @@ struct RecordDiscovery {
 
     func cluster(domain: String, suffix: String) throws(ProgramError) -> InitialCluster {
         let secure = "_etcd-server-ssl\(suffix)._tcp.\(domain)"
-        // They would be members too, whom this one could never reach.
-        guard (try? Self.lookUp(secure))?.isEmpty ?? true else {
-            throw ProgramError("\(secure) names members with TLS, which ternd cannot speak yet")
-        }
-        let service = "_etcd-server\(suffix)._tcp.\(domain)"
+        let plain = "_etcd-server\(suffix)._tcp.\(domain)"
+        let secured = ((try? Self.lookUp(secure)) ?? []).map { MemberURL(.https, $0.host, $0.port) }
+        let urls =
+            secured.isEmpty ? try Self.lookUp(plain) : secured + ((try? Self.lookUp(plain)) ?? [])
+        let service = secured.isEmpty ? plain : "\(secure) with \(plain)"
         let name = self.configuration.name
         let advertised = self.configuration.advertisePeerURLs
         let places = advertised.map(Self.place)
         var own: [MemberURL] = []
         var others: [MemberURL] = []
-        for url in Set(try Self.lookUp(service)).sorted(by: { $0.text < $1.text }) {
+        for url in Set(urls).sorted(by: { $0.text < $1.text }) {
             guard let place = Self.place(url) else {
                 self.logger.warn(
                     "the target of an SRV record has no address and is left out of the cluster",
@@ -38,6 +38,14 @@ struct RecordDiscovery {
                 "cannot find local etcd member \(GoValue.quoted(name)) in SRV records: \(service)"
                     + " has [\(found)], and each of --initial-advertise-peer-urls="
                     + "\(advertised.map(\.text).joined(separator: ",")) must have the address of one"
+            )
+        }
+        for url in own
+        where !advertised.contains(where: {
+            $0.scheme == url.scheme && Self.place($0) == Self.place(url)
+        }) {
+            throw ProgramError(
+                "bootstrap at \(url) from DNS has scheme mismatch with --initial-advertise-peer-urls"
             )
         }
         let numbers = (0...others.count).map { String($0) }.filter { $0 != name }

@@ -4,6 +4,7 @@ import EtcdClient
 import GRPCTransport
 import NIOCore
 import Platform
+import TLS
 
 /// The keys of etcd's v3 discovery.
 ///
@@ -15,7 +16,7 @@ struct V3Registry: Registry {
     private let range: (key: [UInt8], end: [UInt8])
     private let client: EtcdClient
 
-    init(_ service: Discovery.Service, _ loop: any EventLoop) {
+    init(_ service: Discovery.Service, _ loop: any EventLoop) throws {
         let root = "/_etcd/registry/" + service.token.split(separator: "/").joined(separator: "/")
         self.sizeKey = "\(root)/_config/size"
         self.prefix = "\(root)/members/"
@@ -33,6 +34,7 @@ struct V3Registry: Registry {
         options.keepaliveTimeout = TimeAmount(service.keepaliveTimeout)
         // A member of the service that is cut off would keep its watch silent for ever.
         options.requireLeader = true
+        options.tls = try service.tls.map { try TLSContext($0) }
         self.client = EtcdClient(endpoints: service.endpoints, group: loop, options: options)
     }
 

@@ -74,13 +74,15 @@ extension Member {
         let (deadline, headers) = (errand.deadline, errand.headers)
         let bound = NIOLoopBound((self, errand), eventLoop: self.loop)
         let loop = self.loop
-        PeerHTTP.first(of: self.urls(of: leader), on: loop) { url in
+        PeerHTTP.first(of: self.urls(of: leader), on: loop) {
+            [tls = self.configuration.peerTLS] url in
             let left = deadline - .now()
             return PeerHTTP.post(
                 url,
                 path: path,
                 body: content,
                 headers: headers,
+                tls: tls,
                 timeout: left,
                 on: loop
             )

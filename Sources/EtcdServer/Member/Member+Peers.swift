@@ -100,8 +100,8 @@ extension Member: PeerTransportDelegate {
     private func askVersion(of id: UInt64) {
         let bound = NIOLoopBound(self, eventLoop: self.loop)
         let loop = self.loop
-        PeerHTTP.first(of: self.urls(of: id), on: loop) { url in
-            PeerHTTP.get(url, path: "/version", timeout: .seconds(5), on: loop)
+        PeerHTTP.first(of: self.urls(of: id), on: loop) { [tls = self.configuration.peerTLS] url in
+            PeerHTTP.get(url, path: "/version", tls: tls, timeout: .seconds(5), on: loop)
         }.whenSuccess { response in
             guard response.status == 200, let versions = VersionAnswer(parsing: response.body)
             else { return }

@@ -3,6 +3,7 @@ import Listening
 import NIOCore
 import PeerTransport
 import ReplicaCore
+import TLS
 
 /// What members say of their cluster to one that does not take part in it yet.
 struct PeerSurvey {
@@ -21,9 +22,9 @@ struct PeerSurvey {
     var silent: [MemberURL] = []
 
     /// Asks all of them at once, each for `timeout` at most.
-    init(_ urls: [MemberURL], timeout: TimeAmount, _ loop: any EventLoop) throws {
+    init(_ urls: [MemberURL], tls: TLSContext?, timeout: TimeAmount, _ loop: any EventLoop) throws {
         let asked = urls.map {
-            PeerHTTP.get($0, path: "/members", timeout: timeout, on: loop)
+            PeerHTTP.get($0, path: "/members", tls: tls, timeout: timeout, on: loop)
         }
         let results = try EventLoopFuture.whenAllComplete(asked, on: loop).wait()
         for (url, result) in zip(urls, results) {

@@ -22,7 +22,7 @@ struct RemoteCluster {
         let own = configuration.advertisePeerURLs.map(\.text)
         let others = configuration.initialCluster.peerURLs(besides: configuration.name)
         let urls = try others.filter { !own.contains($0) }.map { try MemberURL(peer: $0) }
-        let survey = try PeerSurvey(urls, timeout: .seconds(5), loop)
+        let survey = try PeerSurvey(urls, tls: configuration.peerTLS, timeout: .seconds(5), loop)
         guard let answer = survey.answers.first else {
             throw ProgramError(
                 "cannot fetch cluster info from peer urls: could not retrieve cluster "
@@ -74,8 +74,14 @@ struct RemoteCluster {
         _ loop: any EventLoop
     ) throws {
         guard
-            let response = try? PeerHTTP.get(url, path: "/version", timeout: .seconds(5), on: loop)
-                .wait(),
+            let response = try? PeerHTTP.get(
+                url,
+                path: "/version",
+                tls: configuration.peerTLS,
+                timeout: .seconds(5),
+                on: loop
+            )
+            .wait(),
             let answer = VersionAnswer(parsing: response.body),
             let cluster = ClusterVersion(answer.cluster),
             let own = ClusterVersion(configuration.compatibility.clusterVersion)

@@ -94,7 +94,12 @@ struct StartQuestions {
         _ timeout: Int,
         _ refusal: (PeerSurvey.Answer) -> String?
     ) throws -> [MemberURL] {
-        let survey = try PeerSurvey(urls, timeout: .milliseconds(Int64(timeout)), self.loop)
+        let survey = try PeerSurvey(
+            urls,
+            tls: self.configuration.peerTLS,
+            timeout: .milliseconds(Int64(timeout)),
+            self.loop
+        )
         for answer in survey.answers {
             if let sentence = refusal(answer) { throw ProgramError(sentence) }
         }

@@ -57,6 +57,7 @@ extension Member {
             let answer = PeerHTTP.get(
                 url,
                 path: "/raft/probing",
+                tls: self.configuration.peerTLS,
                 timeout: .seconds(5),
                 on: self.loop
             )

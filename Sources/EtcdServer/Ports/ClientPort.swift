@@ -4,6 +4,7 @@ import Glibc
 import Listening
 import NIOCore
 import NIOPosix
+import TLS
 
 /// A port for clients or for probes, on one socket or on several.
 ///
@@ -24,6 +25,8 @@ final class ClientPort: Sendable {
     /// - Parameters:
     ///   - urls: Where to listen.
     ///   - flag: Which flag the URLs came from, for whoever has to change them.
+    ///   - tls: For the URLs that ask for TLS.
+    ///   - protocols: What ALPN may agree on there, the preferred first.
     ///   - reusesPort: Whether other processes may listen there too.
     ///   - loop: Where connections are served.
     ///   - served: What takes them over; set before `serve` is called.
@@ -32,14 +35,28 @@ final class ClientPort: Sendable {
     static func bind(
         _ urls: [MemberURL],
         flag: String,
+        tls: TLSContext?,
+        protocols: [String],
         reusesPort: Bool,
         on loop: any EventLoop,
         serving served: NIOLoopBoundBox<Accept?>
     ) throws(ProgramError) -> ClientPort {
         var listeners: [any Channel] = []
-        for url in urls.sockets {
+        let sockets = urls.sockets
+        for url in sockets {
+            // An address that is written with both schemes has one socket, which takes both.
+            let hasTwin = sockets.contains {
+                $0.isSecure != url.isSecure && $0.address == url.address
+            }
+            guard url.isSecure || !hasTwin else { continue }
+            precondition(tls != nil || !url.isSecure, "\(url) was checked to have a certificate")
+            let doorway = Doorway(
+                tls: url.isSecure ? tls : nil,
+                protocols: protocols,
+                takesPlainText: hasTwin
+            )
             do {
-                let channel = try Self.bootstrap(loop, reusesPort && !url.isUnix, served)
+                let channel = try Self.bootstrap(loop, reusesPort && !url.isUnix, doorway, served)
                     .bind(listeningOn: url).wait()
                 listeners.append(channel)
             } catch {
@@ -56,6 +73,7 @@ final class ClientPort: Sendable {
     private static func bootstrap(
         _ loop: any EventLoop,
         _ reusesPort: Bool,
+        _ doorway: Doorway,
         _ served: NIOLoopBoundBox<Accept?>
     ) -> ServerBootstrap {
         ServerBootstrap(group: loop)
@@ -71,7 +89,7 @@ final class ClientPort: Sendable {
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     guard let accept = served.value else { throw ChannelError.ioOnClosedChannel }
-                    try accept(channel)
+                    try doorway.admit(channel, accept)
                 }
             }
     }
@@ -107,12 +125,7 @@ final class ClientService {
 
     /// Serves whichever a new connection speaks.
     func accept(_ channel: any Channel) throws {
-        let detector = ProtocolDetector(patience: .seconds(20)) { channel, spoken in
-            switch spoken {
-            case .http2: try self.acceptGRPC(channel)
-            case .http1: try self.acceptHTTP(channel)
-            }
-        }
+        let detector = ProtocolDetector(http1: self.acceptHTTP, http2: self.acceptGRPC)
         try channel.pipeline.syncOperations.addHandler(detector)
     }
 
@@ -121,7 +134,9 @@ final class ClientService {
     }
 
     func acceptHTTP(_ channel: any Channel) throws {
-        try HTTPConnection.serve(channel, self.router.route)
+        var router = self.router
+        router.isSecure = TLSHandler.of(channel) != nil
+        try HTTPConnection.serve(channel, router.route)
     }
 
     /// Lets open calls end, for this long at most; `done` is called from any thread.

@@ -1,36 +1,43 @@
 import NIOCore
 
-/// Looks at the first bytes of a connection and hands it to HTTP/2 or to HTTP/1.1.
-///
-/// HTTP/2 with prior knowledge begins with a fixed preface (RFC 9113 §3.4), which no HTTP/1.1
-/// request does: its method is PRI. One differing byte decides for HTTP/1.1.
+/// Looks at the first bytes of a connection and hands it to what they ask for.
 final class ProtocolDetector: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
 
-    enum Spoken {
-        case http1, http2
-    }
+    /// What puts the connection's server at the end of its pipeline; nil while the bytes do not say it.
+    typealias Decide = (ByteBufferView) -> ClientPort.Accept?
 
+    /// How long a connection may say nothing before it is closed.
+    private static let patience: TimeAmount = .seconds(20)
     private static let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
 
-    private let attach: (any Channel, Spoken) throws -> Void
-    private let patience: TimeAmount
+    private let decide: Decide
     private var seen = ByteBuffer()
     private var timer: Scheduled<Void>?
     private var isDecided = false
 
-    /// - Parameters:
-    ///   - patience: How long a connection may say nothing before it is closed.
-    ///   - attach: Puts what serves the connection at the end of its pipeline.
-    init(patience: TimeAmount, attach: @escaping (any Channel, Spoken) throws -> Void) {
-        self.patience = patience
-        self.attach = attach
+    init(_ decide: @escaping Decide) {
+        self.decide = decide
+    }
+
+    /// HTTP/2 begins with a fixed preface (RFC 9113 §3.4), which no HTTP/1.1 request does: its method
+    /// is PRI.
+    ///
+    /// One differing byte decides for HTTP/1.1.
+    convenience init(http1: @escaping ClientPort.Accept, http2: @escaping ClientPort.Accept) {
+        self.init { bytes in
+            let count = min(bytes.count, Self.preface.count)
+            guard bytes.prefix(count).elementsEqual(Self.preface.prefix(count)) else {
+                return http1
+            }
+            return count == Self.preface.count ? http2 : nil
+        }
     }
 
     func handlerAdded(context: ChannelHandlerContext) {
         let channel = context.channel
-        self.timer = context.eventLoop.scheduleTask(in: self.patience) {
+        self.timer = context.eventLoop.scheduleTask(in: Self.patience) {
             channel.close(promise: nil)
         }
     }
@@ -46,11 +53,11 @@ final class ProtocolDetector: ChannelInboundHandler, RemovableChannelHandler {
         }
         var bytes = self.unwrapInboundIn(data)
         self.seen.writeBuffer(&bytes)
-        guard let spoken = Self.decide(self.seen.readableBytesView) else { return }
+        guard let attach = self.decide(self.seen.readableBytesView) else { return }
         self.isDecided = true
         self.timer?.cancel()
         do {
-            try self.attach(context.channel, spoken)
+            try attach(context.channel)
         } catch {
             context.close(promise: nil)
             return
@@ -62,12 +69,5 @@ final class ProtocolDetector: ChannelInboundHandler, RemovableChannelHandler {
     func channelReadComplete(context: ChannelHandlerContext) {
         context.fireChannelReadComplete()
         if self.isDecided { context.pipeline.syncOperations.removeHandler(self, promise: nil) }
-    }
-
-    /// What the first bytes say; nil while they do not say it yet.
-    static func decide(_ bytes: some Collection<UInt8>) -> Spoken? {
-        let count = min(bytes.count, self.preface.count)
-        guard bytes.prefix(count).elementsEqual(self.preface.prefix(count)) else { return .http1 }
-        return count == self.preface.count ? .http2 : nil
     }
 }

@@ -7,10 +7,12 @@ import NIOPosix
 import PeerTransport
 import Platform
 import ReplicaCore
+import TLS
 
 /// A server from its bound sockets to its end, seen from the program's first thread.
 final class RunningServer: Sendable {
     private let configuration: ServerConfiguration
+    private let clientTLS: TLSContext?
     private let logger: Logger
     private let loop: any EventLoop
     /// What is served at the client URLs, at those for HTTP alone, and where probes ask; nil until the member is there.
@@ -21,7 +23,14 @@ final class RunningServer: Sendable {
     private let member: NIOLoopBoundBox<Member?>
     private let ended: EventLoopPromise<Int32>
 
-    init(_ configuration: ServerConfiguration, _ logger: Logger) {
+    init(_ configuration: ServerConfiguration, _ logger: Logger) throws(ProgramError) {
+        var configuration = configuration
+        let data = configuration.dataDirectory
+        configuration.peerTLS = try configuration.peerEncryption.context(
+            dataDirectory: data,
+            logger
+        )
+        self.clientTLS = try configuration.clientEncryption.context(dataDirectory: data, logger)
         self.configuration = configuration
         self.logger = logger
         let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
@@ -40,9 +49,12 @@ final class RunningServer: Sendable {
         defer { self.ended.succeed(0) }
         let listener = try self.bindPeerPort()
         defer { try? listener.close().wait() }
+        // HTTP/2 carries gRPC alone here, whose clients offer nothing else.
+        let isShared = self.configuration.listenClientHTTPURLs.isEmpty
         let port = try self.bind(
             self.configuration.listenClientURLs,
             flag: "listen-client-urls",
+            protocols: isShared ? ["http/1.1", "h2"] : ["h2"],
             self.clients
         )
         defer { port.close() }
@@ -83,11 +95,14 @@ final class RunningServer: Sendable {
     private func bind(
         _ urls: [MemberURL],
         flag: String,
+        protocols: [String] = ["http/1.1"],
         _ served: NIOLoopBoundBox<ClientPort.Accept?>
     ) throws(ProgramError) -> ClientPort {
         try ClientPort.bind(
             urls,
             flag: flag,
+            tls: self.clientTLS,
+            protocols: protocols,
             reusesPort: self.configuration.reusesPort,
             on: self.loop,
             serving: served
@@ -97,7 +112,8 @@ final class RunningServer: Sendable {
     private func bindPeerPort() throws(ProgramError) -> PeerListener {
         do {
             let urls = self.configuration.listenPeerURLs.sockets
-            return try PeerListener.bind(urls, on: self.loop).wait()
+            return try PeerListener.bind(urls, tls: self.configuration.peerTLS, on: self.loop)
+                .wait()
         } catch {
             throw ProgramError("\(error); see --listen-peer-urls")
         }
@@ -153,7 +169,8 @@ final class RunningServer: Sendable {
         let urls = self.configuration.listenClientURLs.map(\.text)
         self.logger.info("ready to serve client requests")
         for url in self.configuration.listenClientURLs {
-            self.logger.info("serving client traffic insecurely", .text("address", url.address))
+            let how = url.isSecure ? "securely" : "insecurely"
+            self.logger.info("serving client traffic \(how)", .text("address", url.address))
         }
         ServiceStatus.tell(["READY=1", "STATUS=serving \(urls.joined(separator: ", "))"])
     }
@@ -183,6 +200,7 @@ final class RunningServer: Sendable {
             serverVersion: version,
             advertisedURLs: try configuration.advertisePeerURLs.map { try MemberURL(peer: $0.text) }
         )
+        options.tls = configuration.peerTLS
         options.readTimeout = .nanoseconds(configuration.peerReadTimeout)
         options.writeTimeout = .nanoseconds(configuration.peerWriteTimeout)
         options.dialTimeout = .milliseconds(Int64(configuration.peerTimeoutMilliseconds))

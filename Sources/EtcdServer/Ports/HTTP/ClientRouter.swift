@@ -7,6 +7,8 @@ import NIOHTTP1
 struct ClientRouter {
     private let member: Member
     private let gateway: Gateway?
+    /// Whether the requests come by TLS.
+    var isSecure = false
 
     init(_ member: Member) {
         self.member = member
@@ -28,8 +30,10 @@ struct ClientRouter {
 
     /// A page may have its own name resolve to this member, and would then be of the same origin
     /// (CVE-2018-5702).
+    ///
+    /// With TLS the certificate would not be for that name.
     private func refusal(ofHost authority: String) -> HTTPResponse? {
-        guard let hosts = self.member.configuration.hosts else { return nil }
+        guard !self.isSecure, let hosts = self.member.configuration.hosts else { return nil }
         let host = (try? MemberURL.split(authority[...]))?.host ?? authority
         guard !hosts.contains(host) else { return nil }
         return .text(421, "the Host header \(GoValue.quoted(host)) is not in --host-whitelist")

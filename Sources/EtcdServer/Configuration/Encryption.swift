@@ -1,0 +1,182 @@
+import Basics
+import Glibc
+import Platform
+import TLS
+
+/// What the flags say of TLS for one side of a member: its clients, or its peers.
+struct Encryption: Sendable {
+    enum Side: String, Sendable {
+        case client, peer
+
+        /// What the side's flags begin with.
+        var prefix: String { self == .peer ? "peer-" : "" }
+    }
+
+    let side: Side
+    let settings: TLSSettings
+    /// Where the side listens.
+    private let urls: [MemberURL]
+    /// For how many years a certificate is made; nil when none is.
+    private let selfSignedYears: Int?
+    private(set) var remarks: [String] = []
+
+    /// Throws what keeps the side's URLs from being served as they are written.
+    init(_ side: Side, _ values: FlagValues) throws(ProgramError) {
+        let (prefix, isPeer) = (side.prefix, side == .peer)
+        func file(_ name: String) -> String? { values[name].isEmpty ? nil : values[name] }
+        var settings = TLSSettings(
+            pair: try values.pair("\(prefix)cert-file", "\(prefix)key-file"),
+            authorities: file("\(prefix)trusted-ca-file")
+        )
+        settings.demandsCertificate = values.boolean("\(prefix)client-cert-auth")
+        settings.revocations = file("\(side)-crl-file")
+        settings.allowedHosts = values.list("\(side)-cert-allowed-hostname")
+        settings.cipherSuites = values.list("cipher-suites")
+        settings.versionMin = values["tls-min-version"] == "TLS1.3" ? .v13 : .v12
+        settings.versionMax = values["tls-max-version"] == "TLS1.2" ? .v12 : .v13
+        if isPeer {
+            settings.diallingPair = try values.pair("peer-client-cert-file", "peer-client-key-file")
+            settings.allowedCommonNames = values.list("peer-cert-allowed-cn")
+            settings.checksClientAddress = !values.boolean("peer-skip-client-san-verification")
+            // Whoever forges a record can have a public authority's certificate for its target.
+            if settings.authorities == nil { settings.serverName = file("discovery-srv") }
+        }
+        let isAutomatic = values.boolean("\(prefix)auto-tls")
+        (self.side, self.settings) = (side, settings)
+        self.selfSignedYears =
+            isAutomatic && settings.pair == nil ? values.integer("self-signed-cert-validity") : nil
+        self.urls = (isPeer ? ["peer"] : ["client", "client-http", "metrics"])
+            .flatMap { values.urls("listen-\($0)-urls") }
+        try self.check()
+        if isAutomatic, settings.pair != nil {
+            self.remarks.append("ignoring \(side) auto TLS since certs given")
+        }
+        self.remarkOnOpenDoors(values.urls("listen-\(side)-urls"))
+    }
+
+    private func check() throws(ProgramError) {
+        let prefix = self.side.prefix
+        do { _ = try CipherSuites.list(self.settings.cipherSuites) } catch {
+            throw ProgramError(error.description)
+        }
+        guard self.settings.allowedCommonNames.isEmpty || self.settings.allowedHosts.isEmpty else {
+            throw ProgramError(
+                "--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive"
+            )
+        }
+        guard self.selfSignedYears != 0 else {
+            throw ProgramError("--self-signed-cert-validity must be greater than 0")
+        }
+        if let url = self.urls.first(where: \.isSecure), !self.hasCertificate {
+            throw ProgramError(
+                "TLS key/cert (--\(prefix)cert-file, --\(prefix)key-file) must be provided for"
+                    + " \(self.side) url \(url) with HTTPS scheme"
+            )
+        }
+    }
+
+    private var hasCertificate: Bool { self.settings.pair != nil || self.selfSignedYears != nil }
+
+    /// Where less is asked of the other end than the flags may have one believe; etcd starts so too.
+    private mutating func remarkOnOpenDoors(_ urls: [MemberURL]) {
+        let (settings, prefix) = (self.settings, self.side.prefix)
+        for url in urls where !url.isSecure && (self.hasCertificate || settings.verifiesClients) {
+            self.remarks.append("\(url) is plain text: no \(self.side) needs a certificate there")
+        }
+        if settings.demandsCertificate, settings.authorities == nil {
+            self.remarks.append(
+                "--\(prefix)client-cert-auth without --\(prefix)trusted-ca-file lets in whoever has"
+                    + " a certificate from any of the system's authorities"
+            )
+        }
+        let rules = settings.allowedCommonNames + settings.allowedHosts
+        if !settings.verifiesClients, !rules.isEmpty || settings.revocations != nil {
+            self.remarks.append(
+                "allowed names and revocations keep no \(self.side) out without"
+                    + " --\(prefix)trusted-ca-file: none is asked for a certificate"
+            )
+        }
+    }
+
+    /// Reads the files, after making those of automatic TLS; nil when the side has no use for them.
+    func context(dataDirectory: String, _ logger: Logger) throws(ProgramError) -> TLSContext? {
+        // Any peer may come to have an https URL.
+        guard self.side == .peer || self.urls.contains(where: \.isSecure) else { return nil }
+        var settings = self.settings
+        do {
+            if let years = self.selfSignedYears {
+                settings.pair = try self.selfSigned(in: dataDirectory, years: years, logger)
+                // Nobody vouches for the others' either; an authority that is named still counts.
+                settings.verifiesServers = settings.authorities != nil
+            }
+            let side = self.side
+            return try TLSContext(settings) { logger.tell($0, of: side.rawValue) }
+        } catch {
+            throw ProgramError("TLS for \(self.side)s: \(error)")
+        }
+    }
+
+    /// In etcd's places, so that either finds what the other has made.
+    private func selfSigned(
+        in data: String,
+        years: Int,
+        _ logger: Logger
+    ) throws -> TLSSettings.Pair {
+        let directory = "\(data)/fixtures/\(self.side)"
+        let pair = TLSSettings.Pair(
+            certificate: "\(directory)/cert.pem",
+            key: "\(directory)/key.pem"
+        )
+        if Files.exists(pair.certificate), Files.exists(pair.key) { return pair }
+        for path in [data, "\(data)/fixtures", directory] where !Files.exists(path) {
+            try Files.makeDirectories(path)
+            chmod(path, 0o700)
+        }
+        func hosts(_ urls: [MemberURL]) -> [String] {
+            Set(urls.map(\.host)).subtracting([""]).sorted()
+        }
+        let made = try SelfSigned(
+            addresses: hosts(self.urls.filter(\.isAddress)),
+            names: hosts(self.urls.filter { !$0.isAddress }),
+            // A certificate's years have four digits.
+            days: Int32(min(years, 5_000)) * 365
+        )
+        // A crash between the two writes must not leave an old certificate beside a new key.
+        if Files.exists(pair.certificate) { try Files.remove(pair.certificate) }
+        try Files.writeAtomically(made.key, to: pair.key, mode: 0o600)
+        try Files.writeAtomically(made.certificate, to: pair.certificate)
+        logger.warn("automatically generated a certificate", .text("path", pair.certificate))
+        return pair
+    }
+}
+
+extension FlagValues {
+    /// The certificate and the key that two flags name; nil when neither does.
+    func pair(_ certificate: String, _ key: String) throws(ProgramError) -> TLSSettings.Pair? {
+        guard self[certificate].isEmpty == self[key].isEmpty else {
+            throw ProgramError("--\(certificate) and --\(key) must both be present or both absent")
+        }
+        return self[key].isEmpty ? nil : .init(certificate: self[certificate], key: self[key])
+    }
+}
+
+extension Logger {
+    fileprivate func tell(_ event: TLSEvent, of side: String) {
+        switch event {
+        case .refused(let remote, let isDialled, let error):
+            self.warn(
+                isDialled
+                    ? "no TLS connection to \(side)" : "rejected connection on \(side) endpoint",
+                .text("remote-addr", remote),
+                .text("error", error.description)
+            )
+        case .reloaded(let path):
+            self.info("a changed file of \(side) TLS is in use", .text("path", path))
+        case .kept(let error):
+            self.warn(
+                "a changed file of \(side) TLS cannot be used; what was read before stays",
+                .text("error", error.description)
+            )
+        }
+    }
+}

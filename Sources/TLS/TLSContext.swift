@@ -1,0 +1,126 @@
+import COpenSSL
+import NIOCore
+import Synchronization
+
+/// Something worth a line in a log.
+package enum TLSEvent: Sendable, Hashable {
+    /// A handshake failed; `remote` is the other end's host.
+    case refused(remote: String, isDialled: Bool, TLSError)
+    /// A file has changed, and counts from here on.
+    case reloaded(String)
+    /// A file has changed and cannot be used; what was read before stays.
+    case kept(TLSError)
+}
+
+/// Settings whose files were found usable; any number of connections and threads share one.
+public final class TLSContext: Sendable {
+    /// Shows no certificate, and trusts the system's authorities.
+    package static let anonymous: TLSContext = {
+        guard let context = try? TLSContext(TLSSettings()) else {
+            preconditionFailure("OpenSSL speaks neither TLS 1.2 nor TLS 1.3")
+        }
+        return context
+    }()
+
+    /// What it was made of.
+    public let settings: TLSSettings
+
+    let library: LibraryContext
+    private let identity: Watched<Identity>?
+    private let diallingIdentity: Watched<Identity>?
+    private let authorities: Watched<Authorities>?
+    private let revocations: Watched<Revocations>?
+    private let observer: @Sendable (TLSEvent) -> Void
+    /// What was told lately, so that whoever tries again and again fills no log.
+    private let told = Mutex<[TLSEvent: NIODeadline]>([:])
+
+    private static let refusalPause: TimeAmount = .seconds(10)
+    private static let refusalsMax = 64
+
+    /// Reads the files for the first time.
+    ///
+    /// - Throws: Which file or setting cannot be used, and why.
+    public convenience init(_ settings: TLSSettings) throws(TLSError) {
+        try self.init(settings) { _ in }
+    }
+
+    package init(
+        _ settings: TLSSettings,
+        observer: @escaping @Sendable (TLSEvent) -> Void
+    ) throws(TLSError) {
+        let library = try LibraryContext(settings)
+        func watch(_ pair: TLSSettings.Pair) throws(TLSError) -> Watched<Identity> {
+            try Watched([pair.certificate, pair.key]) { contents throws(TLSError) in
+                try Identity(pair, contents, for: library.pointer)
+            }
+        }
+        (self.settings, self.library, self.observer) = (settings, library, observer)
+        self.identity = try settings.pair.map(watch)
+        self.diallingIdentity = try settings.diallingPair.map(watch)
+        self.authorities = try settings.authorities.map { path throws(TLSError) in
+            try Watched([path]) { contents throws(TLSError) in try Authorities(path, contents[0]) }
+        }
+        self.revocations = try settings.revocations.map { path throws(TLSError) in
+            try Watched([path]) { contents throws(TLSError) in try Revocations(path, contents[0]) }
+        }
+    }
+
+    func currentIdentity(isDialling: Bool) -> Identity? {
+        ((isDialling ? self.diallingIdentity : nil) ?? self.identity)?.current(self.observer)
+    }
+
+    /// What the other end is held to in a handshake that begins; nil when it is not judged.
+    func currentRules(isDialling: Bool) -> CertificateRules? {
+        guard isDialling ? self.settings.verifiesServers : self.settings.verifiesClients else {
+            return nil
+        }
+        return CertificateRules(
+            settings: self.settings,
+            authorities: self.authorities?.current(self.observer) ?? .system,
+            revocations: self.revocations?.current(self.observer)
+        )
+    }
+
+    func tell(_ refusal: TLSEvent) {
+        let now = NIODeadline.now()
+        let isNews = self.told.withLock { told in
+            told = told.filter { $0.value > now }
+            guard told[refusal] == nil, told.count < Self.refusalsMax else { return false }
+            told[refusal] = now + Self.refusalPause
+            return true
+        }
+        if isNews { self.observer(refusal) }
+    }
+}
+
+/// What of the settings no file can change, as OpenSSL keeps it.
+final class LibraryContext: @unchecked Sendable {
+    let pointer: OpaquePointer
+
+    init(_ settings: TLSSettings) throws(TLSError) {
+        let suites = try CipherSuites.list(settings.cipherSuites)
+        let least = suites.isEmpty ? .v13 : settings.versionMin
+        guard least.rawValue <= settings.versionMax.rawValue else {
+            throw TLSError("the versions and cipher suites leave no version of TLS to speak")
+        }
+        guard let pointer = SSL_CTX_new(TLS_method()) else {
+            throw TLSError("OpenSSL cannot start: \(LibraryFailure.take().words)")
+        }
+        self.pointer = pointer
+        SSL_CTX_set_options(pointer, TERN_SSL_OPTIONS)
+        SSL_CTX_set_num_tickets(pointer, 0)
+        SSL_CTX_ctrl(pointer, SSL_CTRL_SET_SESS_CACHE_MODE, Int(SSL_SESS_CACHE_OFF), nil)
+        let suites13 = "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256"
+        guard SSL_CTX_ctrl(pointer, SSL_CTRL_SET_MIN_PROTO_VERSION, least.rawValue, nil) == 1,
+            SSL_CTX_ctrl(pointer, SSL_CTRL_SET_MAX_PROTO_VERSION, settings.versionMax.rawValue, nil)
+                == 1,
+            SSL_CTX_set_ciphersuites(pointer, suites13) == 1,
+            suites.isEmpty || SSL_CTX_set_cipher_list(pointer, suites) == 1
+        else {
+            throw TLSError("OpenSSL refuses the versions or suites: \(LibraryFailure.take().words)")
+        }
+        TLSSession.installCallbacks(in: pointer)
+    }
+
+    deinit { SSL_CTX_free(self.pointer) }
+}

@@ -1,0 +1,49 @@
+import COpenSSL
+
+extension TLSSession {
+    private var own: String { self.server == nil ? "server" : "client" }
+    var other: String { self.server == nil ? "client" : "server" }
+
+    /// Which end, which certificate and which rule, as far as this end can know.
+    func explain(_ failure: LibraryFailure) -> TLSError {
+        if let breach = self.breach { return TLSError("the \(self.other)'s \(breach.words)") }
+        if let alert = failure.alert { return TLSError(self.explain(alert: alert, failure.words)) }
+        let words =
+            switch failure.reason {
+            case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE: "gave no certificate, and one is demanded"
+            case SSL_R_HTTP_REQUEST, SSL_R_HTTPS_PROXY_REQUEST, SSL_R_WRONG_VERSION_NUMBER:
+                "does not speak TLS: one end has http where the other has https"
+            case SSL_R_UNSUPPORTED_PROTOCOL, SSL_R_VERSION_TOO_LOW:
+                "speaks no version of TLS that is allowed here"
+            case SSL_R_NO_SHARED_CIPHER: "has no cipher suite that is allowed here"
+            default: "broke the rules of TLS: \(failure.words)"
+            }
+        return TLSError("the \(self.other) \(words)")
+    }
+
+    /// An alert says little; what is wrong with this end's certificate can often be seen here.
+    private func explain(alert: Int32, _ words: String) -> String {
+        let certificate = self.identity?.certificate
+        let rule: String?
+        switch alert {
+        case SSL_AD_PROTOCOL_VERSION:
+            return "the \(self.other) allows no version of TLS that is spoken here"
+        case SSL_AD_HANDSHAKE_FAILURE:
+            return "the \(self.other) refused the handshake: no cipher suite is shared"
+                + (certificate == nil ? ", or it demands a certificate and none was given" : "")
+        case SSL_AD_UNKNOWN_CA:
+            rule = certificate.map { "is from the wrong CA: \($0.issuer) is not trusted there" }
+        case SSL_AD_CERTIFICATE_REVOKED: rule = "is revoked"
+        case SSL_AD_CERTIFICATE_EXPIRED:
+            rule = certificate?.untimeliness ?? "expired by the clock there, or its CA did"
+        case SSL_AD_BAD_CERTIFICATE, SSL_AD_UNSUPPORTED_CERTIFICATE, SSL_AD_CERTIFICATE_UNKNOWN,
+            SSL_AD_CERTIFICATE_REQUIRED:
+            rule = certificate?.untimeliness ?? certificate?.misuse(asClient: self.server != nil)
+        default: return "the \(self.other) gave up: \(words)"
+        }
+        guard let certificate else { return "the server demands a certificate, and none was given" }
+        return
+            "the \(self.other) refused the \(self.own)'s certificate \(certificate.title), which "
+            + (rule ?? "may have a name or a CA that is not wanted there; that end knows")
+    }
+}
