@@ -154,7 +154,10 @@ let package = Package(
         edge("PeerTransport", ["Basics", "Listening", "Raft", "TLS", nioHTTP] + nio),
         edge("GRPCTransport", ["Basics", "CNGHTTP2", "TLS"] + nio),
         edge("EtcdClient", ["Basics", "EtcdAPI", "GRPCTransport", "TLS"] + nio),
-        edge("Clusters", ["Basics", "EtcdAPI", "EtcdClient", "Faults", "Platform", yams] + nio),
+        edge(
+            "Clusters",
+            ["Basics", "EtcdAPI", "EtcdClient", "Faults", "Platform", "TLS", yams] + nio
+        ),
         edge("Chaos", ["Basics", "Clusters", "Faults", "Platform"] + nio),
         edge(
             "EtcdServer",
@@ -179,7 +182,7 @@ let package = Package(
             name: "tern",
             dependencies: [
                 "Basics", "Chaos", "Checkers", "Clusters", "Faults", "Histories", "Lab", "Platform",
-                "Reports", "Simulator", "Verdicts", arguments,
+                "Reports", "Simulator", "TLS", "Verdicts", arguments,
             ],
             path: "Sources/tern",
             swiftSettings: strict

@@ -35,6 +35,8 @@ final class Certificate: @unchecked Sendable {
         return digits.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
     }
 
+    var end: String { Self.text(X509_get0_notAfter(self.pointer)) }
+
     /// The rule of time that it breaks by this machine's clock.
     var untimeliness: String? {
         let (start, end) = (X509_get0_notBefore(self.pointer), X509_get0_notAfter(self.pointer))

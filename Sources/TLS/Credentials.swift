@@ -4,7 +4,7 @@ import COpenSSL
 final class Identity: @unchecked Sendable {
     let certificate: Certificate
     private let chain: [Certificate]
-    private let key: OpaquePointer
+    let key: OpaquePointer
 
     /// Throws unless the two belong together and the system's policy takes them.
     init(
@@ -95,7 +95,7 @@ final class Revocations: @unchecked Sendable {
     }
 }
 
-private enum PEM {
+enum PEM {
     static func reading<Value>(_ content: [UInt8], _ read: (OpaquePointer?) -> Value) -> Value {
         // One byte more, so that an empty file has an address too.
         (content + [0]).withUnsafeBytes { bytes in

@@ -37,7 +37,7 @@ final class Watched<Value: Sendable>: Sendable {
         return value
     }
 
-    private static func read(_ path: String) throws(TLSError) -> [UInt8] {
+    static func read(_ path: String) throws(TLSError) -> [UInt8] {
         func failure() -> TLSError {
             TLSError("open \(path): \(String(cString: strerror(errno)).lowercased())")
         }

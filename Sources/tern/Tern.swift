@@ -20,6 +20,7 @@ struct Tern: AsyncParsableCommand {
             HealCommand.self,
             ListCommand.self,
             LogsCommand.self,
+            PKICommand.self,
             PsCommand.self,
             ReportCommand.self,
             RestartCommand.self,

@@ -132,15 +132,12 @@ struct Encryption: Sendable {
             try Files.makeDirectories(path)
             chmod(path, 0o700)
         }
-        func hosts(_ urls: [MemberURL]) -> [String] {
-            Set(urls.map(\.host)).subtracting([""]).sorted()
-        }
-        let made = try SelfSigned(
-            addresses: hosts(self.urls.filter(\.isAddress)),
-            names: hosts(self.urls.filter { !$0.isAddress }),
-            // A certificate's years have four digits.
-            days: Int32(min(years, 5_000)) * 365
-        )
+        let hosts = Set(self.urls.map(\.host)).subtracting([""]).sorted()
+        // A certificate's years have four digits.
+        let days = Int32(min(years, 5_000)) * 365
+        var issuance = Issuance(commonName: "", hosts: hosts, usage: .peer, days: days)
+        issuance.organization = "etcd"
+        let made = try issuance.issue(by: nil)
         // A crash between the two writes must not leave an old certificate beside a new key.
         if Files.exists(pair.certificate) { try Files.remove(pair.certificate) }
         try Files.writeAtomically(made.key, to: pair.key, mode: 0o600)

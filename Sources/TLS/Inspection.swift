@@ -1,0 +1,75 @@
+import NIOCore
+import NIOPosix
+
+/// What certificates say, and what comes of a handshake, for people.
+package enum Inspection {
+    /// A line for each certificate of a file, and whether all are valid by this clock.
+    package static func file(_ path: String) throws(TLSError) -> (lines: [String], isTimely: Bool) {
+        let all = try PEM.certificates(try Watched<Identity>.read(path), path)
+        let lines = all.map { certificate in
+            let hosts = (certificate.hosts.names + certificate.hosts.addresses).map(
+                Certificate.quoted
+            )
+            let usages = [(true, "client"), (false, "server")]
+                .filter { certificate.misuse(asClient: $0.0) == nil }.map(\.1)
+            return "\(path): \(certificate.title) from \(certificate.issuer);"
+                + " usage: \(usages.isEmpty ? "none" : usages.joined(separator: ", "));"
+                + " hosts: \(hosts.isEmpty ? "none" : hosts.joined(separator: ", "));"
+                + " \(certificate.untimeliness ?? "valid until \(certificate.end)")"
+        }
+        return (lines, all.allSatisfy { $0.untimeliness == nil })
+    }
+
+    /// Shakes hands and asks for something: in TLS 1.3 only an answer shows that the client was let in.
+    ///
+    /// - Throws: The rule that fails, or why nobody was reached.
+    package static func handshake(host: String, port: Int, _ tls: TLSContext) async throws(TLSError)
+    {
+        let loop = MultiThreadedEventLoopGroup.singleton.next()
+        let answered = loop.makePromise(of: Void.self)
+        do {
+            let channel = try await ClientBootstrap(group: loop).channelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture {
+                    try channel.pipeline.syncOperations.addHandler(
+                        TLSHandler(dialling: host, tls, protocols: ["http/1.1", "h2"])
+                    )
+                    try channel.pipeline.syncOperations.addHandler(FirstAnswer(answered))
+                }
+            }.connect(host: host, port: port).get()
+            defer { channel.close(promise: nil) }
+            let timer = loop.scheduleTask(in: .seconds(10)) {
+                answered.fail(TLSError("the server took the connection and says nothing"))
+            }
+            defer { timer.cancel() }
+            let request = ByteBuffer(string: "GET /version HTTP/1.1\r\nHost: \(host)\r\n\r\n")
+            channel.writeAndFlush(request, promise: nil)
+            try await answered.futureResult.get()
+        } catch {
+            answered.fail(error)
+            throw error as? TLSError
+                ?? TLSError("no connection comes about: nobody listens, or the way is barred")
+        }
+    }
+}
+
+private final class FirstAnswer: ChannelInboundHandler {
+    typealias InboundIn = ByteBuffer
+
+    private let answered: EventLoopPromise<Void>
+    private static let closed = TLSError(
+        "the server closed the connection without a reason, as a peer port does for a certificate that"
+            + " does not name the client's address; its log knows"
+    )
+
+    init(_ answered: EventLoopPromise<Void>) {
+        self.answered = answered
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) { self.answered.succeed() }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) {
+        if let error = error as? TLSError { self.answered.fail(error) }
+    }
+
+    func channelInactive(context: ChannelHandlerContext) { self.answered.fail(Self.closed) }
+}

@@ -1,0 +1,134 @@
+import ArgumentParser
+import Basics
+import Clusters
+import TLS
+
+struct PKICommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "pki",
+        abstract: "Makes, renews and examines certificates, under kubeadm's names.",
+        subcommands: [Init.self, Issue.self, Rotate.self, Inspect.self, Explain.self]
+    )
+
+    struct Place: ParsableArguments {
+        @Option(help: "The directory that has etcd/ca.crt.", completion: .directory)
+        var dir = "pki"
+
+        @Option(help: "How long a certificate is valid.")
+        var days = 365
+
+        func open() throws -> PKIDirectory { try PKIDirectory(self.dir, days: self.days) }
+    }
+
+    struct Init: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Makes what is missing of an authority and one member's certificates."
+        )
+
+        @Option(help: "The member's name, which is its certificates' common name.")
+        var name = "etcd"
+
+        @Option(help: "A name or address of the member besides loopback's; may be repeated.")
+        var host: [String] = []
+
+        @OptionGroup var place: Place
+
+        func run() throws {
+            let paths = try self.place.open().initialise(member: self.name, hosts: self.host)
+            if paths.isEmpty { note("nothing is missing") }
+            for path in paths { print(path) }
+        }
+    }
+
+    struct Issue: ParsableCommand {
+        static let configuration = CommandConfiguration(abstract: "Makes one more certificate.")
+
+        @Argument(help: "The name of its files, and its common name.")
+        var name: String
+
+        @Option(help: "What it may stand for; a peer is both.")
+        var usage = Issuance.Usage.client
+
+        @Option(help: "A name or address that it is for; may be repeated.")
+        var host: [String] = []
+
+        @OptionGroup var place: Place
+
+        func run() throws {
+            let paths = try self.place.open()
+                .issue(self.name, commonName: self.name, hosts: self.host, usage: self.usage)
+            for path in paths { print(path) }
+        }
+    }
+
+    struct Rotate: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Renews certificates; their keys and names stay."
+        )
+
+        @Argument(help: "Which; without any, those that init makes.")
+        var names: [String] = []
+
+        @OptionGroup var place: Place
+
+        func run() throws {
+            for path in try self.place.open().rotate(self.names) { print(path) }
+        }
+    }
+
+    struct Inspect: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Says of certificates whom they are for, and until when.",
+            discussion: "Exits with 1 when one has expired or is not yet valid."
+        )
+
+        @Argument(help: "Files in PEM.", completion: .file())
+        var files: [String]
+
+        func run() throws {
+            let found = try PKIError.from { try self.files.map(Inspection.file) }
+            for line in found.flatMap(\.lines) { print(line) }
+            guard found.allSatisfy(\.isTimely) else {
+                throw PKIError("not all are valid at this time", exitCode: 1)
+            }
+        }
+    }
+
+    struct Explain: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Shakes hands with a port, and says which certificate breaks which rule.",
+            discussion: "Exits with 1 when the handshake fails."
+        )
+
+        @Argument(help: "https://HOST:PORT, of clients, peers or metrics.")
+        var endpoint: String
+
+        @Option(help: "The authorities to trust, instead of the system's.", completion: .file())
+        var cacert: String?
+
+        @Option(help: "The certificate to show.", completion: .file())
+        var cert: String?
+
+        @Option(help: "Its key.", completion: .file())
+        var key: String?
+
+        func run() async throws {
+            let whole = self.endpoint.contains("://") ? self.endpoint : "https://\(self.endpoint)"
+            guard let url = try? MemberURL(parsing: whole, defaultPort: 2379), url.scheme == .https,
+                !url.host.isEmpty
+            else { throw PKIError("\(self.endpoint) is not https://HOST:PORT") }
+            guard (self.cert == nil) == (self.key == nil) else {
+                throw PKIError("--cert and --key go together")
+            }
+            let pair = self.cert.map { TLSSettings.Pair(certificate: $0, key: self.key ?? "") }
+            let settings = TLSSettings(pair: pair, authorities: self.cacert)
+            let tls = try PKIError.from { try TLSContext(settings) }
+            do { try await Inspection.handshake(host: url.host, port: url.port, tls) } catch {
+                throw PKIError("\(url): \(error)", exitCode: 1)
+            }
+            print("\(url): both ends accept each other")
+        }
+    }
+}
+
+extension Issuance.Usage: ExpressibleByArgument {}
