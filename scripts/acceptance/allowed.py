@@ -10,6 +10,15 @@ from comparison import Allowance
 # All that the gateway answers, but for the headers about origins.
 ANSWER = r'^(status|Content-Type:|"Not Found"|\{).*'
 
+
+def hole(since, why, question, passed=r"^status 200$"):
+    """A question that user_scenes.py has marked as beyond its caller's rights: etcd lets it pass, ternd refuses it."""
+    return Allowance(
+        since, why, rf"^gateway-rights: \w+ at m\d: {question}$", ANSWER, "",
+        only_beside=passed, only_for=r"etcdserver: (permission denied|user name is empty|invalid auth token)",
+    )
+
+
 ALLOWED = [
     Allowance(
         "3.6", "ternd reports itself as etcd 3.6",
@@ -107,15 +116,27 @@ ALLOWED = [
         only_beside="request timed out", only_for=r"^status 200$",
     ),
     Allowance(
-        "ternd", "users and roles are not provided",
-        r"POST /v3/auth/", ANSWER, "",
-        only_for=r'"code": 12, .*"Auth\.\w+ is not provided by ternd"',
+        "3.5", "a grant without a permission is refused as that, before its role is looked for",
+        r"gateway-auth: POST /v3/auth/role/grant $", r"^\{.*", "",
+        only_beside="role name not found", only_for="permission not given",
     ),
     Allowance(
-        "ternd", "users and roles are not provided",
-        r"gateway-auth: POST /v3/auth/authenticate .*root", ANSWER, "",
-        only_for="authentication is not enabled",
+        "3.6", "a refusal of maintenance has its code, no longer Unknown (etcd's v3rpc/maintenance.go)",
+        r"gateway-rights: .* maintenance/(defragment|hash|alarm) ",
+        r'^status (500|40[013])$|"code": \d+|\b(auth|etcdserver): ', "",
+        only_beside=r'"code": 2, .*"auth: ', only_for=r'"code": (3|7|16), ',
     ),
+    hole("3.4.26, 3.5.9", "a lease's keys are told only to who may read them (etcd's pull request 15815)",
+         r"lease/timetolive .*\[keys of a lease\]"),
+    hole("3.4.42, 3.5.28", "a nested transaction needs rights too (CVE-2026-33343)", r"kv/txn .*\[nested\]"),
+    hole("3.4.42, 3.5.28", "leases, alarms, compaction and the list of members need rights (CVE-2026-33413)",
+         r"(lease/\w+|maintenance/alarm|kv/compaction|cluster/member/list) .*\[unguarded\]",
+         passed=r"^status 200$|future revision|lease not found"),
+    hole("3.4.44, 3.5.30", "a put in a transaction needs rights for prev_kv and its lease (etcd's pull requests 21682, 21687)",
+         r"kv/txn .*\[options of a put\]"),
+    hole("3.5.33", "a watch from a key on needs the right to all of them (GHSA-xg4h-6gfc-h4m8)",
+         r"watch .*\[open end\]"),
+    hole("3.6", "a status needs a login (etcd's pull request 14663)", r"maintenance/status .*\[status\]"),
     Allowance(
         "ternd", "a request of a stream that cannot be read is refused with 400, where etcd says 500 or nothing",
         r"POST /v3/(watch|lease/keepalive) (notjson|\[\]|.*\"x\")", rf"{ANSWER}|^(Access-Control|no response).*", "",

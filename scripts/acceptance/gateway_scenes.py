@@ -51,12 +51,12 @@ def b64(text):
 class Exchange:
     """One request, sent at once; what is read of its response is recorded."""
 
-    def __init__(self, s, path, body="", method="POST", headers=None, seconds=20):
+    def __init__(self, s, path, body="", method="POST", headers=None, seconds=20, member=0):
         self.s, self.path, self.method = s, path, method
         self.sent = body if isinstance(body, str) else json.dumps(body)
         self.label = f"{method} {path} {self.sent[:200]}" + (f" {headers}" if headers else "")
         self.connection = http.client.HTTPConnection(
-            "127.0.0.1", int(s.cluster.members[0].endpoint.rpartition(":")[2]), timeout=seconds)
+            "127.0.0.1", int(s.cluster.members[member].endpoint.rpartition(":")[2]), timeout=seconds)
         self.connection.request(method, path, self.sent, headers or {})
         self.response = None
 

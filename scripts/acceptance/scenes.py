@@ -11,7 +11,7 @@ from comparison import FORMATS, scene
 
 # Commands and flags that no scene covers, and why. Patterns of "command --flag".
 EXCLUDED = {
-    r"(auth|user|role|check) .*": "follows with security (auth, user, role) and with the tools (check)",
+    r"check .*": "follows with the tools",
     r"\(every command\) --(cacert|cert|key|insecure-skip-tls-verify)": "TLS follows with security",
     r"\(every command\) --(discovery-srv|discovery-srv-name|insecure-discovery)":
         "resolved by etcdctl from DNS before a server is asked",
