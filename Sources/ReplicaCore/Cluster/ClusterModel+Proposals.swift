@@ -45,7 +45,7 @@ extension ClusterModel {
         isLearner: Bool,
         rules: ReconfigurationRules
     ) throws(EtcdError) -> ConfChange {
-        let urls = try Self.checked(peerURLs)
+        let urls = try self.checked(peerURLs)
         if rules.isStrict {
             guard isLearner || self.canAddVoter else { throw .memberNotEnoughStarted }
             // The new member counts as one that is down: it has yet to start. A cluster of one may
@@ -92,7 +92,7 @@ extension ClusterModel {
     public func updateChange(id: UInt64, peerURLs: [String]) throws(EtcdError) -> ConfChange {
         // A member that does not exist is refused when the change is applied.
         let known = self.member(id)
-        do { _ = try Self.checked(peerURLs) } catch { throw known == nil ? .memberNotFound : error }
+        do { _ = try self.checked(peerURLs) } catch { throw known == nil ? .memberNotFound : error }
         let isLearner = known?.isLearner ?? false
         let member = ClusterMember(id: id, peerURLs: peerURLs, isLearner: isLearner)
         return ConfChange(type: .updateNode, nodeID: id, context: member.encodeJSON())
@@ -145,8 +145,9 @@ extension ClusterModel {
         members >= count / 2 + 1
     }
 
-    private static func checked(_ peerURLs: [String]) throws(EtcdError) -> [String] {
-        do { return try PeerURLs.check(peerURLs) } catch { throw .memberBadURLs }
+    private func checked(_ peerURLs: [String]) throws(EtcdError) -> [String] {
+        let takesPaths = self.version ?? .least >= ClusterVersion(major: 3, minor: 6)
+        do { return try PeerURLs.check(peerURLs, takesPaths: takesPaths) } catch { throw .memberBadURLs }
     }
 }
 

@@ -1,15 +1,22 @@
 import Basics
 
 public enum PeerURLs {
-    /// Checks a list of URLs as etcd does.
+    /// Checks a list of URLs; etcd's members panic at an entry with one that they cannot read.
     ///
-    /// - Parameter urls: URLs such as `http://10.0.0.1:2380`; spaces around them do not count.
+    /// - Parameters:
+    ///   - urls: URLs such as `http://10.0.0.1:2380`; spaces around them do not count.
+    ///   - takesPaths: Whether all members read `unix:///path`, and not only `unix://name:port`.
     /// - Returns: The URLs in ascending order.
     /// - Throws: `ClusterError` with the first that will not do.
-    public static func check(_ urls: [String]) throws(ClusterError) -> [String] {
+    public static func check(_ urls: [String], takesPaths: Bool = false) throws(ClusterError) -> [String] {
         guard !urls.isEmpty else { throw ClusterError("no valid URLs given") }
         var checked: [String] = []
-        for url in urls { checked.append(try Self.check(url)) }
+        for text in urls {
+            guard let url = try? MemberURL(parsing: text), Self.isReadByAll(url, takesPaths) else {
+                throw ClusterError("no URL of a peer: \(text)")
+            }
+            checked.append(url.text)
+        }
         return checked.sorted(by: Self.precedes)
     }
 
@@ -18,11 +25,20 @@ public enum PeerURLs {
         left.utf8.lexicographicallyPrecedes(right.utf8)
     }
 
-    private static func check(_ text: String) throws(ClusterError) -> String {
-        guard let url = try? MemberURL(parsing: text),
-            url.isUnix || url.path.isEmpty && url.port > 0 && !url.host.isEmpty,
-            !url.host.contains(where: { "[]@ ".contains($0) })
-        else { throw ClusterError("no URL of a peer: \(text)") }
-        return url.text
+    private static func isReadByAll(_ url: MemberURL, _ takesPaths: Bool) -> Bool {
+        let rest = url.text.dropFirst(url.scheme.rawValue.count + 3)
+        if url.isUnix, rest.first == "/" { return takesPaths && Self.isPlain(rest, besides: "/:") }
+        guard let (host, port) = try? MemberURL.split(rest), port > 0, !host.isEmpty else { return false }
+        // The zone of an IPv6 address stands behind an escaped per cent sign.
+        let name = rest.first == "[" ? host.replacing("%25", with: "", maxReplacements: 1) : host
+        return Self.isPlain(name[...], besides: ":") && !rest.contains(":+")
+    }
+
+    /// Whether Go's `url.Parse` takes a text as a host, or with these marks as a path.
+    private static func isPlain(_ text: Substring, besides marks: String) -> Bool {
+        text.utf8.allSatisfy { byte in
+            let letter = Character(Unicode.Scalar(byte))
+            return byte >= 0x80 || letter.isLetter || letter.isNumber || (marks + "-._~!$&'()*+,;=").contains(letter)
+        }
     }
 }

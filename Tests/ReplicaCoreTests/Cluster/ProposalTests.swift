@@ -220,12 +220,23 @@ struct ProposalTests {
     }
 
     @Test
+    func `no URL enters the log at which a member of etcd's would panic`() throws {
+        let unread = ["unix://peer", "unix://my sock:1", "http://a%zz:1", "http://a|b:1", "http://a:+1", "unix:///a%", "unix:///a\tb"]
+        for url in unread {
+            #expect(throws: ClusterError.self, "\(url)") { try PeerURLs.check([url], takesPaths: true) }
+        }
+        #expect(throws: ClusterError.self) { try PeerURLs.check(["unix:///run/a.sock"]) }
+        _ = try PeerURLs.check(["unix:///run/a.sock"], takesPaths: true)
+        _ = try PeerURLs.check(["unix://a:1", "http://[fe80::1%25eth0]:1"])
+    }
+
+    @Test
     func `URLs are trimmed and sorted by their bytes`() throws {
         let urls = [" http://b:1 ", "HTTPS://[::1]:2380", "http://B:1", "http://é:1", "unix:///a"]
         let expected = [
             "http://B:1", "http://b:1", "http://é:1", "https://[::1]:2380", "unix:///a",
         ]
-        #expect(try PeerURLs.check(urls) == expected)
+        #expect(try PeerURLs.check(urls, takesPaths: true) == expected)
     }
 
     @Test
