@@ -39,8 +39,10 @@ extension ReplicaCore {
         let index = snapshot.metadata.index
         guard index > self.raft.store.snapshot?.metadata.index ?? 0 else { return }
         self.raft.store.noteSnapshot(snapshot)
-        guard index > self.options.snapshotCatchUp else { return }
-        self.raft.store.compact(to: index - self.options.snapshotCatchUp)
+        // Who joins with the older program must not be sent the entry that set the newer version.
+        let kept = self.cluster.downgrade.isEnabled ? 0 : self.options.snapshotCatchUp
+        guard index > kept else { return }
+        self.raft.store.compact(to: index - kept)
     }
 
     /// Sends followers that need it the member as it is now, once the database says the same.
