@@ -10,6 +10,9 @@ extension ReplicaCore {
         guard !self.isStopped, count > 0 else { return }
         self.wantsTurn = true
         self.now += count
+        if count > 2 * self.options.heartbeatTicks, self.isLeader, self.members.count > 1 {
+            self.counts.lateHeartbeats += 1
+        }
         self.raft.catchUp(ticks: Int(clamping: count))
         self.keyspace.lessor.advance(ticks: count)
         self.keyspace.advanceWatches(ticks: count)

@@ -69,6 +69,7 @@ extension ReplicaCore {
         guard left > 0 else { return }
         let expired = self.keyspace.lessor.takeExpired(limit: left)
         self.leadership.revocations.spend(expired.count)
+        self.counts.leasesExpired += expired.count
         for id in expired {
             self.proposeOwn(.leaseRevoke(LeaseRevokeRequest(id: id)), term: self.raft.term)
         }
@@ -94,6 +95,7 @@ extension ReplicaCore {
         case .ending: self.reads.ending.append(self.read(token, .keepAlive(lease)))
         case .notLeader: self.askLeader(token, .keepAlive(lease))
         case .renewed(let ttl, clearsCheckpoint: false):
+            self.counts.leasesRenewed += 1
             self.answerKeepAlive(token, lease, ttl: ttl)
         case .renewed(_, clearsCheckpoint: true):
             // The next leader would count on from the old checkpoint.

@@ -38,6 +38,7 @@ extension ReplicaCore {
         }
         #endif
         guard let id = self.raft.requestRead() else { return }
+        self.counts.slowReadRounds += 1
         self.raft.cancelRead(old)
         self.noteRound(id)
     }
@@ -59,6 +60,7 @@ extension ReplicaCore {
     func failReads(_ id: UInt64) {
         guard id == self.reads.askedID else { return }
         self.reads.askedID = nil
+        self.counts.failedReadRounds += 1
         for read in self.reads.takeAsked() {
             switch (read.token, read.kind) {
             case (nil, _): self.leadership.isConfirming = false

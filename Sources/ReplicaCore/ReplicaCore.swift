@@ -68,6 +68,7 @@ public final class ReplicaCore<Store: Backend> {
     var leadership = Leadership()
     var peers: Peers
     var permissions: Permissions
+    public internal(set) var counts = ReplicaCounts()
 
     /// What the next flush gives away.
     var out = Effects()

@@ -96,19 +96,24 @@ import Testing
         let member = fixture.members[0]
         try await Self.reach("3.6.0", [member])
         #expect(Self.ask(member, "ENABLE", "3.5") == "3.6")
-        #expect(try await eventually { try Files.readText(member.logPath).contains("saved snapshot") })
+        #expect(
+            try await eventually { try Files.readText(member.logPath).contains("saved snapshot") }
+        )
         let ports = try FreePorts.pick(2)
         let (client, peer) = ("http://127.0.0.1:\(ports[0])", "http://127.0.0.1:\(ports[1])")
         try await member.etcdctl.run(["member", "add", "late", "--learner", "--peer-urls=\(peer)"])
         let flags = [
             "--name=late", "--compat-version=3.5", "--initial-cluster-state=existing",
             "--initial-cluster=\(member.name)=http://127.0.0.1:\(member.peerPort),late=\(peer)",
-            "--listen-peer-urls=\(peer)", "--listen-client-urls=\(client)", "--advertise-client-urls=\(client)",
+            "--listen-peer-urls=\(peer)", "--listen-client-urls=\(client)",
+            "--advertise-client-urls=\(client)",
         ]
-        let hasJoined = try await withTernd(flags) { _ in
-            try await eventually {
-                try await member.etcdctl.run(["member", "list"]).contains(client)
-            }
+        try await withTernd(flags) { _ in
+            #expect(
+                try await eventually {
+                    try await member.etcdctl.run(["member", "list"]).contains(client)
+                }
+            )
         }
         #expect(hasJoined)
     }

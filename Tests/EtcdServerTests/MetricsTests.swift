@@ -1,3 +1,5 @@
+import EtcdAPI
+import EtcdClient
 import Platform
 import TestSupport
 import Testing
@@ -32,6 +34,28 @@ import Testing
         for (series, value) in expected { #expect(Self.sum(series, member) == value, "\(series)") }
         #expect(Self.sum("etcd_disk_wal_fsync_duration_seconds_count", member) ?? 0 >= 2)
         #expect(askHTTP(member.clientPort, "GET /debug/vars").contains(#""raft.status":{"id":"#))
+    }
+
+    @Test func `what becomes of a lease and its key is counted`() async throws {
+        let fixture = try await ternd()
+        let member = fixture.members[0]
+        try await member.asking { client in
+            let watch = try await client.watch(WatchCreateRequest(key: [1]))
+            let lease = try await client.leaseGrant(LeaseGrantRequest(ttl: 600)).id
+            _ = try await client.put(PutRequest(key: [1], lease: lease))
+            _ = try await watch.next()
+            try await member.etcdctl.run([
+                "lease", "keep-alive", "--once", String(lease, radix: 16),
+            ])
+            _ = try await client.leaseGrant(LeaseGrantRequest(ttl: 1))
+        }
+        #expect(Self.sum("etcd_debugging_mvcc_events_total", member) == 1)
+        #expect(Self.sum("etcd_debugging_lease_renewed_total", member) == 1)
+        #expect(
+            try await eventually {
+                Self.sum("etcd_debugging_server_lease_expired_total", member) ?? 0 > 0
+            }
+        )
     }
 
     @Test func `a member tells of its peers, and of what it gave up without them`() async throws {

@@ -270,6 +270,7 @@ extension Member {
             case .downgrade: self.logger.info("downgrade ended", own)
             case .memberChanged(let id, let change):
                 self.logger.info("member \(change)", own, .id("changed-member-id", id))
+                if change == .promoted, self.core.isLeader { self.counts.promotions += 1 }
                 if id == self.core.id, change == .removed {
                     self.logger.warn("removed from the cluster: ends when the others know")
                 }
@@ -287,6 +288,7 @@ extension Member {
             case .compactionBegan(let revision):
                 self.logger.info("compaction began", .number("compact-revision", revision))
             case .compactionFinished(let revision):
+                self.counts.compactedAt = Int(MonotonicClock.wallSeconds())
                 self.logger.info("compaction finished", .number("compact-revision", revision))
             }
         }

@@ -11,6 +11,7 @@ struct MemberCounts {
 
     var leaderChanges = 0
     var slowApplies = 0
+    var promotions = 0
     var healthy = 0
     var unhealthy = 0
 
@@ -19,6 +20,9 @@ struct MemberCounts {
     var commits = Histogram(from: 1_000_000, count: 14)
     var defragmentations = Histogram(from: 100_000_000, count: 13)
     var defragmenting = 0
+    var hashes = Histogram(from: 10_000_000, count: 15)
+    /// When the last compaction ended, in seconds since the epoch.
+    var compactedAt = 0
 
     /// By the peers' ids.
     var roundTrips: [UInt64: Histogram] = [:]

@@ -57,6 +57,26 @@ extension Metric {
         Metric(.gauge, "etcd_server_proposals_pending", "Proposals that clients wait for.") {
             $0.core.proposalCounts.pending
         },
+        Metric(
+            .counter,
+            "etcd_server_slow_read_indexes_total",
+            "Rounds of reads that were asked for again."
+        ) { $0.core.counts.slowReadRounds },
+        Metric(
+            .counter,
+            "etcd_server_read_indexes_failed_total",
+            "Rounds of reads that lost their leader."
+        ) { $0.core.counts.failedReadRounds },
+        Metric(
+            .counter,
+            "etcd_server_heartbeat_send_failures_total",
+            "Times that this leader stood still for more than two heartbeats."
+        ) { $0.core.counts.lateHeartbeats },
+        Metric(
+            .counter,
+            "etcd_server_learner_promote_successes",
+            "Learners promoted while this member led."
+        ) { $0.counts.promotions },
         Metric(.counter, "etcd_server_proposals_failed_total", "Proposals that were given up.") {
             $0.core.proposalCounts.failed
         },
@@ -101,6 +121,14 @@ extension Metric {
             "etcd_debugging_mvcc_total_put_size_in_bytes",
             "Keys and values that were put."
         ) { $0.core.keyspace.counts.putBytes },
+        Metric(.counter, "etcd_debugging_mvcc_events_total", "Events told to watchers.") {
+            $0.core.keyspace.counts.events
+        },
+        Metric(
+            .gauge,
+            "etcd_debugging_mvcc_db_compaction_last",
+            "When the last compaction ended, in seconds since the epoch."
+        ) { $0.counts.compactedAt },
         Metric(.gauge, "etcd_debugging_mvcc_keys_total", "Keys that live.") {
             $0.core.keyspace.keyCount
         },
@@ -124,6 +152,14 @@ extension Metric {
         Metric(.gauge, "etcd_debugging_mvcc_slow_watcher_total", "Watchers that are behind.") {
             $0.core.keyspace.watcherCounts.behind
         },
+        Metric(.counter, "etcd_debugging_lease_renewed_total", "Leases renewed by this leader.") {
+            $0.core.counts.leasesRenewed
+        },
+        Metric(
+            .counter,
+            "etcd_debugging_server_lease_expired_total",
+            "Leases that this leader found to be over."
+        ) { $0.core.counts.leasesExpired },
         Metric(.counter, "etcd_debugging_lease_granted_total", "Leases granted.") {
             $0.core.keyspace.counts.leasesGranted
         },
@@ -155,6 +191,12 @@ extension Metric {
             "etcd_disk_backend_commit_duration_seconds",
             "Time to commit to the database.",
             each: { [Series([], $0.counts.commits)] }
+        ),
+        Metric(
+            .histogram,
+            "etcd_mvcc_hash_duration_seconds",
+            "Time to hash the database.",
+            each: { [Series([], $0.counts.hashes)] }
         ),
         Metric(
             .histogram,

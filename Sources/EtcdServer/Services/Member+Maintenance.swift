@@ -71,6 +71,7 @@ extension Member {
                 let result = Result { try Self.hash(try database.snapshot()) }
                 loop.execute {
                     let (member, call) = bound.value
+                    member.counts.hashes.add(MonotonicClock.sinceBoot() - call.began)
                     let answer = result.map {
                         HashResponse(header: member.header, hash: $0).encode()
                     }

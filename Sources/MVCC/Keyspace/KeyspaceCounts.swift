@@ -11,6 +11,8 @@ public struct KeyspaceCounts: Sendable {
     public internal(set) var transactions = 0
     public internal(set) var leasesGranted = 0
     public internal(set) var leasesRevoked = 0
+    /// Events told, once for each watcher.
+    public internal(set) var events = 0
 
     var operations: Int { self.ranges &+ self.puts &+ self.deletions }
 }

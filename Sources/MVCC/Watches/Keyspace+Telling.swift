@@ -213,6 +213,7 @@ extension Keyspace {
             rest = rest.dropFirst(count)
             let isFragment = !rest.isEmpty
             let shared = events
+            self.counts.events &+= part.count
             self.watchMessages.add(watcher.stream) { writer in
                 writer.raw(header.span)
                 writer.int64(2, watcher.id)

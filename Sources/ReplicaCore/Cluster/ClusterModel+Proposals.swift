@@ -147,7 +147,9 @@ extension ClusterModel {
 
     private func checked(_ peerURLs: [String]) throws(EtcdError) -> [String] {
         let takesPaths = self.version ?? .least >= ClusterVersion(major: 3, minor: 6)
-        do { return try PeerURLs.check(peerURLs, takesPaths: takesPaths) } catch { throw .memberBadURLs }
+        do { return try PeerURLs.check(peerURLs, takesPaths: takesPaths) } catch {
+            throw .memberBadURLs
+        }
     }
 }
 

@@ -8,7 +8,10 @@ public enum PeerURLs {
     ///   - takesPaths: Whether all members read `unix:///path`, and not only `unix://name:port`.
     /// - Returns: The URLs in ascending order.
     /// - Throws: `ClusterError` with the first that will not do.
-    public static func check(_ urls: [String], takesPaths: Bool = false) throws(ClusterError) -> [String] {
+    public static func check(
+        _ urls: [String],
+        takesPaths: Bool = false
+    ) throws(ClusterError) -> [String] {
         guard !urls.isEmpty else { throw ClusterError("no valid URLs given") }
         var checked: [String] = []
         for text in urls {
@@ -28,7 +31,9 @@ public enum PeerURLs {
     private static func isReadByAll(_ url: MemberURL, _ takesPaths: Bool) -> Bool {
         let rest = url.text.dropFirst(url.scheme.rawValue.count + 3)
         if url.isUnix, rest.first == "/" { return takesPaths && Self.isPlain(rest, besides: "/:") }
-        guard let (host, port) = try? MemberURL.split(rest), port > 0, !host.isEmpty else { return false }
+        guard let (host, port) = try? MemberURL.split(rest), port > 0, !host.isEmpty else {
+            return false
+        }
         // The zone of an IPv6 address stands behind an escaped per cent sign.
         let name = rest.first == "[" ? host.replacing("%25", with: "", maxReplacements: 1) : host
         return Self.isPlain(name[...], besides: ":") && !rest.contains(":+")
@@ -38,7 +43,8 @@ public enum PeerURLs {
     private static func isPlain(_ text: Substring, besides marks: String) -> Bool {
         text.utf8.allSatisfy { byte in
             let letter = Character(Unicode.Scalar(byte))
-            return byte >= 0x80 || letter.isLetter || letter.isNumber || (marks + "-._~!$&'()*+,;=").contains(letter)
+            return byte >= 0x80 || letter.isLetter || letter.isNumber
+                || (marks + "-._~!$&'()*+,;=").contains(letter)
         }
     }
 }

@@ -221,9 +221,14 @@ struct ProposalTests {
 
     @Test
     func `no URL enters the log at which a member of etcd's would panic`() throws {
-        let unread = ["unix://peer", "unix://my sock:1", "http://a%zz:1", "http://a|b:1", "http://a:+1", "unix:///a%", "unix:///a\tb"]
+        let unread = [
+            "unix://peer", "unix://my sock:1", "http://a%zz:1", "http://a|b:1", "http://a:+1",
+            "unix:///a%", "unix:///a\tb",
+        ]
         for url in unread {
-            #expect(throws: ClusterError.self, "\(url)") { try PeerURLs.check([url], takesPaths: true) }
+            #expect(throws: ClusterError.self, "\(url)") {
+                try PeerURLs.check([url], takesPaths: true)
+            }
         }
         #expect(throws: ClusterError.self) { try PeerURLs.check(["unix:///run/a.sock"]) }
         _ = try PeerURLs.check(["unix:///run/a.sock"], takesPaths: true)
