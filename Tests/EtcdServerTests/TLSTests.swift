@@ -69,6 +69,28 @@ import Testing
         return result.output + result.errors
     }
 
+    @Test(arguments: [true, false])
+    func `a certificate's common name is a user where the flag asks for certificates`(isAsked: Bool) async throws {
+        let stage = try await Certificates.stage()
+        let flags = Certificates.flags("good") + ["--client-cert-auth=\(isAsked)"]
+        let url = try await Self.alone(stage, flags).client
+        func ask(as name: String, _ words: String) async throws -> String {
+            let result = try await stage.run(
+                [try ToolLookup.etcdctl(), "--endpoints=\(url)", "--command-timeout=60s", "--cacert=ca.crt"]
+                    + ["--cert=\(name).crt", "--key=\(name).key"] + words.split(separator: " ").map(String.init)
+            )
+            return result.output + result.errors
+        }
+        for words in [
+            "user add root --no-password", "user add good --no-password", "role add r",
+            "role grant-permission r readwrite a", "user grant-role good r", "auth enable",
+        ] { _ = try await ask(as: "good", words) }
+        let refusal = isAsked ? "permission denied" : "user name is empty"
+        #expect(try await ask(as: "good", "put a 1").contains(isAsked ? "OK" : refusal))
+        #expect(try await ask(as: "good", "put b 1").contains(refusal))
+        #expect(try await ask(as: "second", "put a 1").contains(refusal))
+    }
+
     @Test func `the flags of a kubeadm pod serve etcdctl, the gateway and the probes`() async throws
     {
         let stage = try await Certificates.stage()

@@ -4,6 +4,7 @@ import EtcdAPI
 import GRPCTransport
 import Platform
 import ReplicaCore
+import TLS
 
 /// What of the service Auth needs a clock, chance or time: who a caller says it is, logins and passwords.
 extension Member {
@@ -13,7 +14,11 @@ extension Member {
         // etcd's client has the first name, the gateway and peers the second.
         let said =
             metadata.isEmpty ? nil : metadata.first("token") ?? metadata.first("authorization")
-        guard let said else { return .nobody }
+        guard let said else {
+            // A CA file alone has certificates checked too, but as in etcd makes nobody a user.
+            guard let name = context.commonName, self.configuration.clientEncryption.settings.demandsCertificate else { return .nobody }
+            return .certificate(commonName: name)
+        }
         let token = String(said.trimmingPrefix("Bearer "))
         guard self.signedTokens != nil else { return .token(token) }
         return .signed(
