@@ -155,7 +155,7 @@ private func read(
         ),
         (
             ["--discovery-token=t", "--discovery-endpoints=a:1", "--discovery-user=u"],
-            "--discovery-user is set, but ternd cannot do this yet; start without it or use etcd"
+            "--discovery-user is not provided; name a service that asks for no password"
         ),
         (["--discovery=a:1/t"], "--discovery has a:1/t; write http://HOST:PORT/PATH"),
         (

@@ -108,12 +108,10 @@ import Testing
             "--listen-peer-urls=\(peer)", "--listen-client-urls=\(client)",
             "--advertise-client-urls=\(client)",
         ]
-        try await withTernd(flags) { _ in
-            #expect(
-                try await eventually {
-                    try await member.etcdctl.run(["member", "list"]).contains(client)
-                }
-            )
+        let hasJoined = try await withTernd(flags) { _ in
+            try await eventually {
+                try await member.etcdctl.run(["member", "list"]).contains(client)
+            }
         }
         #expect(hasJoined)
     }

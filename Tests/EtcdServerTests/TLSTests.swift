@@ -70,14 +70,20 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `a certificate's common name is a user where the flag asks for certificates`(isAsked: Bool) async throws {
+    func `a certificate's common name is a user where the flag asks for certificates`(
+        isAsked: Bool
+    ) async throws {
         let stage = try await Certificates.stage()
         let flags = Certificates.flags("good") + ["--client-cert-auth=\(isAsked)"]
         let url = try await Self.alone(stage, flags).client
         func ask(as name: String, _ words: String) async throws -> String {
             let result = try await stage.run(
-                [try ToolLookup.etcdctl(), "--endpoints=\(url)", "--command-timeout=60s", "--cacert=ca.crt"]
-                    + ["--cert=\(name).crt", "--key=\(name).key"] + words.split(separator: " ").map(String.init)
+                [
+                    try ToolLookup.etcdctl(), "--endpoints=\(url)", "--command-timeout=60s",
+                    "--cacert=ca.crt",
+                ]
+                    + ["--cert=\(name).crt", "--key=\(name).key"]
+                    + words.split(separator: " ").map(String.init)
             )
             return result.output + result.errors
         }

@@ -77,6 +77,11 @@ extension Discovery.Service {
             let written = values.nanoseconds("discovery-\(name)")
             return .nanoseconds(written > 0 ? min(written, year) : year)
         }
+        guard values["discovery-user"].isEmpty else {
+            throw ProgramError(
+                "--discovery-user is not provided; name a service that asks for no password"
+            )
+        }
         var endpoints: [Endpoint] = []
         do throws(EndpointError) {
             for text in texts { endpoints.append(try Endpoint(parsing: text)) }

@@ -183,8 +183,8 @@ enum FlagTable {
         Flag("discovery-cert", .text, "", "Certificate for the discovery service."),
         Flag("discovery-key", .text, "", "Key of that certificate."),
         Flag("discovery-cacert", .text, "", "Authority of the service's certificate."),
-        Flag("discovery-user", .text, "", "User at the discovery service.", .refused),
-        Flag("discovery-password", .text, "", "That user's password.", .refused),
+        Flag("discovery-user", .text, "", "Refused together with --discovery-endpoints.", .notYet),
+        Flag("discovery-password", .text, "", "That user's password.", .notYet),
         Flag(
             "discovery-fallback",
             .choice(["exit"], before36: ["proxy"]),

@@ -16,7 +16,9 @@ extension Member {
             metadata.isEmpty ? nil : metadata.first("token") ?? metadata.first("authorization")
         guard let said else {
             // A CA file alone has certificates checked too, but as in etcd makes nobody a user.
-            guard let name = context.commonName, self.configuration.clientEncryption.settings.demandsCertificate else { return .nobody }
+            guard let name = context.commonName,
+                self.configuration.clientEncryption.settings.demandsCertificate
+            else { return .nobody }
             return .certificate(commonName: name)
         }
         let token = String(said.trimmingPrefix("Bearer "))
