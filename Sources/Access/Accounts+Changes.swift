@@ -81,7 +81,9 @@ extension Accounts {
     ) throws(EtcdError) -> [UInt8] {
         guard user.options?.noPassword != true else { return [] }
         if hashed.isEmpty, !clear.isEmpty { return hash(clear) }
-        guard let bytes = Base64.decode(Array(hashed.utf8), .strict) else { throw .invalidAuthMgmt }
+        // Go passes over line ends, with which `base64` wraps a hash.
+        let text = hashed.utf8.filter { $0 != 10 && $0 != 13 }
+        guard let bytes = Base64.decode(text, .strict) else { throw .invalidAuthMgmt }
         return bytes
     }
 

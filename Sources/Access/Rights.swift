@@ -43,13 +43,13 @@ public struct Rights {
     }
 
     /// Whoever is told of a lease's keys reads them; root need not have them listed.
-    public func read(attached keys: () -> [[UInt8]]) throws(EtcdError) {
+    public func read(attached keys: () -> some Sequence<[UInt8]>) throws(EtcdError) {
         guard !self.isRoot else { return }
         for key in keys() { try self.read(key) }
     }
 
     /// Whoever prolongs, ends or shares a lease decides over the keys that hang on it.
-    public func write(attached keys: () -> [[UInt8]]) throws(EtcdError) {
+    public func write(attached keys: () -> some Sequence<[UInt8]>) throws(EtcdError) {
         guard !self.isRoot else { return }
         for key in keys() { try self.write(key) }
     }
@@ -67,7 +67,7 @@ public struct Rights {
     /// Compactions, alarms and the like are asked about by the member that proposes them.
     public func carryOut(
         _ request: InternalRaftRequest.Request,
-        keysOf: (_ lease: Int64) -> [[UInt8]]
+        keysOf: (_ lease: Int64) -> some Sequence<[UInt8]>
     ) throws(EtcdError) {
         // A transaction may name one lease in every put.
         var leases: Set<Int64> = [0]

@@ -30,7 +30,7 @@ extension ReplicaCore {
     ///
     /// There is no default here: a new kind of request has to say who may.
     func admit(_ request: ReplicaRequest, by caller: Caller) throws(EtcdError) {
-        let keys = self.keyspace.leaseKeys
+        let keys = self.keyspace.attachedKeys
         switch request {
         // Asked about when they are answered or proposed.
         case .range, .txn, .put, .deleteRange, .accounts: break
@@ -46,7 +46,9 @@ extension ReplicaCore {
         case .leaseLeases:
             guard let rights = try self.rights(of: caller) else { return }
             try rights.beSomebody()
-            try rights.read(attached: { self.keyspace.lessor.list().flatMap { keys($0.id) } })
+            for lease in self.keyspace.lessor.list() {
+                try rights.read(attached: { keys(lease.id) })
+            }
         case .compact, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .alarm, .hash,
             .hashKV, .moveLeader, .downgrade, .handOver, .commitBarrier:
             try self.rights(of: caller)?.beRoot()
@@ -54,13 +56,13 @@ extension ReplicaCore {
     }
 
     func check(_ request: InternalRaftRequest.Request, by caller: Caller) throws(EtcdError) {
-        try self.rights(of: caller)?.carryOut(request, keysOf: self.keyspace.leaseKeys)
+        try self.rights(of: caller)?.carryOut(request, keysOf: self.keyspace.attachedKeys)
     }
 
     func check(_ request: InternalRaftRequest.Request, _ header: RequestHeader?) throws(EtcdError) {
         let principal = Principal(name: header?.username ?? "", revision: header?.authRevision ?? 0)
         try Rights(of: principal, in: self.permissions.accounts)
-            .carryOut(request, keysOf: self.keyspace.leaseKeys)
+            .carryOut(request, keysOf: self.keyspace.attachedKeys)
     }
 
     // Watches.

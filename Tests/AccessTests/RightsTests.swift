@@ -119,6 +119,13 @@ import Testing
         #expect(throws: EtcdError.userEmpty) { try Rights(of: Principal(), in: accounts).read([1]) }
     }
 
+    @Test func `a hash may be wrapped in lines, as Go reads it`() throws {
+        var accounts = try Self.accounts([])
+        let change = AuthUserChangePasswordRequest(name: "u", hashedPassword: "JDJh\r\nJDEw\n")
+        _ = try accounts.apply(.authUserChangePassword(change)) { _ in [] }
+        #expect(accounts.user("u")?.password == Array("$2a$10".utf8))
+    }
+
     @Test func `two spellings of a letter are two names`() throws {
         var accounts = try Self.accounts([])
         let changes: [InternalRaftRequest.Request] = [

@@ -41,6 +41,11 @@ extension Keyspace {
         self.sortedKeys(of: id).map(\.key)
     }
 
+    /// The same one by one and in no order, for a question whose answer does not depend on it.
+    public func attachedKeys(_ id: Int64) -> some Sequence<[UInt8]> {
+        self.lessor.keys(of: id).lazy.map { self.index.keys.key($0) }
+    }
+
     private func sortedKeys(of id: Int64) -> [(handle: UInt32, key: [UInt8])] {
         self.lessor.keys(of: id)
             .map { (handle: $0, key: self.index.keys.key($0)) }

@@ -32,24 +32,33 @@ extension Member {
     // Logins.
 
     func authenticate(_ request: AuthenticateRequest, _ call: Call) {
+        // Anybody may send these, as long as a request may be, and they wait.
+        let name = String(
+            decoding: request.name.utf8.prefix(Accounts.nameBytesMax + 1),
+            as: UTF8.self
+        )
+        let phrase = Bcrypt.phrase(request.password)
         self.ask(.readBarrier) { outcome in
             if case .failed(let error) = outcome { return self.refuse(call, self.status(error)) }
             guard self.core.accounts.isEnabled else {
                 return self.refuse(call, self.status(.authNotEnabled))
             }
-            guard let user = self.core.accounts.user(request.name) else {
-                return self.refuseLogin(request.name, call)
+            guard let user = self.core.accounts.user(name) else {
+                return self.refuseLogin(name, call)
             }
             guard user.options?.noPassword != true else {
                 let words = "auth: authentication failed, password was given for no password user"
                 return self.refuse(call, .unknown(words))
             }
-            self.passwordWork.run(for: call, { Bcrypt.matches(request.password, user.password) }) {
+            self.passwordWork.run(
+                for: call,
+                { phrase.map { Bcrypt.matches($0, user.password) } ?? false }
+            ) {
                 guard let isRight = $0 else {
                     return self.refuse(call, self.status(.tooManyRequests))
                 }
-                guard isRight else { return self.refuseLogin(request.name, call) }
-                self.logIn(request.name, user.password, call)
+                guard isRight else { return self.refuseLogin(name, call) }
+                self.logIn(name, user.password, call)
             }
         }
     }
@@ -145,6 +154,19 @@ extension Member {
         guard password.utf8.count <= Bcrypt.passwordBytesMax else {
             return self.refuse(call, .unknown("bcrypt: password length exceeds 72 bytes"))
         }
+        self.ask(.readBarrier) { outcome in
+            do throws(EtcdError) {
+                if case .failed(let error) = outcome { throw error }
+                // The core asks too, but by then the work is done.
+                try self.core.rights(of: call.caller)?.beRoot()
+                self.hashOffLoop(password, call, body)
+            } catch {
+                self.refuse(call, self.status(error))
+            }
+        }
+    }
+
+    private func hashOffLoop(_ password: String, _ call: Call, _ body: @escaping (String) -> Void) {
         let cost = self.configuration.logins.bcryptCost
         self.passwordWork.run(for: call, { Bcrypt.hash(password, cost: cost) }) { result in
             guard let result else { return self.refuse(call, self.status(.tooManyRequests)) }
