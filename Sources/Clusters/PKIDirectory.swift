@@ -25,6 +25,15 @@ package struct PKIDirectory {
             ("healthcheck-client", "kube-etcd-healthcheck-client", .client),
             (Self.apiServer, "kube-\(Self.apiServer)", .client),
         ]
+        for (name, _, _) in wanted.dropFirst() where Files.exists(self.pair(name).certificate) {
+            // A new authority would not be this one's, and a certificate is no use without its key.
+            for needed in [self.pair("ca").certificate, self.pair(name).key]
+            where !Files.exists(needed) {
+                throw PKIError(
+                    "\(self.pair(name).certificate) is there without \(needed); put that back, or remove it"
+                )
+            }
+        }
         return try wanted.filter { !Files.exists(self.pair($0.0).certificate) }.flatMap {
             try self.issue($0, commonName: $1, hosts: $2 == .peer ? hosts : [], usage: $2)
         }
@@ -37,9 +46,7 @@ package struct PKIDirectory {
         hosts: [String],
         usage: Issuance.Usage?
     ) throws -> [String] {
-        guard !name.isEmpty, !name.contains("/") else {
-            throw PKIError("\"\(name)\" is no file's name")
-        }
+        try Self.check(name)
         guard usage != .server && usage != .peer || !hosts.isEmpty else {
             throw PKIError("a server's certificate needs a --host")
         }
@@ -62,6 +69,7 @@ package struct PKIDirectory {
     ///
     /// Keys stay, so that one file changes and no reader finds half a pair.
     package func rotate(_ names: [String]) throws -> [String] {
+        try names.forEach(Self.check)
         guard !names.contains("ca") else { throw PKIError("the authority itself is not renewed") }
         let usual = ["server", "peer", "healthcheck-client", Self.apiServer]
             .map { self.pair($0).certificate }.filter(Files.exists)
@@ -72,6 +80,11 @@ package struct PKIDirectory {
         }
         for (path, text) in zip(paths, renewed) { try Files.writeAtomically(text, to: path) }
         return paths
+    }
+
+    private static func check(_ name: String) throws {
+        guard name.isEmpty || name.contains("/") else { return }
+        throw PKIError("\"\(name)\" is no file's name")
     }
 
     private func pair(_ name: String) -> TLSSettings.Pair {

@@ -27,6 +27,7 @@ struct CertificateRules {
     ///   - server: The host that was dialled; nil when the other end is a client.
     /// - Throws: The first rule that is broken.
     func check(_ leaf: Certificate, shown: OpaquePointer?, server: String?) throws(Breach) {
+        let sent = Certificate.all(inStack: shown)
         for (depth, link) in try self.chain(leaf, shown).enumerated() {
             func breach(_ rule: String, _ code: Int32) -> Breach {
                 Breach(leaf, depth == 0 ? rule : "comes from \(link.title), which \(rule)", code)
@@ -34,7 +35,9 @@ struct CertificateRules {
             if let rule = link.misuse(asClient: server == nil) {
                 throw breach(rule, X509_V_ERR_INVALID_PURPOSE)
             }
-            if let revocations = self.revocations, revocations.contains(link) {
+            // The list has serial numbers alone, and a root's own may be that of one that it issued.
+            let isSent = depth == 0 || sent.contains { X509_cmp($0.pointer, link.pointer) == 0 }
+            if isSent, let revocations = self.revocations, revocations.contains(link) {
                 throw breach("is revoked by \(revocations.path)", X509_V_ERR_CERT_REVOKED)
             }
         }
@@ -51,11 +54,31 @@ struct CertificateRules {
     }
 
     /// From the leaf to an authority that is trusted.
+    ///
+    /// Of authorities with one name OpenSSL tries the first, unless the certificate names its issuer's key.
     private func chain(_ leaf: Certificate, _ shown: OpaquePointer?) throws(Breach) -> [Certificate]
     {
+        do {
+            return try self.chain(leaf, shown, to: self.authorities.store)
+        } catch {
+            for namesake in self.authorities.namesakes {
+                let store = X509_STORE_new()
+                defer { X509_STORE_free(store) }
+                X509_STORE_add_cert(store, namesake.pointer)
+                if let chain = try? self.chain(leaf, shown, to: store) { return chain }
+            }
+            throw error
+        }
+    }
+
+    private func chain(
+        _ leaf: Certificate,
+        _ shown: OpaquePointer?,
+        to store: OpaquePointer?
+    ) throws(Breach) -> [Certificate] {
         let search = X509_STORE_CTX_new()
         defer { X509_STORE_CTX_free(search) }
-        guard X509_STORE_CTX_init(search, self.authorities.store, leaf.pointer, shown) == 1 else {
+        guard X509_STORE_CTX_init(search, store, leaf.pointer, shown) == 1 else {
             throw Breach(leaf, "cannot be judged for want of memory", X509_V_ERR_OUT_OF_MEM)
         }
         // Whatever is in the file is trusted, a root or not; MD5 and SHA-1 sign nothing.

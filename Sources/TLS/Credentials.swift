@@ -67,6 +67,15 @@ final class Authorities: @unchecked Sendable {
     }
 
     deinit { X509_STORE_free(self.store) }
+
+    /// Those whose name another one has too, as while a CA is being replaced.
+    var namesakes: [Certificate] {
+        self.certificates.filter { one in
+            self.certificates.contains {
+                $0 !== one && X509_subject_name_cmp($0.pointer, one.pointer) == 0
+            }
+        }
+    }
 }
 
 /// Lists of revoked certificates; whoever can write their file is believed, so no signature is checked.

@@ -3,13 +3,19 @@ import NIOCore
 
 /// Whether names stand for an address, as the system's resolver says; it may take seconds.
 enum HostNames {
-    static func cover(_ address: String, _ names: [String]) -> Bool {
+    static func cover(_ address: String, _ names: [String], while isWanted: () -> Bool) -> Bool {
+        guard isWanted() else { return false }
         let names = names.filter { !$0.utf8.contains(0) }.map { $0.lowercased() }
-        if names.contains(where: { !$0.hasPrefix("*.") && Self.addresses($0).contains(address) }) {
+        // One question for all names, so it comes first, as in etcd.
+        if let own = Self.name(address)?.lowercased(),
+            names.contains(where: { $0.hasPrefix("*.") ? own.hasSuffix($0.dropFirst()) : own == $0 }
+            )
+        {
             return true
         }
-        guard let own = Self.name(address)?.lowercased() else { return false }
-        return names.contains { $0.hasPrefix("*.") ? own.hasSuffix($0.dropFirst()) : own == $0 }
+        return names.contains {
+            !$0.hasPrefix("*.") && isWanted() && Self.addresses($0).contains(address)
+        }
     }
 
     /// An address as certificates have it: a socket for both families shows IPv4 inside IPv6.

@@ -67,7 +67,8 @@ package struct Issuance: Sendable {
             // Other machines' clocks may be somewhat behind.
             X509_time_adj_ex(X509_getm_notBefore(certificate), 0, -300, nil) != nil,
             X509_time_adj_ex(X509_getm_notAfter(certificate), days, 0, nil) != nil,
-            X509_sign(certificate, key, EVP_sha256()) > 0,
+            X509_sign(certificate, key, EVP_PKEY_is_a(key, "ED25519") == 1 ? nil : EVP_sha256())
+                > 0,
             let text = Self.text({ PEM_write_bio_X509($0, certificate) })
         else { throw Self.failure() }
         return text

@@ -85,7 +85,11 @@ package final class TLSHandler: ChannelDuplexHandler {
     package func handlerAdded(context: ChannelHandlerContext) {
         guard self.session.server == nil else { return }
         self.timer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.patience) {
-            self.fail(TLSError("the client's handshake was not complete in time"), context)
+            let words =
+                self.state == .resolving
+                ? "the resolver did not say in time whether the client's names stand for its address"
+                : "the client's handshake was not complete in time"
+            self.fail(TLSError(words), context)
         }
     }
 
@@ -120,8 +124,9 @@ package final class TLSHandler: ChannelDuplexHandler {
         let refusal = TLSError("the client's certificate \(certificate.title) \(rule)")
         guard !hosts.names.isEmpty else { return self.fail(refusal, context) }
         self.state = .resolving
+        let channel = context.channel
         let answer = Self.resolvers.runIfActive(eventLoop: context.eventLoop) {
-            HostNames.cover(address, hosts.names)
+            HostNames.cover(address, hosts.names, while: { channel.isActive })
         }
         answer.assumeIsolated().whenComplete { result in
             guard self.state == .resolving else { return }
@@ -261,9 +266,10 @@ package final class TLSHandler: ChannelDuplexHandler {
         }
         let lingers = !isDialled && !self.hasDelivered
         self.state = .closed
+        // The alert first: whoever hears of the error closes the connection.
+        self.sendOwn(context)
         if !lingers { context.fireErrorCaught(error) }
         self.becomeClosed(error)
-        self.sendOwn(context)
         guard lingers else { return context.close(promise: nil) }
         // Closed beneath a client that still sends, the connection would be reset and the alert lost.
         context.close(mode: .output, promise: nil)

@@ -35,7 +35,7 @@ struct PKICommand: ParsableCommand {
 
         func run() throws {
             let paths = try self.place.open().initialise(member: self.name, hosts: self.host)
-            if paths.isEmpty { note("nothing is missing") }
+            if paths.isEmpty { note("nothing is missing; what is there keeps its names and hosts") }
             for path in paths { print(path) }
         }
     }

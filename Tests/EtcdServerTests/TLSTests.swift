@@ -97,6 +97,42 @@ import Testing
         #expect(try await ask(as: "second", "put a 1").contains(refusal))
     }
 
+    @Test
+    func
+        `a file's names for clients count, under an authority with a namesake and a leaf's serial`()
+        async throws
+    {
+        let stage = try await Certificates.stage()
+        let urls = try Self.urls(2)
+        try await stage.shell(
+            """
+            ec='-nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256'
+            serial=0x$(openssl x509 -in revoked.crt -noout -serial | cut -d= -f2)
+            openssl req -x509 $ec -subj /CN=etcd-ca -set_serial $serial -keyout new.key -out new.crt
+            openssl req $ec -subj /CN=heir -keyout heir.key -out csr
+            printf 'authorityKeyIdentifier=none\\n' > ext
+            openssl x509 -req -in csr -CA new.crt -CAkey new.key -extfile ext -out heir.crt
+            cat ca.crt new.crt > both.crt
+            printf '%s\\n' 'listen-client-urls: \(urls[0])' 'advertise-client-urls: \(urls[0])' \
+                'listen-peer-urls: \(Self.plain(urls[1]))' 'client-transport-security:' \
+                '  {cert-file: good.crt, key-file: good.key, trusted-ca-file: both.crt,' \
+                '   client-crl-file: revoked.crl, allowed-cn: [heir]}' > a.yaml
+            """
+        )
+        try stage.start("a", [try BuiltTool.path("ternd"), "--config-file=a.yaml"])
+        try await stage.hear("a", Stage.ready)
+        func isServed(_ name: String) async throws -> Bool {
+            let words = [
+                "-sf", "--cacert", "ca.crt", "--cert", "\(name).crt", "--key", "\(name).key",
+            ]
+            return try await stage.run(["/usr/bin/curl"] + words + ["\(urls[0])/version"]).status
+                == 0
+        }
+        #expect(try await isServed("heir"))
+        #expect(try await !isServed("good"))
+        try await Self.hear(stage, "client", "good", "its CN is not heir")
+    }
+
     @Test func `the flags of a kubeadm pod serve etcdctl, the gateway and the probes`() async throws
     {
         let stage = try await Certificates.stage()
@@ -249,6 +285,8 @@ import Testing
             try await stage.shell("cp \(name).crt own.crt; cp \(name).key own.key")
             try await Self.hear(stage, "server", name, rule)
         }
+        // The refused end hears of it too.
+        try await stage.hear("b", "rejected connection on peer endpoint")
         try await stage.shell("cp good.crt own.crt; cp good.key own.key")
         try await stage.hear("a", Stage.ready)
         #expect(try await stage.etcdctl(Self.plain(urls[0]), "put", "k", "v") == "OK\n")

@@ -199,7 +199,10 @@ struct ConfigurationFile {
     ]
 
     private static func security(prefix: String, hostnames: String) -> [String: String] {
+        let names = prefix.isEmpty ? "client-cert-allowed-cn" : "peer-cert-allowed-cn"
         var keys = [
+            "allowed-cn": names,
+            "allowed-cns": names,
             "cert-file": "\(prefix)cert-file",
             "key-file": "\(prefix)key-file",
             "client-cert-file": "\(prefix)client-cert-file",
@@ -212,8 +215,6 @@ struct ConfigurationFile {
             "allowed-hostnames": hostnames,
         ]
         if !prefix.isEmpty {
-            keys["allowed-cn"] = "peer-cert-allowed-cn"
-            keys["allowed-cns"] = "peer-cert-allowed-cn"
             keys["skip-client-san-verification"] = "peer-skip-client-san-verification"
         }
         return keys

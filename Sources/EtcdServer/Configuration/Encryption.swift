@@ -31,12 +31,12 @@ struct Encryption: Sendable {
         settings.demandsCertificate = values.boolean("\(prefix)client-cert-auth")
         settings.revocations = file("\(side)-crl-file")
         settings.allowedHosts = values.list("\(side)-cert-allowed-hostname")
+        settings.allowedCommonNames = values.list("\(side)-cert-allowed-cn")
         settings.cipherSuites = values.list("cipher-suites")
         settings.versionMin = values["tls-min-version"] == "TLS1.3" ? .v13 : .v12
         settings.versionMax = values["tls-max-version"] == "TLS1.2" ? .v12 : .v13
         if isPeer {
             settings.diallingPair = try values.pair("peer-client-cert-file", "peer-client-key-file")
-            settings.allowedCommonNames = values.list("peer-cert-allowed-cn")
             settings.checksClientAddress = !values.boolean("peer-skip-client-san-verification")
             // Whoever forges a record can have a public authority's certificate for its target.
             if settings.authorities == nil { settings.serverName = file("discovery-srv") }

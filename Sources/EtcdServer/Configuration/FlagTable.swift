@@ -235,6 +235,7 @@ enum FlagTable {
         Flag("client-cert-file", .text, "", "Certificate of etcd's gateway.", .meaningless),
         Flag("client-key-file", .text, "", "Key of that certificate.", .meaningless),
         Flag("client-crl-file", .text, "", "Revoked client certificates."),
+        Flag("client-cert-allowed-cn", .list, "", "Common names of which a client must have one."),
         Flag("client-cert-allowed-hostname", .list, "", "Hosts of which a client must have one."),
         Flag("trusted-ca-file", .text, "", "Authorities of clients; demands their certificates."),
         Flag("auto-tls", .boolean, "false", "Make a certificate for the client port."),
