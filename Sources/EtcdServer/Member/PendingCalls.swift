@@ -38,19 +38,21 @@ struct PendingCalls {
     }
 
     /// Who waits under a token; nil when the token is out of date.
-    func waiter(_ token: UInt64) -> Waiter? {
+    func waiter(_ token: UInt64) -> Waiter? { self.slot(token).flatMap { self.slots[$0].waiter } }
+
+    private func slot(_ token: UInt64) -> Int? {
         let slot = Int(token & 0xFFFF_FFFF) - 1
         guard self.slots.indices.contains(slot),
             self.slots[slot].generation == UInt32(truncatingIfNeeded: token >> 32)
         else { return nil }
-        return self.slots[slot].waiter
+        return slot
     }
 
     /// Takes out who waits under a token; nil when the token is out of date.
     mutating func take(_ token: UInt64) -> Waiter? {
-        guard let waiter = self.waiter(token) else { return nil }
-        let slot = Int(token & 0xFFFF_FFFF) - 1
-        self.slots[slot].waiter = nil
+        guard let slot = self.slot(token), let waiter = self.slots[slot].waiter.take() else {
+            return nil
+        }
         self.slots[slot].generation &+= 1
         self.free.append(UInt32(slot))
         return waiter

@@ -15,16 +15,6 @@ public import EtcdAPI
 /// revision filled in. Followers, whose answers nobody reads, may pass the same buffer again and
 /// again.
 public final class Keyspace<Store: Backend> {
-    /// One change of the transaction that was applied last.
-    public struct Change: Sendable {
-        public var revision: Revision
-        public var isDeletion: Bool
-        /// The key's handle in the index.
-        var handle: UInt32
-        /// Where its row is in `changedRows`.
-        var row: Range<Int>
-    }
-
     /// The rows, which the shell commits; nothing else may be done to the buckets used here.
     public var store: Store
     /// The leases: granting and revoking go through the keyspace, counting time does not.
@@ -38,7 +28,7 @@ public final class Keyspace<Store: Backend> {
 
     var index: KeyIndex
     /// What the transaction that was applied last changed, in order.
-    public internal(set) var changes: [Change] = []
+    public internal(set) var changes: [KeyChange] = []
     /// The encoded rows of `changes`, one after the other.
     var changedRows = WireWriter()
 
@@ -161,7 +151,7 @@ extension Keyspace {
         let start = self.changedRows.bytes.count
         self.changedRows.raw(row.span)
         self.changes.append(
-            Change(
+            KeyChange(
                 revision: revision,
                 isDeletion: isDeletion,
                 handle: handle,
@@ -190,4 +180,16 @@ extension Keyspace {
         }
         return decoded
     }
+}
+
+/// One change of the transaction that was applied last.
+///
+/// Nested in the keyspace it would be generic too, and its metadata looked up for every read.
+public struct KeyChange: Sendable {
+    public var revision: Revision
+    public var isDeletion: Bool
+    /// The key's handle in the index.
+    var handle: UInt32
+    /// Where its row is in the keyspace's `changedRows`.
+    var row: Range<Int>
 }
