@@ -52,6 +52,10 @@ class Exchange:
     """One request, sent at once; what is read of its response is recorded."""
 
     def __init__(self, s, path, body="", method="POST", headers=None, seconds=20, member=0):
+        if re.fullmatch("/v3/cluster/member/(add|remove|update|promote)", path):
+            # etcd drops a change of members that comes before raft has heard that the last one was applied,
+            # and lets its client wait. An entry between the two is applied only after that.
+            post(s, "maintenance/alarm", quietly=True, headers=headers, member=member)
         self.s, self.path, self.method = s, path, method
         self.sent = body if isinstance(body, str) else json.dumps(body)
         self.label = f"{method} {path} {self.sent[:200]}" + (f" {headers}" if headers else "")
