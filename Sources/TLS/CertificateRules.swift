@@ -28,6 +28,7 @@ struct CertificateRules {
     /// - Throws: The first rule that is broken.
     func check(_ leaf: Certificate, shown: OpaquePointer?, server: String?) throws(Breach) {
         let sent = Certificate.all(inStack: shown)
+        defer { withExtendedLifetime(sent) {} }
         for (depth, link) in try self.chain(leaf, shown).enumerated() {
             func breach(_ rule: String, _ code: Int32) -> Breach {
                 Breach(leaf, depth == 0 ? rule : "comes from \(link.title), which \(rule)", code)

@@ -129,7 +129,8 @@ package struct Authority {
     /// One of its certificates with the same key, names and usages, and a new time; in PEM.
     package func renew(_ path: String, days: Int32) throws(TLSError) -> [UInt8] {
         let all = try PEM.certificates(try Watched<Identity>.read(path), path)
-        defer { ERR_clear_error() }
+        // An array may let go of its elements at its last use, which is before their pointers' is.
+        defer { withExtendedLifetime(all) { ERR_clear_error() } }
         guard X509_verify(all[0].pointer, self.identity.key) == 1 else {
             throw TLSError("\(path) was not issued by \(self.path)")
         }

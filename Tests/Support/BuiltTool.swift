@@ -17,9 +17,10 @@ package struct ToolResult: Sendable {
 
 /// The programs that this package builds, beside the test bundle, and others that tests run.
 package enum BuiltTool {
-    /// Where the build put `name`.
+    /// Where the build put `name`, or `TERN_PROGRAMS` says that another one's are.
     package static func path(_ name: String) throws -> String {
-        let directory = Files.parent(of: try Executables.current())
+        let other = getenv("TERN_PROGRAMS").map { String(cString: $0) }
+        let directory = try other ?? Files.parent(of: Executables.current())
         let path = "\(directory)/\(name)"
         guard Files.isFile(path) else {
             throw FixtureError("\(path) is missing: run swift build")
