@@ -173,7 +173,7 @@ let package = Package(
             [
                 "Basics", "Chaos", "Checkers", "Clusters", "EtcdAPI", "EtcdClient",
                 "Faults", "GRPCTransport", "Histories", "Platform", "Reports", "Simulator",
-                "Verdicts", "WorkloadMessages", "Workloads",
+                "TLS", "Verdicts", "WorkloadMessages", "Workloads",
             ] + nio
         ),
 

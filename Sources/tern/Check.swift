@@ -54,10 +54,15 @@ struct CheckCommand: AsyncParsableCommand {
     @Option(help: "The store that `tern check kubernetes` asks, as host:port.")
     var endpoint: String?
 
+    @OptionGroup(title: "For tern check kubernetes") var tls: TLSOptions
+
     func validate() throws {
         guard self.file == "kubernetes" else {
             if self.endpoint != nil {
                 throw ValidationError("--endpoint is for tern check kubernetes")
+            }
+            if self.tls.isGiven {
+                throw ValidationError("certificates are for tern check kubernetes")
             }
             return
         }
@@ -81,8 +86,9 @@ struct CheckCommand: AsyncParsableCommand {
     }
 
     private func tryKubernetes(_ endpoint: String) async throws {
+        let tls = self.tls.isGiven ? try self.tls.context() : nil
         let contract = try await Interruption.whileWatching {
-            try await KubernetesContract(endpoint: endpoint)
+            try await KubernetesContract(endpoint: endpoint, tls: tls)
         }
         print(self.output == .json ? try contract.json() : contract.text)
         throw ExitCode(contract.holds ? 0 : 1)

@@ -103,26 +103,14 @@ struct PKICommand: ParsableCommand {
         @Argument(help: "https://HOST:PORT, of clients, peers or metrics.")
         var endpoint: String
 
-        @Option(help: "The authorities to trust, instead of the system's.", completion: .file())
-        var cacert: String?
-
-        @Option(help: "The certificate to show.", completion: .file())
-        var cert: String?
-
-        @Option(help: "Its key.", completion: .file())
-        var key: String?
+        @OptionGroup var tls: TLSOptions
 
         func run() async throws {
             let whole = self.endpoint.contains("://") ? self.endpoint : "https://\(self.endpoint)"
             guard let url = try? MemberURL(parsing: whole, defaultPort: 2379), url.scheme == .https,
                 !url.host.isEmpty
             else { throw PKIError("\(self.endpoint) is not https://HOST:PORT") }
-            guard (self.cert == nil) == (self.key == nil) else {
-                throw PKIError("--cert and --key go together")
-            }
-            let pair = self.cert.map { TLSSettings.Pair(certificate: $0, key: self.key ?? "") }
-            let settings = TLSSettings(pair: pair, authorities: self.cacert)
-            let tls = try PKIError.from { try TLSContext(settings) }
+            let tls = try self.tls.context()
             do { try await Inspection.handshake(host: url.host, port: url.port, tls) } catch {
                 throw PKIError("\(url): \(error)", exitCode: 1)
             }

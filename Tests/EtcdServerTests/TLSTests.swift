@@ -158,6 +158,11 @@ import Testing
         let read = try await stage.curl("good", "\(client)/v3/kv/range", "-d", #"{"key":"aw=="}"#)
         #expect(read.contains(#""value":"dg==""#))
         #expect(try await stage.curl(nil, "\(probes)/readyz") == "ok\n")
+        let contract = try await stage.run(
+            [try BuiltTool.path("tern"), "check", "kubernetes", "--endpoint=\(client)"]
+                + Self.asGood
+        )
+        #expect(contract.status == 0, "\(contract.output) \(contract.errors)")
 
         let library = try EtcdClient(client, stage.settings("chained"))
         let value = (0..<1_000_000).map { UInt8(truncatingIfNeeded: $0 % 251) }

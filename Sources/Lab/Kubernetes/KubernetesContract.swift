@@ -3,6 +3,7 @@ import EtcdAPI
 import EtcdClient
 import NIOCore
 import NIOPosix
+package import TLS
 
 /// Puts a store through the calls that kube-apiserver makes, a clause at a time.
 ///
@@ -25,17 +26,19 @@ package struct KubernetesContract: Encodable, Sendable {
     /// How long a clause may take: a lease has to end within it, on a busy machine too.
     private static let patience = Duration.seconds(30)
 
-    package init(endpoint text: String) async throws {
+    package init(endpoint text: String, tls: TLSContext? = nil) async throws {
         let endpoint: Endpoint
         do {
             endpoint = try Endpoint(parsing: text)
         } catch {
             throw Unreachable(description: error.description, exitCode: 64)
         }
+        var options = EtcdClientOptions(mode: .lab, timeout: .seconds(10))
+        options.tls = tls
         let client = EtcdClient(
             endpoints: [endpoint],
             group: .singletonMultiThreadedEventLoopGroup,
-            options: EtcdClientOptions(mode: .lab, timeout: .seconds(10))
+            options: options
         )
         let root = "/tern-check/\(String(UInt64.random(in: 0 ... .max), radix: 16))/"
         let whole = KubernetesClause.Place(client: client, prefix: root)
