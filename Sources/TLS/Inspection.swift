@@ -30,8 +30,9 @@ package enum Inspection {
         do {
             let channel = try await ClientBootstrap(group: loop).channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
+                    // Offered h2, etcd takes it, and may hang up on the request without a word.
                     try channel.pipeline.syncOperations.addHandler(
-                        TLSHandler(dialling: host, tls, protocols: ["http/1.1", "h2"])
+                        TLSHandler(dialling: host, tls, protocols: ["http/1.1"])
                     )
                     try channel.pipeline.syncOperations.addHandler(FirstAnswer(answered))
                 }
