@@ -34,6 +34,7 @@ RATE_SECONDS = 5
 
 # What etcd 3.4 does not export and later ones do: the type, the labels, the buckets.
 NEWER = {
+    "etcd_debugging_mvcc_db_compaction_last": ("gauge", set(), set()),
     "etcd_debugging_server_alarms": ("gauge", {"alarm_type", "server_id"}, set()),
     "etcd_disk_defrag_inflight": ("gauge", set(), set()),
 }
