@@ -19,7 +19,8 @@ class Client:
         self.endpoint = endpoint
         self.channel = grpc.insecure_channel(endpoint, options=[
             ("grpc.enable_retries", 0), ("grpc.initial_reconnect_backoff_ms", 50),
-            ("grpc.min_reconnect_backoff_ms", 50), ("grpc.max_reconnect_backoff_ms", 200),
+            # In spite of its name this is how long a connection may take to stand.
+            ("grpc.min_reconnect_backoff_ms", 2000), ("grpc.max_reconnect_backoff_ms", 200),
             ("grpc.max_receive_message_length", -1), ("grpc.use_local_subchannel_pool", 1)])
         self.kv = rpc.KVStub(self.channel)
         self.leases = rpc.LeaseStub(self.channel)
