@@ -143,6 +143,22 @@ ALLOWED = [
         only_for=r"^status 400$",
     ),
     Allowance(
+        "ternd", "a certificate without a common name is nobody's; etcd refuses it keys as a user without rights",
+        r"^certificates: etcdctl \$\{nameless\} (put|get) ",
+        r"(code = \w+ desc = )?etcdserver: (permission denied|user name is empty)", "<refused>",
+        only_beside="permission denied", only_for="user name is empty",
+    ),
+    Allowance(
+        "ternd", "the gateway knows tokens alone, and passes over a common name that etcd's refuses",
+        r"^certificates: POST [^']* with the certificate of root$", rf'{ANSWER}|^(Access-Control|"CommonName).*', "",
+        only_beside="CommonName of client", only_for="user name is empty",
+    ),
+    Allowance(
+        "ternd", "the gateway knows tokens alone, and passes over a common name that etcd's refuses",
+        r"^certificates: POST .*<token>\} with the certificate of root$", rf'{ANSWER}|^(Access-Control|"CommonName).*', "",
+        only_beside="CommonName of client", only_for=r"^status 200$",
+    ),
+    Allowance(
         "ternd", "WebSocket is not provided",
         r"GET /v3/watch .*websocket", rf"{ANSWER}|^Access-Control.*", "",
         only_beside=r"^status 101$", only_for="WebSocket is not provided by ternd",

@@ -9,6 +9,7 @@ import pathlib
 import shutil
 import signal
 import socket
+import ssl
 import subprocess
 import sys
 import time
@@ -71,15 +72,85 @@ def eventually(what, condition, seconds=30, every=0.05):
         time.sleep(every)
 
 
+class Certificates:
+    """Mutual TLS on loopback: an authority for clients, one for peers, and what they issue, made by `openssl`.
+
+    With two authorities, a store that shows or trusts at one port what is meant for the other is noticed.
+    """
+
+    def __init__(self, directory):
+        self.directory = pathlib.Path(directory)
+        self.directory.mkdir(parents=True, exist_ok=True)
+        self.issued = {}
+        authority = ["basicConstraints=critical,CA:TRUE", "keyUsage=critical,keyCertSign"]
+        self.authority = self.make("ca", "/CN=ca", authority)
+        self.peer_authority = self.make("peer-ca", "/CN=peer-ca", authority)
+        # A server's is a client's too: etcd's gateway dials its own port with it.
+        member = ["extendedKeyUsage=serverAuth,clientAuth", "subjectAltName=IP:127.0.0.1"]
+        self.server = self.make("server", "/CN=server", member, self.authority)
+        self.peer = self.make("peer", "/CN=peer", member, self.peer_authority)
+        # Without a common name: once users are on, etcd's gateway refuses a certificate that has one.
+        self.context = self.client_context(None)
+
+    def make(self, name, subject, extensions, issuer=None):
+        """The paths of a new certificate and of its key."""
+        certificate, key = (str(self.directory / f"{name}.{ending}") for ending in ("crt", "key"))
+        command = [
+            find("openssl"), "req", "-config", os.devnull, "-x509", "-days", "30", "-subj", subject, "-noenc",
+            "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-out", certificate, "-keyout", key,
+            *(["-CA", issuer[0], "-CAkey", issuer[1]] if issuer else []),
+            *(f"-addext={extension}" for extension in extensions),
+        ]
+        result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+        if result.returncode != 0:
+            raise AcceptanceError(f"openssl could not make {certificate}: {result.stderr.strip()}")
+        return certificate, key
+
+    def client(self, user):
+        """A client's certificate and key, with the user as its common name, or with none."""
+        if user not in self.issued:
+            self.issued[user] = self.make(
+                f"client-{user}" if user else "client", f"/CN={user}" if user else "/O=clients",
+                ["extendedKeyUsage=clientAuth"], self.authority)
+        return self.issued[user]
+
+    def client_context(self, user):
+        """For Python's HTTP clients."""
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.load_verify_locations(self.authority[0])
+        context.load_cert_chain(*self.client(user))
+        context.set_alpn_protocols(["http/1.1"])
+        return context
+
+    def client_flags(self, user="client", prefix=""):
+        """For etcdctl."""
+        certificate, key = self.client(user)
+        return [f"--{prefix}cacert={self.authority[0]}", f"--{prefix}cert={certificate}", f"--{prefix}key={key}"]
+
+    def member_flags(self):
+        return [
+            flag
+            for prefix, (certificate, key), (authority, _) in (
+                ("", self.server, self.authority), ("peer-", self.peer, self.peer_authority))
+            for flag in (f"--{prefix}cert-file={certificate}", f"--{prefix}key-file={key}",
+                         f"--{prefix}trusted-ca-file={authority}", f"--{prefix}client-cert-auth")
+        ]
+
+
+def url(port, tls=None):
+    return f"{'https' if tls else 'http'}://127.0.0.1:{port}"
+
+
 class Member:
     """One member: its URLs, its directory, and its process while it runs."""
 
-    def __init__(self, name, directory, client_port, peer_port):
+    def __init__(self, name, directory, client_port, peer_port, tls=None):
         self.name = name
+        self.tls = tls
         self.directory = pathlib.Path(directory)
         self.endpoint = f"127.0.0.1:{client_port}"
-        self.client = f"http://{self.endpoint}"
-        self.peer = f"http://127.0.0.1:{peer_port}"
+        self.client = url(client_port, tls)
+        self.peer = url(peer_port, tls)
         self.data = self.directory / f"{name}.data"
         self.log = self.directory / f"{name}.log"
         self.process = None
@@ -90,7 +161,7 @@ class Member:
             "--listen-client-urls", self.client, "--advertise-client-urls", self.client,
             "--listen-peer-urls", self.peer, "--initial-advertise-peer-urls", self.peer,
             "--initial-cluster", initial_cluster, "--initial-cluster-token", token,
-            "--initial-cluster-state", state, *flags,
+            "--initial-cluster-state", state, *(self.tls.member_flags() if self.tls else []), *flags,
         ]
 
     def start(self, command, wrapper=()):
@@ -119,8 +190,9 @@ class Member:
         if not self.running:
             raise AcceptanceError(f"{self.name} ended with {self.process.returncode}; the end of its "
                                   f"log:\n{self.tail()}")
+        context = self.tls.context if self.tls else None
         try:
-            with urllib.request.urlopen(f"{self.client}/health", timeout=2) as answer:
+            with urllib.request.urlopen(f"{self.client}/health", timeout=2, context=context) as answer:
                 return b"true" in answer.read()
         except (OSError, urllib.error.URLError):
             return False
@@ -148,15 +220,16 @@ class Member:
 
 
 class Cluster:
-    """Members that start as one new cluster."""
+    """Members that start as one new cluster; with `Certificates` as `tls`, they demand one of clients and peers."""
 
-    def __init__(self, binary, directory, size=1, flags=(), token="acceptance", ports=None):
+    def __init__(self, binary, directory, size=1, flags=(), token="acceptance", ports=None, tls=None):
         self.binary = find(binary)
         self.flags = list(flags)
         self.token = token
+        self.tls = tls
         self.ports = ports or free_ports(2 * size)
         self.members = [
-            Member(f"m{number + 1}", directory, self.ports[2 * number], self.ports[2 * number + 1])
+            Member(f"m{number + 1}", directory, self.ports[2 * number], self.ports[2 * number + 1], tls)
             for number in range(size)
         ]
         self.initial = ",".join(f"{member.name}={member.peer}" for member in self.members)

@@ -36,12 +36,15 @@ MASKS = [
 
 
 SCENES = {}
+TLS_ONLY = set()
 
 
-def scene(name, members=1, flags=(), own_flags=()):
+def scene(name, members=1, flags=(), own_flags=(), tls_only=False):
     """Makes a function a scene, whose members have `flags`, and `own_flags` if they are `ternd` and told no others."""
     def register(body):
         SCENES[name] = (body, members, flags, own_flags)
+        if tls_only:
+            TLS_ONLY.add(name)
         return body
 
     return register
@@ -153,9 +156,10 @@ def readable(out, binary=False):
 class Stage:
     """One scene on one side: its cluster, its variables, and what its commands printed."""
 
-    def __init__(self, side, directory, coverage, members, flags):
+    def __init__(self, side, directory, coverage, members, flags, tls=None):
         self.side, self.directory, self.coverage = side, directory, coverage
         self.records, self.variables, self.masks = [], {}, []
+        self.tls = tls
         self.ports = None
         self.cluster = None
         self.members, self.flags = members, list(flags)
@@ -168,7 +172,7 @@ class Stage:
     def make(self, name, size, ports, flags=(), binary=None):
         cluster = Cluster(
             binary or self.side.binary, self.directory / name, size,
-            [*(self.side.flags if binary is None else []), *flags], token=name, ports=ports,
+            [*(self.side.flags if binary is None else []), *flags], token=name, ports=ports, tls=self.tls,
         )
         self.others.append(cluster)
         return cluster.start()
@@ -179,7 +183,7 @@ class Stage:
 
     def join(self, name, client_port, peer_port):
         """Starts a member that the main cluster has been told of."""
-        member = Member(name, self.directory / "main", client_port, peer_port)
+        member = Member(name, self.directory / "main", client_port, peer_port, self.tls)
         self.cluster.members.append(member)
         initial = f"{self.cluster.initial},{name}={member.peer}"
         self.cluster.start_member(member, "existing", initial)
@@ -198,10 +202,16 @@ class Stage:
             line = line.replace("${" + name + "}", value)
         return shlex.split(line)
 
+    def command(self, arguments, endpoints):
+        """etcdctl's command line, with endpoints and certificates unless the arguments have their own."""
+        named = {argument.partition("=")[0] for argument in arguments}
+        added = [] if "--endpoints" in named else [f"--endpoints={endpoints or self.cluster.members[0].endpoint}"]
+        if self.tls and not named & {"--cacert", "--cert"}:
+            added += self.tls.client_flags()
+        return [self.coverage.etcdctl, *added, *arguments]
+
     def run(self, arguments, stdin=None, env=None, endpoints=None, timeout=20):
-        command = [self.coverage.etcdctl, *arguments]
-        if not any(argument.startswith("--endpoints") for argument in arguments):
-            command.insert(1, f"--endpoints={endpoints or self.cluster.members[0].endpoint}")
+        command = self.command(arguments, endpoints)
         try:
             return subprocess.run(
                 command, input=(stdin or "").encode(), capture_output=True,
@@ -290,8 +300,7 @@ class Background:
     def __init__(self, stage, line, arguments, env=None, endpoints=None):
         self.stage, self.line = stage, line
         self.out, self.err = tempfile.TemporaryFile(), tempfile.TemporaryFile()
-        command = [stage.coverage.etcdctl,
-                   f"--endpoints={endpoints or stage.cluster.members[0].endpoint}", *arguments]
+        command = stage.command(arguments, endpoints)
         self.process = subprocess.Popen(
             command, stdin=subprocess.PIPE, stdout=self.out, stderr=self.err,
             env=environment(**(env or {})), cwd=stage.directory, preexec_fn=die_with_parent,

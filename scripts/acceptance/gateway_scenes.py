@@ -11,7 +11,7 @@ import json
 import re
 import socket
 
-from cluster import ROOT, eventually
+from cluster import ROOT, eventually, url
 from comparison import scene
 
 AS_35 = ["--compat-version=3.5"]
@@ -51,7 +51,7 @@ def b64(text):
 class Exchange:
     """One request, sent at once; what is read of its response is recorded."""
 
-    def __init__(self, s, path, body="", method="POST", headers=None, seconds=20, member=0):
+    def __init__(self, s, path, body="", method="POST", headers=None, seconds=20, member=0, context=None):
         if re.fullmatch("/v3/cluster/member/(add|remove|update|promote)", path):
             # etcd drops a change of members that comes before raft has heard that the last one was applied,
             # and lets its client wait. An entry between the two is applied only after that.
@@ -59,9 +59,13 @@ class Exchange:
         self.s, self.path, self.method = s, path, method
         self.sent = body if isinstance(body, str) else json.dumps(body)
         self.label = f"{method} {path} {self.sent[:200]}" + (f" {headers}" if headers else "")
-        self.connection = http.client.HTTPConnection(
-            "127.0.0.1", int(s.cluster.members[member].endpoint.rpartition(":")[2]), timeout=seconds)
-        self.connection.request(method, path, self.sent, headers or {})
+        endpoint = s.cluster.members[member].endpoint
+        self.connection = (
+            http.client.HTTPSConnection(endpoint, timeout=seconds, context=context or s.tls.context) if s.tls
+            else http.client.HTTPConnection(endpoint, timeout=seconds))
+        # As curl sends it. Without it, etcd takes a request for one of the user that its own certificate names.
+        accept = {"Accept": "*/*"} if s.tls else {}
+        self.connection.request(method, path, self.sent, {**accept, **(headers or {})})
         self.response = None
 
     def head(self):
@@ -227,7 +231,7 @@ def watch(s):
 
 @scene("gateway-lease", own_flags=AS_35)
 def lease(s):
-    s.masks.append((r'"TTL": "(599|600)"', '"TTL": <about 600>'))
+    s.masks.append((r'"TTL": "(59\d|600)"', '"TTL": <about 600>'))
     for body in ({"TTL": 600, "ID": 77}, {"TTL": "5", "ID": "77"}, {"TTL": "9000000001"}, {"TTL": 600, "ID": 78}):
         post(s, "lease/grant", body)
     post(s, "kv/put", {"key": b64("k"), "lease": "77"})
@@ -332,7 +336,7 @@ def cluster(s):
         s.note(snapshot.label, *head, f"it ends with its digest: {hashlib.sha256(file[:-32]).digest() == file[-32:]}")
         snapshot.count()
         post(s, "cluster/member/list", body)
-    peer = f"http://127.0.0.1:{s.ports[-1]}"
+    peer = url(s.ports[-1], s.tls)
     addition = Exchange(s, "/v3/cluster/member/add", {"peerURLs": [peer], "isLearner": True})
     head = addition.head()
     added = addition.read(quietly=True)
@@ -359,7 +363,7 @@ def cluster(s):
 @scene("gateway-learner", own_flags=AS_35)
 def learner(s):
     port, peer_port = s.ports[-2:]
-    added = post(s, "cluster/member/add", {"peerURLs": [f"http://127.0.0.1:{peer_port}"], "isLearner": True},
+    added = post(s, "cluster/member/add", {"peerURLs": [url(peer_port, s.tls)], "isLearner": True},
                  quietly=True)["member"]
     s.masks.append((re.escape(added["ID"]), "<added>"))
     joined = s.join("m2", port, peer_port)

@@ -3,23 +3,26 @@
 A scene is a function of a Stage. It must issue the same commands on both sides whatever the answers
 are: nothing here looks at an output to decide what comes next.
 """
+import shlex
 import signal
 import time
 
-from cluster import eventually
+from cluster import eventually, url
 from comparison import FORMATS, scene
 
 # Commands and flags that no scene covers, and why. Patterns of "command --flag".
 EXCLUDED = {
     r"check .*": "follows with the tools",
-    r"\(every command\) --(cacert|cert|key|insecure-skip-tls-verify)": "TLS follows with security",
     r"\(every command\) --(discovery-srv|discovery-srv-name|insecure-discovery)":
         "resolved by etcdctl from DNS before a server is asked",
-    r"make-mirror --dest-(cacert|cert|key)": "TLS follows with security",
     r"defrag --data-dir": "opens the bbolt file of a stopped etcd; no server is asked",
     r"migrate( --.*)?": "turns the v2 store of a stopped etcd into v3 keys; no server is asked",
     r"completion .*": "prints a shell script; no server is asked",
     r"help": "prints text; no server is asked",
+}
+EXCLUDED_WITHOUT_TLS = {
+    r"\(every command\) --(cacert|cert|key|insecure-skip-tls-verify)": "covered with --tls",
+    r"make-mirror --dest-(cacert|cert|key)": "covered with --tls",
 }
 
 
@@ -416,8 +419,8 @@ def snapshot(s):
     s.ctl("--endpoints=${one},127.0.0.1:1 snapshot save two.db")
     client, peer = s.ports[-2:]
     s.ctl(f"snapshot restore saved.db --data-dir restored.data --wal-dir restored.wal --name m1 "
-          f"--initial-cluster m1=http://127.0.0.1:{peer} --initial-cluster-token restored "
-          f"--initial-advertise-peer-urls http://127.0.0.1:{peer}")
+          f"--initial-cluster m1={url(peer, s.tls)} --initial-cluster-token restored "
+          f"--initial-advertise-peer-urls {url(peer, s.tls)}")
     s.ctl("snapshot restore saved.db --data-dir restored.data")
     s.ctl("snapshot restore saved.db")
     cut = s.directory / "cut.db"
@@ -447,6 +450,8 @@ def mirror(s):
                    lambda: value in s.quietly(f"get {key}", endpoints=at).stdout.decode(), 20)
 
     def mirrored(label, options, key, last):
+        if s.tls:
+            options += " " + shlex.join(s.tls.client_flags(prefix="dest-"))
         process = s.background(f"make-mirror {options} {at}")
         try:
             arrived(key, "value")
@@ -508,7 +513,7 @@ def members(s):
     eventually("m1 leads", lambda: leads(s, s.cluster.members[0].endpoint), 20)
     peer = s.ports[-1]
     time.sleep(6)  # The strict check wants every member to have been connected for five seconds.
-    s.ctl(f"member add m4 --peer-urls=http://127.0.0.1:{peer} --learner", until="added", sort=True,
+    s.ctl(f"member add m4 --peer-urls={url(peer, s.tls)} --learner", until="added", sort=True,
           capture=("id4", r"Member +([0-9a-f]+) added"))
     s.ctl("member list", sort=True)
     s.ctl("member promote ${id4}")

@@ -6,10 +6,11 @@ know which questions those are: it marks them for allowed.py, and words them so 
 import json
 import pathlib
 import random
+import shlex
 import time
 
 from comparison import FORMATS, scene
-from gateway_scenes import AS_35, Exchange, b64
+from gateway_scenes import AS_35, Exchange, b64, post
 
 CHEAP = ["--bcrypt-cost=4"]
 SEED, QUESTIONS = 1, 600
@@ -75,6 +76,52 @@ def users(s):
     s.ctl("--user=ada:three auth disable")
     s.ctl(f"{root} auth disable")
     s.ctl("put open again")
+
+
+@scene("certificates", members=3, flags=CHEAP, own_flags=AS_35, tls_only=True)
+def certificates(s):
+    """A certificate's common name as a user, and who is let in at all."""
+    s.masks.append((r'"raft_term": "\d+"', '"raft_term": <term>'))
+    holders = {"root": "root", "ada": "ada", "stranger": "stranger", "nameless": None}
+    s.variables.update({name: shlex.join(s.tls.client_flags(user)) for name, user in holders.items()})
+    trusting = shlex.quote(f"--cacert={s.tls.authority[0]}")
+    s.variables["unchecked"] = shlex.join(["--insecure-skip-tls-verify", *s.tls.client_flags()[1:]])
+    s.ctl("${unchecked} put /config/colour red")
+    # What the refused end hears depends on whether it writes before the refusal arrives.
+    for what, shown in (("no certificate", []), ("a peer's", [f"--cert={s.tls.peer[0]}", f"--key={s.tls.peer[1]}"])):
+        result = s.quietly(f"{trusting} {shlex.join(shown)} put refused value --command-timeout=1s")
+        s.note(f"a client with {what}", f"exit {result.returncode}")
+    s.ctl("get refused")
+    s.ctl("user add root:secret")
+    await_commit()
+    for line in ("user add ada --no-password", "role add config", "user grant-role ada config",
+                 "role grant-permission config readwrite /config/ --prefix", "user grant-role root root", "auth enable"):
+        s.ctl(line)
+    for member in s.cluster.members:
+        # After this the member has applied all, and knows that users are on.
+        s.quietly("${root} get other", endpoints=member.endpoint)
+        for name in holders:
+            for line in ("put /config/colour blue", "get /config/colour", "put other value", "get other",
+                         "user get ada", "user list"):
+                s.ctl(f"${{{name}}} {line}", endpoints=member.endpoint)
+    # A token counts before a certificate.
+    s.ctl("${ada} --user=root:secret get other")
+    s.ctl("${root} --user=root:wrong get other")
+    s.background("${ada} watch /config/ --prefix --rev=1").lines(21).end()
+    token = post(s, "auth/authenticate", {"name": "root", "password": "secret"}, quietly=True).get("token", "none")
+    s.masks.append((r"'Authorization': '[^']*'", "'Authorization': <token>"))
+    for name in ("nameless", "root"):
+        for headers in ({}, {"Authorization": token}):
+            exchange = Exchange(s, "/v3/kv/range", span("other"), headers=headers,
+                                context=s.tls.client_context(holders[name]))
+            exchange.label += f" with the certificate of {name}"
+            exchange.read()
+            exchange.close()
+    s.ctl("${root} user revoke-role ada config")
+    s.ctl("${ada} get /config/colour")
+    s.ctl("${ada} auth disable")
+    s.ctl("${root} auth disable")
+    s.ctl("${stranger} get other")
 
 
 def span(key, end=""):
