@@ -96,12 +96,3 @@ package struct MemberURL: Hashable, Sendable, CustomStringConvertible {
     /// Whether it stands for every address of a machine, so that nobody can connect to it.
     package var isWildcard: Bool { ["0.0.0.0", "::", "0:0:0:0:0:0:0:0"].contains(self.host) }
 }
-
-extension String {
-    /// Without the spaces around it.
-    package var trimmed: String {
-        let start = self.drop { $0.isWhitespace }
-        guard let last = start.lastIndex(where: { !$0.isWhitespace }) else { return "" }
-        return String(start[...last])
-    }
-}

@@ -104,8 +104,11 @@ final class Revocations: @unchecked Sendable {
     }
 }
 
-enum PEM {
-    static func reading<Value>(_ content: [UInt8], _ read: (OpaquePointer?) -> Value) -> Value {
+package enum PEM {
+    package static func reading<Value>(
+        _ content: [UInt8],
+        _ read: (OpaquePointer?) -> Value
+    ) -> Value {
         // One byte more, so that an empty file has an address too.
         (content + [0]).withUnsafeBytes { bytes in
             let source = BIO_new_mem_buf(bytes.baseAddress, Int32(content.count))

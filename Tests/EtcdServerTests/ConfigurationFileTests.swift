@@ -98,6 +98,10 @@ private func configuration(
             "--cert-file and --key-file must both be present or both absent"
         ),
         (
+            "client-transport-security:\n  allowed-cn: a\n  allowed-hostname: b",
+            "--client-cert-allowed-cn and --client-cert-allowed-hostname are mutually exclusive"
+        ),
+        (
             "peer-transport-security:\n  allowed-cn: a\n  allowed-hostname: b",
             "--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive"
         ),

@@ -61,7 +61,8 @@ struct Encryption: Sendable {
         }
         guard self.settings.allowedCommonNames.isEmpty || self.settings.allowedHosts.isEmpty else {
             throw ProgramError(
-                "--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive"
+                "--\(self.side)-cert-allowed-cn and --\(self.side)-cert-allowed-hostname are mutually"
+                    + " exclusive"
             )
         }
         guard self.selfSignedYears != 0 else {

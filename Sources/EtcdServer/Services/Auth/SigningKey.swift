@@ -1,5 +1,6 @@
 import COpenSSL
 import Platform
+import TLS
 
 /// Makes and checks the signatures of JSON Web Tokens (RFC 7518 §3, RFC 8037).
 final class SigningKey {
@@ -66,7 +67,7 @@ final class SigningKey {
         }
         let key = try Self.read(signing.privateKey, "private key in PEM without a passphrase") {
             // Without a function of ours OpenSSL would ask the terminal for a passphrase.
-            Self.parse($0) { PEM_read_bio_PrivateKey($0, nil, { _, _, _, _ in -1 }, nil) }
+            PEM.reading($0) { PEM_read_bio_PrivateKey($0, nil, { _, _, _, _ in -1 }, nil) }
         }
         guard !signing.publicKey.isEmpty else { return key }
         let other = try Self.read(signing.publicKey, "public key in PEM", Self.publicKey)
@@ -95,26 +96,12 @@ final class SigningKey {
 
     /// A certificate stands for its key, as in etcd.
     private static func publicKey(_ bytes: [UInt8]) -> OpaquePointer? {
-        if let key = Self.parse(bytes, { PEM_read_bio_PUBKEY($0, nil, nil, nil) }) { return key }
-        guard let certificate = Self.parse(bytes, { PEM_read_bio_X509($0, nil, nil, nil) }) else {
+        if let key = PEM.reading(bytes, { PEM_read_bio_PUBKEY($0, nil, nil, nil) }) { return key }
+        guard let certificate = PEM.reading(bytes, { PEM_read_bio_X509($0, nil, nil, nil) }) else {
             return nil
         }
         defer { X509_free(certificate) }
         return X509_get_pubkey(certificate)
-    }
-
-    private static func parse(
-        _ bytes: [UInt8],
-        _ read: (OpaquePointer?) -> OpaquePointer?
-    ) -> OpaquePointer? {
-        bytes.withUnsafeBytes { bytes in
-            guard let source = BIO_new_mem_buf(bytes.baseAddress, Int32(clamping: bytes.count))
-            else {
-                return nil
-            }
-            defer { BIO_free(source) }
-            return read(source)
-        }
     }
 
     // Signatures.
