@@ -108,7 +108,9 @@ import Testing
             """
             ec='-nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256'
             serial=0x$(openssl x509 -in revoked.crt -noout -serial | cut -d= -f2)
-            openssl req -x509 $ec -subj /CN=etcd-ca -set_serial $serial -keyout new.key -out new.crt
+            # By the kind of its key OpenSSL would tell it from its namesake.
+            openssl req -x509 -nodes -newkey rsa:2048 -subj /CN=etcd-ca -set_serial $serial \
+                -keyout new.key -out new.crt
             openssl req $ec -subj /CN=heir -keyout heir.key -out csr
             printf 'authorityKeyIdentifier=none\\n' > ext
             openssl x509 -req -in csr -CA new.crt -CAkey new.key -extfile ext -out heir.crt

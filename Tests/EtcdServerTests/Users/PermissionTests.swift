@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// A user may do nothing that was not granted, by whatever way.
-@Suite(.serialized) struct PermissionTests {
+@Suite(.serialized, .timeLimit(.minutes(3))) struct PermissionTests {
     private static let denied = "permission denied"
 
     @Test func `no call of the API is open to nobody, and few to a user without rights`()
