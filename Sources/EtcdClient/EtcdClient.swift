@@ -10,7 +10,7 @@ import Synchronization
 /// the first call after it was lost. Calls may come from any task; cancelling the task cancels its
 /// call. In `lab` mode a call is one request or none; in `application` mode it may be several, under
 /// the rules of `RetryPolicy`. Every failure says where it happened, what was asked and whether it
-/// can have had an effect.
+/// can have had an effect. With `credentials` in its options it logs in by itself.
 public final class EtcdClient: Sendable {
     /// How a client behaves.
     public typealias Options = EtcdClientOptions
@@ -20,7 +20,7 @@ public final class EtcdClient: Sendable {
     /// How it behaves.
     public let options: Options
 
-    let metadata: GRPCMetadata
+    let login: Login
     private let slots: [ConnectionSlot]
     /// Which endpoint calls go to; moves on when it fails.
     ///
@@ -39,7 +39,8 @@ public final class EtcdClient: Sendable {
         precondition(!endpoints.isEmpty, "a client needs an endpoint")
         self.endpoints = endpoints
         self.options = options
-        self.metadata = options.metadata
+        let first = options.token.map { Pass(token: $0, requiresLeader: options.requireLeader) }
+        self.login = Login(first, group: group)
         self.slots = endpoints.map {
             ConnectionSlot(endpoint: $0, group: group, options: options.transport)
         }
@@ -131,19 +132,32 @@ public final class EtcdClient: Sendable {
         at slot: ConnectionSlot,
         deadline: NIODeadline
     ) async throws(EtcdClientError) -> Response {
+        let pass = try await self.pass(for: shape, at: slot, deadline: deadline)
         do throws(GRPCError) {
-            let connection = try await slot.connection(deadline: deadline)
-            let reply = try await connection.unary(
-                shape.path,
-                ByteBuffer(bytes: request.encode()),
-                metadata: self.metadata,
-                deadline: deadline
-            )
-            return try Self.decode(reply)
+            return try await self.send(shape, request, pass, at: slot, deadline: deadline)
         } catch {
             let onlyReads = (request as? TxnRequest)?.onlyReads ?? false
-            throw self.failure(shape, error, at: slot, onlyReads: onlyReads)
+            let failure = self.failure(shape, error, at: slot, onlyReads: onlyReads)
+            throw self.refused(failure, showing: pass)
         }
+    }
+
+    /// Puts one request on the wire.
+    func send<Request: WireMessage, Response: WireMessage>(
+        _ shape: RPCShape,
+        _ request: Request,
+        _ pass: Pass,
+        at slot: ConnectionSlot,
+        deadline: NIODeadline
+    ) async throws(GRPCError) -> Response {
+        let connection = try await slot.connection(deadline: deadline)
+        let reply = try await connection.unary(
+            shape.path,
+            ByteBuffer(bytes: request.encode()),
+            metadata: pass.metadata,
+            deadline: deadline
+        )
+        return try Self.decode(reply)
     }
 
     /// The client's error for what the transport reported.
@@ -188,7 +202,8 @@ public final class EtcdClient: Sendable {
     ///
     /// Other calls may have moved on already, which the exchange leaves alone.
     private func leave(_ index: Int, after error: EtcdClientError) {
-        guard error.isTransient || error.code == .unavailable || error.code == .deadlineExceeded
+        guard !error.wantsLogin,
+            error.isTransient || error.code == .unavailable || error.code == .deadlineExceeded
         else { return }
         _ = self.preferred.compareExchange(
             expected: index,
@@ -199,14 +214,6 @@ public final class EtcdClient: Sendable {
 }
 
 extension EtcdClientOptions {
-    /// What travels with every call.
-    var metadata: GRPCMetadata {
-        var metadata = GRPCMetadata()
-        if self.requireLeader { metadata.append("hasleader", "true") }
-        if let token = self.token { metadata.append("token", token) }
-        return metadata
-    }
-
     /// The transport's share of the options.
     var transport: GRPCClientOptions {
         var transport = GRPCClientOptions()

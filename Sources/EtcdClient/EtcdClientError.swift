@@ -19,6 +19,8 @@ public struct EtcdClientError: Error, Sendable, CustomStringConvertible {
     public var reason: String
     /// Whether the same request may succeed later or at another member.
     public var isTransient: Bool
+    /// Whether the client has given up its token for it, and logs in before the next call.
+    var wantsLogin = false
 
     /// etcd's error, if the member answered with one.
     public var etcdError: EtcdError? {

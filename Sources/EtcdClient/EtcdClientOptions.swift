@@ -5,8 +5,8 @@ public import TLS
 public struct EtcdClientOptions: Sendable {
     /// Whom the client works for.
     public enum Mode: Sendable {
-        /// A measuring instrument: one endpoint, and one request on the wire for every call, so that
-        /// the caller knows what was asked when. Nothing is ever tried again.
+        /// A measuring instrument: one endpoint, and one request on the wire for every call besides
+        /// a login, so that the caller knows what was asked when. Nothing is ever tried again.
         case lab
         /// An application: failed calls are tried again where that is safe, at other endpoints too.
         case application(RetryPolicy)
@@ -30,7 +30,23 @@ public struct EtcdClientOptions: Sendable {
     public var requireLeader = false
 
     /// The token of a user who has authenticated; nil for none.
-    public var token: String?
+    ///
+    /// With `credentials` it is only the first that the client uses.
+    public var token: String? {
+        get { self.hiddenToken?.text }
+        set { self.hiddenToken = newValue.map(HiddenToken.init) }
+    }
+
+    private var hiddenToken: HiddenToken?
+
+    /// Whom the client logs in as; nil for a client that never does.
+    ///
+    /// It logs in before its first call, and after a member has refused its token; calls that come
+    /// meanwhile share that login, and fail unsent when it fails. In application mode the refused
+    /// call is tried again if it surely had no effect, and streams are opened again. In lab mode it
+    /// fails, and the next call logs in. While authentication is not enabled calls go without a
+    /// token, until one is refused for that.
+    public var credentials: EtcdCredentials?
 
     /// How the client proves itself and whom it trusts; with it, every endpoint is spoken to by TLS.
     ///

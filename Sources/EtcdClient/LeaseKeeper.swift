@@ -64,9 +64,17 @@ extension EtcdClient {
         _ request: LeaseKeepAliveRequest,
         timeout: Duration? = nil
     ) async throws(EtcdClientError) -> LeaseKeepAliveResponse {
-        let stream = try await self.leaseKeepAliveStream(timeout: timeout)
-        defer { stream.close() }
-        return try await stream.renew(request.id, timeout: timeout)
+        func renew() async throws(EtcdClientError) -> LeaseKeepAliveResponse {
+            let stream = try await self.leaseKeepAliveStream(timeout: timeout)
+            defer { stream.close() }
+            return try await stream.renew(request.id, timeout: timeout)
+        }
+        do throws(EtcdClientError) {
+            return try await renew()
+        } catch {
+            guard self.reopens(after: error) else { throw error }
+            return try await renew()
+        }
     }
 
     /// Renews a lease again and again, until the task is cancelled or the lease is gone.

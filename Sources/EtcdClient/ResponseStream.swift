@@ -11,22 +11,34 @@ public struct ResponseStream<Response: WireMessage>: AsyncSequence, Sendable {
     /// How it fails.
     public typealias Failure = EtcdClientError
 
+    typealias Opening = @Sendable () async throws(EtcdClientError) -> StreamCall
+
     let call: StreamCall
+    let opening: Opening
 
     /// The sequence's only iterator.
     public func makeAsyncIterator() -> Iterator {
-        Iterator(call: self.call)
+        Iterator(call: self.call, opening: self.opening)
     }
 
     /// Reads one response after the other.
     public struct Iterator: AsyncIteratorProtocol {
-        let call: StreamCall
+        var call: StreamCall
+        /// Opens the call again, until the first response: only then is it known to be let in.
+        var opening: Opening?
 
         /// The next response, or nil at the end.
         public mutating func next(
             isolation actor: isolated (any Actor)? = #isolation
         ) async throws(EtcdClientError) -> Response? {
-            try await self.call.next()
+            let opening = self.opening.take()
+            do throws(EtcdClientError) {
+                return try await self.call.next()
+            } catch {
+                guard let opening, self.call.client.reopens(after: error) else { throw error }
+                self.call = try await opening()
+                return try await self.call.next()
+            }
         }
     }
 }
@@ -76,13 +88,16 @@ extension EtcdClient {
         _ request: Request,
         timeout: Duration?
     ) async throws(EtcdClientError) -> ResponseStream<Response> {
-        let deadline = NIODeadline.now() + TimeAmount(timeout ?? self.options.timeout)
-        return try await self.trying(shape, until: deadline) {
-            (slot, deadline) async throws(EtcdClientError) in
-            let call = try await StreamCall(self, shape, at: slot, deadline: deadline)
-            try await call.send(request)
-            await call.finish()
-            return ResponseStream(call: call)
+        let opening: ResponseStream<Response>.Opening = { () async throws(EtcdClientError) in
+            let deadline = NIODeadline.now() + TimeAmount(timeout ?? self.options.timeout)
+            return try await self.trying(shape, until: deadline) {
+                (slot, deadline) async throws(EtcdClientError) in
+                let call = try await StreamCall(self, shape, at: slot, deadline: deadline)
+                try await call.send(request)
+                await call.finish()
+                return call
+            }
         }
+        return ResponseStream(call: try await opening(), opening: opening)
     }
 }

@@ -7,7 +7,8 @@ import Synchronization
 /// A streaming call to one endpoint, with its messages decoded and its failures classified.
 final class StreamCall: Sendable {
     let slot: ConnectionSlot
-    private let client: EtcdClient
+    let client: EtcdClient
+    let pass: Pass
     private let shape: RPCShape
     private let stream: GRPCClientStream
     private let loop: any EventLoop
@@ -19,9 +20,10 @@ final class StreamCall: Sendable {
         at slot: ConnectionSlot,
         deadline: NIODeadline
     ) async throws(EtcdClientError) {
+        self.pass = try await client.pass(for: shape, at: slot, deadline: deadline)
         do throws(GRPCError) {
             let connection = try await slot.connection(deadline: deadline)
-            self.stream = try await connection.openStream(shape.path, metadata: client.metadata)
+            self.stream = try await connection.openStream(shape.path, metadata: self.pass.metadata)
             self.loop = connection.eventLoop
         } catch {
             throw client.failure(shape, error, at: slot)
@@ -40,7 +42,7 @@ final class StreamCall: Sendable {
         do throws(GRPCError) {
             try await self.stream.send(ByteBuffer(bytes: request.encode()))
         } catch {
-            throw self.client.failure(self.shape, error, at: self.slot)
+            throw self.failure(error)
         }
     }
 
@@ -60,7 +62,7 @@ final class StreamCall: Sendable {
             guard let buffer = try await self.stream.next() else { return nil }
             return try EtcdClient.decode(buffer)
         } catch {
-            throw self.client.failure(self.shape, error, at: self.slot)
+            throw self.failure(error)
         }
     }
 
@@ -92,7 +94,12 @@ final class StreamCall: Sendable {
             origin: .client,
             requestMayHaveLeft: true
         )
-        return self.client.failure(self.shape, error, at: self.slot)
+        return self.failure(error)
+    }
+
+    private func failure(_ error: GRPCError) -> EtcdClientError {
+        let failure = self.client.failure(self.shape, error, at: self.slot)
+        return self.client.refused(failure, showing: self.pass)
     }
 }
 

@@ -117,6 +117,11 @@ public final class WatchStream: AsyncSequence, Sendable {
                 guard let response = try await call.next(WatchResponse.self) else {
                     throw call.failure(.unavailable, "the member ended the watch stream")
                 }
+                if response.canceled {
+                    // As when authentication is enabled: the watcher may go on with a login.
+                    let end = call.failure(.invalidArgument, response.cancelReason)
+                    if self.client.reopens(after: end) { throw end }
+                }
                 if let whole = self.take(response) { return whole }
             } catch {
                 try await self.recover(from: error)
@@ -203,7 +208,13 @@ public final class WatchStream: AsyncSequence, Sendable {
         }
         guard !response.canceled else {
             let reason = response.cancelReason
-            throw call.failure(.invalidArgument, reason.isEmpty ? "the watch was refused" : reason)
+            let refusal = call.failure(
+                .invalidArgument,
+                reason.isEmpty ? "the watch was refused" : reason
+            )
+            // etcd 3.4 has these words for a token that has ended, too.
+            let isDoubted = Pass.denies(reason) && !call.pass.isFresh
+            throw client.refused(refusal, showing: call.pass, isDoubted: isDoubted)
         }
         return (call, response)
     }

@@ -1,0 +1,103 @@
+import EtcdAPI
+import GRPCTransport
+import NIOCore
+import Synchronization
+
+/// What a call shows to be let in.
+struct Pass: Sendable {
+    /// What travels with the call, the token among it.
+    let metadata: GRPCMetadata
+    let hasToken: Bool
+    /// Which login it came of; 0 for none.
+    var number: UInt64 = 0
+    /// Whether the call that has it waited for that login, so that another would bring nothing new.
+    var isFresh = false
+
+    init(token: String?, requiresLeader: Bool) {
+        var metadata = GRPCMetadata()
+        if requiresLeader { metadata.append("hasleader", "true") }
+        if let token { metadata.append("token", token) }
+        self.metadata = metadata
+        self.hasToken = token != nil
+    }
+
+    /// Whether a refusal in these words may be mended by a login.
+    ///
+    /// Only their ends are the same everywhere: a watch's reason begins with its status, and Lock and
+    /// Election, like etcd 3.4 for an old revision, pass on the words of the store of users.
+    func isOutdated(by refusal: String) -> Bool {
+        let words = [
+            ": invalid auth token", ": user name is empty", ": revision of auth store is old",
+            ": revision in header is old",
+        ]
+        // Without a token a client is who its certificate says, and is refused as that user.
+        return words.contains(where: refusal.hasSuffix) || !self.hasToken && Self.denies(refusal)
+    }
+
+    static func denies(_ refusal: String) -> Bool { refusal.hasSuffix(": permission denied") }
+}
+
+/// The pass that a client's calls share, and the one login under way when there is none.
+///
+/// The login is a task of its own: a call that gives up takes it from nobody else.
+final class Login: Sendable {
+    typealias Outcome = Result<Pass, EtcdClientError>
+
+    private struct State {
+        var pass: Pass?
+        /// Who waits for the login; nil when none is under way.
+        var waiters: [AsyncStream<Outcome>.Continuation]?
+        var count: UInt64 = 0
+    }
+
+    private let group: any EventLoopGroup
+    private let state: Mutex<State>
+
+    init(_ pass: Pass?, group: any EventLoopGroup) {
+        self.group = group
+        self.state = Mutex(State(pass: pass))
+    }
+
+    /// The pass there is, or what comes of the login under way, or else of `logIn`; nil when the
+    /// deadline or a cancellation comes first.
+    func pass(
+        deadline: NIODeadline,
+        logIn: @escaping @Sendable () async -> Outcome
+    ) async -> Outcome? {
+        if let pass = self.state.withLock({ $0.pass }) { return .success(pass) }
+        let (outcomes, waiter) = AsyncStream.makeStream(of: Outcome.self)
+        let isFirst = self.state.withLock { state in
+            if let pass = state.pass {
+                waiter.yield(.success(pass))
+                return false
+            }
+            defer { state.waiters = (state.waiters ?? []) + [waiter] }
+            return state.waiters == nil
+        }
+        if isFirst { Task { self.end(with: await logIn()) } }
+        let timer = self.group.next().scheduleTask(deadline: deadline) { waiter.finish() }
+        defer { timer.cancel() }
+        for await outcome in outcomes { return outcome }
+        return nil
+    }
+
+    /// Has the next call log in, unless another has done so since this pass was given.
+    func forget(_ pass: Pass) {
+        self.state.withLock { if $0.pass?.number == pass.number { $0.pass = nil } }
+    }
+
+    private func end(with outcome: Outcome) {
+        self.state.withLock { state in
+            state.count += 1
+            let told = outcome.map { pass in
+                var pass = pass
+                pass.number = state.count
+                state.pass = pass
+                pass.isFresh = true
+                return pass
+            }
+            for waiter in state.waiters ?? [] { waiter.yield(told) }
+            state.waiters = nil
+        }
+    }
+}
