@@ -158,7 +158,7 @@ let package = Package(
             "Clusters",
             ["Basics", "EtcdAPI", "EtcdClient", "Faults", "Platform", "TLS", yams] + nio
         ),
-        edge("Chaos", ["Basics", "Clusters", "Faults", "Platform"] + nio),
+        edge("Chaos", ["Basics", "Clusters", "Faults", "Platform", "TLS"] + nio),
         edge(
             "EtcdServer",
             [

@@ -20,7 +20,7 @@ public struct EtcdClientError: Error, Sendable, CustomStringConvertible {
     /// Whether the same request may succeed later or at another member.
     public var isTransient: Bool
     /// Whether the client has given up its token for it, and logs in before the next call.
-    var wantsLogin = false
+    package var wantsLogin = false
 
     /// etcd's error, if the member answered with one.
     public var etcdError: EtcdError? {

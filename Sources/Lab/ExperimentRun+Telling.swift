@@ -16,6 +16,7 @@ extension RunPlan {
             .init("seed", "\(self.seed)"),
             .init("cluster", self.cluster.name),
             .init("store", self.store),
+            .init("security", self.cluster.security),
             .init("workload", self.experiment.workload.kind.rawValue),
             .init("reads", self.experiment.workload.reads.rawValue),
             .init("clients", "\(self.experiment.clients)"),
@@ -49,7 +50,10 @@ extension ExperimentRun {
         let report = try RunFiles(path: self.plan.directory.path).report()
         try report.write(to: self.plan.directory)
         let isWorthKeeping = report.status != .holds || self.plan.options.keepsData
-        if !isWorthKeeping { try Files.remove("\(self.plan.directory.path)/data") }
+        let directory = ClusterDirectory(path: self.plan.directory.path)
+        if !isWorthKeeping {
+            try [directory.dataPath, directory.secretsPath].forEach(Files.remove)
+        }
         return report
     }
 }

@@ -93,14 +93,11 @@ package struct ExperimentRun: Sendable {
         let events = RunEvents(recorder: self.recorder, board: self.board)
         let following = Task { await events.follow(client) }
         defer { following.cancel() }
-        let finale = RunFinale(
-            members: self.plan.cluster.members,
-            recorder: self.recorder,
-            group: group
-        )
+        let access = try ClusterAccess(self.plan.cluster)
+        let finale = RunFinale(access: access, recorder: self.recorder, group: group)
         let load = LoadGenerator(
             self.plan.experiment,
-            members: self.plan.cluster.members,
+            access: access,
             recorder: self.recorder,
             group: group
         )

@@ -1,4 +1,3 @@
-import Basics
 import Clusters
 import EtcdClient
 import NIOCore
@@ -11,10 +10,11 @@ struct LoadGenerator: Sendable {
     /// Clients pinned to the members of an experiment, not yet connected.
     init(
         _ experiment: Experiment,
-        members: [ResolvedMember],
+        access: ClusterAccess,
         recorder: RunRecorder,
         group: any EventLoopGroup
     ) {
+        let members = access.cluster.members
         let pinned = experiment.pinning ?? members.map(\.name)
         self.rate = experiment.rate
         self.clients = (0..<experiment.clients).map { number in
@@ -22,16 +22,13 @@ struct LoadGenerator: Sendable {
             guard let index = members.firstIndex(where: { $0.name == name }) else {
                 preconditionFailure("client \(number) is pinned to \(name), which is no member")
             }
-            let options = EtcdClient.Options.lab.bound(to: LoadPace.address(of: number))
             return LoadClient(
                 number: number,
                 clients: experiment.clients,
                 member: Int16(index),
-                store: EtcdClient(
-                    endpoints: [Endpoint(members[index].advertiseClientURL)],
-                    group: group,
-                    options: options
-                ),
+                store: access.client(of: members[index], group: group) {
+                    $0.localAddress = LoadPace.address(of: number)
+                },
                 recorder: recorder,
                 watches: LoadWatches()
             )
@@ -56,11 +53,5 @@ struct LoadGenerator: Sendable {
             await client.watches.end()
             await client.store.shutdown()
         }
-    }
-}
-
-extension Endpoint {
-    init(_ url: MemberURL) {
-        self.init(host: url.host, port: url.port)
     }
 }

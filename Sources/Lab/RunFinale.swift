@@ -27,17 +27,13 @@ struct RunFinale: Sendable {
     private let readers: [Reader]
     private let recorder: RunRecorder
 
-    init(members: [ResolvedMember], recorder: RunRecorder, group: any EventLoopGroup) {
+    init(access: ClusterAccess, recorder: RunRecorder, group: any EventLoopGroup) {
         self.recorder = recorder
-        self.readers = members.enumerated().map { index, member in
+        self.readers = access.cluster.members.enumerated().map { index, member in
             Reader(
                 name: member.name,
                 index: Int16(index),
-                store: EtcdClient(
-                    endpoints: [Endpoint(member.advertiseClientURL)],
-                    group: group,
-                    options: .lab
-                )
+                store: access.client(of: member, group: group)
             )
         }
     }

@@ -12,8 +12,10 @@ package enum RunOutcomeText {
             let head = ["fault", "hit", "new leader", "write outage", "read outage", "outcome"]
             lines += [""] + TextTable.lines([head] + rows).map { "  " + $0 }
         }
+        let security = report.details.security
+        lines += [""] + (security.isEmpty ? [] : ["security: \(security)"])
         lines += [
-            "", "report  \(directory.report)", "again   \(report.details.rerunCommand)",
+            "report  \(directory.report)", "again   \(report.details.rerunCommand)",
         ]
         return lines.joined(separator: "\n")
     }

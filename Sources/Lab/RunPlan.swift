@@ -17,6 +17,8 @@ package struct RunPlan: Sendable {
         package var directory: String?
         /// Whether the members' data is kept although nothing is wrong.
         package var keepsData: Bool
+        /// The cluster that wins over the experiment's: a file, or the name of a shipped one.
+        package var cluster: String?
         /// The kind of store that wins over the cluster file's.
         package var store: StoreKind?
         /// The `tern` that supervises; this process's own file when nil.
@@ -28,6 +30,7 @@ package struct RunPlan: Sendable {
             duration: Int64? = nil,
             directory: String? = nil,
             keepsData: Bool = false,
+            cluster: String? = nil,
             store: StoreKind? = nil,
             executable: String? = nil
         ) {
@@ -36,6 +39,7 @@ package struct RunPlan: Sendable {
             self.duration = duration
             self.directory = directory
             self.keepsData = keepsData
+            self.cluster = cluster
             self.store = store
             self.executable = executable
         }
@@ -63,6 +67,7 @@ package struct RunPlan: Sendable {
             ExperimentCatalog.path(of: options.argument),
             duration: options.duration
         )
+        experiment.clusterFile = try options.cluster.map(Self.clusterFile) ?? experiment.clusterFile
         experiment.store = options.store ?? experiment.store
         let written = try ClusterSpec.load(experiment.clusterFile)
         // A history begins with an empty store, and what lies where the file says is somebody's data.
@@ -93,6 +98,18 @@ package struct RunPlan: Sendable {
         self.cluster = try spec.resolve(resolution)
     }
 
+    private static func clusterFile(_ word: String) throws -> String {
+        if Files.isFile(word) { return word }
+        guard !ShippedFiles.isPath(word) else {
+            throw UnfitExperiment(description: "there is no file \(word)")
+        }
+        if let file = ShippedFiles.file(word) { return file }
+        let hint = Suggestion.clause(for: word, in: ShippedFiles.names())
+        throw UnfitExperiment(
+            description: "\"\(word)\" is neither a file nor a shipped cluster\(hint)"
+        )
+    }
+
     /// What can be told of the schedule before it begins.
     var forecast: ScheduleForecast {
         let policy = self.cluster.systemd.restart
@@ -113,6 +130,7 @@ package struct RunPlan: Sendable {
         if let duration = self.options.duration {
             words += ["--duration", SpanText.print(duration)]
         }
+        if let cluster = self.options.cluster { words += ["--cluster", cluster] }
         if let store = self.options.store { words += ["--store", store.rawValue] }
         return words.map(ShellWord.quoted).joined(separator: " ")
     }

@@ -16,6 +16,7 @@ enum ReportFacts {
         let facts = [
             Fact(name: "seed", value: String(details.seed)),
             Fact(name: "store", value: details.store),
+            Fact(name: "security", value: details.security),
             Fact(
                 name: "duration",
                 value: Figures.duration(report.duration),

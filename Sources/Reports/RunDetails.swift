@@ -12,6 +12,8 @@ package struct RunDetails: Sendable, Hashable {
     package var cluster = ""
     /// The store kind and version, such as `etcd 3.4.23`.
     package var store = ""
+    /// What secured the cluster, such as `mutual TLS, users` or `none`; empty when that is not known.
+    package var security = ""
     /// The lab's own version.
     package var lab = ""
     package var workload = ""

@@ -62,6 +62,7 @@ extension RunDetails {
         self.seed = UInt64(value("seed")) ?? 0
         self.cluster = value("cluster")
         self.store = value("store")
+        self.security = value("security")
         self.lab = value("lab")
         self.workload = value("workload")
         self.startedAt = value("startedAt")

@@ -39,6 +39,7 @@ enum VerdictJSON {
             ("cluster", .string(details.cluster)),
             ("members", .strings(report.timeline.members.map(\.name))),
             ("store", .string(details.store)),
+            ("security", details.security.isEmpty ? .null : .string(details.security)),
             ("lab", .string(details.lab)),
             // A string: programs that read numbers as doubles would lose a seed's low bits.
             ("seed", .string(String(details.seed))),

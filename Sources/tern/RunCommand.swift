@@ -37,6 +37,13 @@ struct RunCommand: AsyncParsableCommand {
     )
     var duration: Int64?
 
+    @Option(
+        help:
+            "Run on this cluster, a file or the name of one in clusters, instead of the experiment's.",
+        completion: .file(extensions: ["yaml", "yml"])
+    )
+    var cluster: String?
+
     @Option(help: "Run on this kind of store, etcd or tern, instead of the cluster file's.")
     var store: StoreKind?
 
@@ -56,6 +63,7 @@ struct RunCommand: AsyncParsableCommand {
                 duration: self.duration,
                 directory: self.out,
                 keepsData: self.keep,
+                cluster: self.cluster,
                 store: self.store
             )
         )

@@ -37,6 +37,7 @@ struct UnitsCommand: ParsableCommand {
             let preview = try ClusterPreview(file: self.file, links: self.links)
             preview.notes.forEach(note)
             let units = try preview.units(ofMember: self.member)
+            try preview.secureUnits(areWritten: self.out != nil).forEach(note)
             let paths = try self.out.map { try UnitRenderer.write(units, into: $0) }
             switch (self.options.output, paths) {
             case (.json, _): print(UnitRenderer.json(units, paths: paths).pretty, terminator: "")

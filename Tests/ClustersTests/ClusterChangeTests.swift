@@ -130,9 +130,10 @@ import Testing
                 + " render their units with tern units render"
         ),
         (
-            "members: 1\nscheme: https\nstore: {flags: {auto-tls: true, peer-auto-tls: true}}",
-            "starting cluster lab: n1 serves clients over https, which the lab does not speak; use"
-                + " http for the client URLs of clusters on this machine"
+            "members: 1\nscheme: https\nstore: {flags: {cert-file: c, key-file: k,"
+                + " trusted-ca-file: a, peer-auto-tls: true}}",
+            "starting cluster lab: n1 demands a certificate of its clients; name one for the lab with"
+                + " client: {cert: FILE, key: FILE}"
         ),
     ]
 

@@ -39,7 +39,7 @@ import Testing
     }
 
     @Test func `the shipped cluster files fit the schema`() async throws {
-        let names = ["one", "three", "five", "controllers"]
+        let names = ["one", "three", "five", "controllers", "secure"]
         let documents = try names.map { name in
             try StrictYAML.parse(
                 StrictYAML.text(ofFile: "\(BuiltTool.repository())/clusters/\(name).yaml"),
@@ -47,7 +47,7 @@ import Testing
             )
         }
         let schema = ClusterDescription.cluster.schema(title: "x")
-        #expect(try await Self.accepted(schema, documents.map(\.json)) == [true, true, true, true])
+        #expect(try await Self.accepted(schema, documents.map(\.json)) == names.map { _ in true })
     }
 
     @Test func `reader and schema agree on every mistake of the tables`() async throws {
@@ -111,6 +111,9 @@ import Testing
         ports: {client: 1, peer: 2}
         links: direct
         scheme: http
+        tls: auto
+        users: auto
+        client: {cacert: a, cert: c, key: k}
         systemd:
           restart: always
           restartDelay: 1s

@@ -14,14 +14,18 @@ import Testing
         mkdir -p "$home" && chmod 0700 "$home" && chown 1000:1000 "$home"
         mkdir -p "$home/bin" && cp "$scratch/store" "$home/bin/store"
         cp "$scratch/store" /srv/store
-        cp "$scratch"/units/* /run/systemd/system/
+        cp -r "$scratch"/units/* /run/systemd/system/
+        if [ -e "$scratch/before" ]; then . "$scratch/before"; fi
         systemctl daemon-reload
         systemctl start --no-block "$target"
         services=$(cd "$scratch/units" && ls ./*.service | sed 's,^\./,,')
         for _ in $(seq 600); do
             states=$(systemctl is-active $services || true)
             case $states in *failed*) break ;; esac
-            if [ -z "$(echo "$states" | grep -v '^active$')" ]; then exit 0; fi
+            if [ -z "$(echo "$states" | grep -v '^active$')" ]; then
+                if [ -e "$scratch/after" ]; then . "$scratch/after"; fi
+                exit 0
+            fi
             sleep 0.1
         done
         systemctl status --no-pager --lines=0 $services >&2 || true
@@ -100,5 +104,63 @@ import Testing
         )
         if result.status == 77 { try Test.cancel("skipped: \(result.errors)") }
         #expect(result.status == 0, "\(place): \(result.errors)")
+    }
+
+    /// One machine plays the three hosts: each has an address of loopback, and sees its own certificates
+    /// where all look for theirs.
+    @Test func `the controllers start with certificates of tern pki, and take a put`() async throws
+    {
+        let scratch = try TemporaryDirectory()
+        let place = scratch.path
+        for (name, program) in [
+            ("store", try BuiltTool.path("ternd")), ("etcdctl", try ToolLookup.etcdctl()),
+        ] {
+            try Files.writeAtomically(Files.read(program), to: "\(place)/\(name)", mode: 0o755)
+        }
+        let file = try Files.readText("\(BuiltTool.repository())/clusters/controllers.yaml")
+            .replacing("192.0.2.", with: "127.0.0.")
+            .replacing("kind: etcd", with: "kind: tern")
+            .replacing("/usr/local/bin/etcd", with: "/srv/store")
+            .replacing("/etc/etcd/pki", with: "/srv/pki")
+            .replacing("user: etcd", with: "user: nobody")
+            .replacing("group: etcd", with: "group: nogroup")
+        try Files.writeAtomically(file.utf8, to: "\(place)/controllers.yaml")
+        let making = #"""
+            set -e
+            "$0" units render controllers.yaml --out units
+            for n in 0 1 2; do
+                mkdir -p host$n/etcd host$n/data units/tern-controllers-controller-$n.service.d
+                if [ $n != 0 ]; then cp host0/etcd/ca.* host$n/etcd; fi
+                "$0" pki init --dir host$n --name controller-$n --host 127.0.0.1$n
+                printf '[Service]\nBindPaths=/srv/host%s/etcd:/srv/pki /srv/host%s/data:/var/lib/etcd\n' \
+                    $n $n >units/tern-controllers-controller-$n.service.d/host.conf
+            done
+            """#
+        let made = try await BuiltTool.run(
+            "/bin/sh",
+            ["-c", making, BuiltTool.path("tern")],
+            directory: place
+        )
+        try #require(made.status == 0, "\(made.errors)")
+        let before = #"cp -r "$scratch"/host? /srv; mkdir /srv/pki; chown -R nobody /srv/host?"#
+        let after = #"""
+            cd /srv/host0
+            ask() { ETCDCTL_API=3 "$scratch/etcdctl" --cacert etcd/ca.crt "$@"; }
+            own="--cert apiserver-etcd-client.crt --key apiserver-etcd-client.key"
+            {
+                ask $own --command-timeout 30s --endpoints https://127.0.0.10:2379 put greeting hello
+                ask --command-timeout 300ms --endpoints https://127.0.0.11:2379 put greeting bye || echo refused
+                ask $own --command-timeout 30s --endpoints https://127.0.0.12:2379 get greeting
+            } >"$scratch/answers"
+            """#
+        try Files.writeAtomically(before.utf8, to: "\(place)/before")
+        try Files.writeAtomically(after.utf8, to: "\(place)/after")
+        let result = try await BuiltTool.run(
+            Self.withSystemd,
+            ["bash", "-c", Self.script, "bash", place, "tern-controllers.target", "/home/somebody"]
+        )
+        if result.status == 77 { try Test.cancel("skipped: \(result.errors)") }
+        try #require(result.status == 0, "\(result.errors)")
+        #expect(try Files.readText("\(place)/answers") == "OK\nrefused\ngreeting\nhello\n")
     }
 }

@@ -60,6 +60,7 @@ import Testing
             members: 1
             scheme: https
             store: {flags: {auto-tls: true, peer-auto-tls: true}}
+            client: {cacert: missing.crt}
 
             """,
             "try.yaml": "kind: Experiment\ncluster: own.yaml\n",
@@ -72,7 +73,7 @@ import Testing
         let error = #expect(throws: ClustersError.self) {
             try RunPlan(RunPlan.Options(argument: "\(place.path)/try.yaml", directory: directory))
         }
-        #expect(error?.description.contains("which the lab does not speak") == true)
+        #expect(error?.description.contains("\(place.path)/missing.crt") == true)
         #expect(!Files.exists(directory))
     }
 

@@ -102,8 +102,8 @@ extension FaultInjector {
         of member: String,
         within limit: Duration
     ) async -> VersionAnswer {
-        guard let address = await self.member(member)?.serves else { return VersionAnswer() }
-        return await self.fabric.ask(address, limit: limit)
+        guard let member = await self.member(member) else { return VersionAnswer() }
+        return await self.fabric.ask(member, limit: limit)
     }
 
     /// What else keeps a member that runs from whoever leads, or from everybody who could; nil when

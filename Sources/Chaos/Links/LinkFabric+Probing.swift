@@ -43,7 +43,8 @@ extension LinkFabric {
         guard let proxy = self.proxy(of: member, kind) else { return nil }
         var port = 0
         defer { self.probes[port] = nil }
-        return await VersionProbe.ask(proxy.address, padding: padding, limit: limit) {
+        return await VersionProbe.ask(proxy.address, tls: proxy.tls, padding: padding, limit: limit)
+        {
             port = $0
             self.probes[port] = end
         } traffic: {
@@ -51,12 +52,13 @@ extension LinkFabric {
         }
     }
 
-    /// Asks for a version at an address directly, past every proxy.
-    package func ask(_ address: LinkAddress, limit: Duration) async -> VersionAnswer {
+    /// Asks a member for its version directly, past every proxy.
+    package func ask(_ member: FabricMember, limit: Duration) async -> VersionAnswer {
+        let address = member.serves
         guard let target = SocketEnd(resolving: address.host, port: address.port) else {
             return VersionAnswer()
         }
-        return await VersionProbe.ask(target, limit: limit)
+        return await VersionProbe.ask(target, tls: member.tls[.client], limit: limit)
     }
 
     /// As whom a connection is meant that was dialled by a probe; nil for everybody else's.

@@ -60,7 +60,12 @@ package final class LinkFabric {
         let sides: [(ProxyKind, ProxiedSide?)] = [(.peer, member.peer), (.client, member.client)]
         for case (let kind, let side?) in sides {
             if kind == .peer { try Self.checkKernelAnswers() }
-            let proxy = try Proxy(member: member.name, kind: kind, side: side) {
+            let proxy = try Proxy(
+                member: member.name,
+                kind: kind,
+                side: side,
+                tls: member.tls[kind]
+            ) {
                 [weak self] socket, proxy in self?.accepted(socket, at: proxy)
             }
             self.proxies.append(proxy)

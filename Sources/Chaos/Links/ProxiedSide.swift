@@ -1,5 +1,6 @@
 import Basics
 package import Clusters
+package import TLS
 
 /// One listening address of a member, and the proxy in front of it.
 package struct ProxiedSide: Hashable, Sendable {
@@ -14,7 +15,7 @@ package struct ProxiedSide: Hashable, Sendable {
     }
 }
 
-package struct FabricMember: Hashable, Sendable {
+package struct FabricMember: Sendable {
     package var name: String
     /// The proxy its peers dial; nil when they dial it directly, out of the lab's reach.
     package var peer: ProxiedSide?
@@ -23,6 +24,8 @@ package struct FabricMember: Hashable, Sendable {
 
     /// Where the member itself listens for clients, past the proxy.
     package var serves: LinkAddress
+    /// What probes speak at its ports; nothing for plain text.
+    package var tls: [ProxyKind: TLSContext] = [:]
 
     package init(name: String, serves: LinkAddress, peer: ProxiedSide?, client: ProxiedSide?) {
         self.name = name
@@ -34,7 +37,7 @@ package struct FabricMember: Hashable, Sendable {
 
 extension FabricMember {
     /// A member of a cluster file: proxied wherever it advertises another address than its own.
-    package init(_ member: ResolvedMember) {
+    package init(_ member: ResolvedMember, _ access: ClusterAccess) {
         func side(_ advertised: MemberURL, _ own: MemberURL) -> ProxiedSide? {
             guard advertised != own else { return nil }
             return ProxiedSide(listen: LinkAddress(advertised), target: LinkAddress(own))
@@ -45,6 +48,8 @@ extension FabricMember {
             peer: side(member.advertisePeerURL, member.listenPeerURL),
             client: side(member.advertiseClientURL, member.listenClientURL)
         )
+        self.tls[.client] = access.tls(of: member, at: .client)
+        self.tls[.peer] = access.tls(of: member, at: .peer)
     }
 }
 

@@ -1,4 +1,5 @@
 import Platform
+import TLS
 
 /// The listener in front of one address of one member.
 ///
@@ -18,6 +19,8 @@ final class Proxy: SocketUser {
     let address: SocketEnd
     /// Where the member does.
     let target: SocketEnd
+    /// What a probe of the member speaks; the proxy itself carries bytes.
+    let tls: TLSContext?
     private let reservation: TCPSocket
     private var listener: TCPSocket?
     private let accept: (TCPSocket, Proxy) -> Void
@@ -27,11 +30,13 @@ final class Proxy: SocketUser {
         member: String,
         kind: ProxyKind,
         side: ProxiedSide,
+        tls: TLSContext?,
         accept: @escaping (TCPSocket, Proxy) -> Void
     ) throws(ChaosError) {
         let operation = "opening the \(kind.rawValue) proxy of \(member) on \(side.listen)"
         self.member = member
         self.kind = kind
+        self.tls = tls
         self.target = try Self.resolve(side.target, for: operation)
         self.accept = accept
         let wanted = try Self.resolve(side.listen, for: operation)

@@ -1,7 +1,8 @@
 import Platform
+import TLS
 
 package struct VersionAnswer: Hashable, Sendable {
-    /// Whether an HTTP answer came.
+    /// Whether an answer came.
     package var answered = false
     /// Whether nobody listened, or the connection was reset.
     package var refused = false
@@ -13,6 +14,9 @@ package struct VersionAnswer: Hashable, Sendable {
 
 /// A request `GET /version`, which etcd answers on its peer and its client port without touching
 /// any state, and which needs no leader: a sign of life of the process and of the way to it.
+///
+/// At a port with TLS the server's hello is the answer, so that a probe stays one round trip, which is
+/// what a slow link is judged by. Only a padded request, which no hello could hold, is sent after it.
 @SocketActor
 final class VersionProbe: SocketUser {
     private let socket: TCPSocket
@@ -21,12 +25,15 @@ final class VersionProbe: SocketUser {
     private var answer = VersionAnswer()
     private var started = MonotonicClock.now()
     private var isConnected = false
+    private let session: DialledSession?
+    private var isAsked = false
     private var done: CheckedContinuation<VersionAnswer, Never>?
 
     /// Asks once, and returns what came of it within `limit`.
     ///
     /// - Parameters:
     ///   - target: Whom to ask.
+    ///   - tls: What to speak; nil for plain text.
     ///   - padding: Further bytes in the request, to measure a rate.
     ///   - limit: How long to wait for the answer.
     ///   - dialling: Told the local port before the first packet leaves.
@@ -34,6 +41,7 @@ final class VersionProbe: SocketUser {
     /// - Returns: How far it came, and in what time.
     static func ask(
         _ target: SocketEnd,
+        tls: TLSContext?,
         padding: Int = 0,
         limit: Duration,
         dialling: (Int) -> Void = { _ in },
@@ -47,7 +55,10 @@ final class VersionProbe: SocketUser {
                 bound: { dialling($0.port) }
             )
         else { return VersionAnswer(refused: true) }
-        let probe = VersionProbe(socket, padding: padding, traffic: traffic)
+        let session = tls.flatMap {
+            try? DialledSession($0, host: target.hostText, protocols: ["http/1.1"])
+        }
+        let probe = VersionProbe(socket, session, padding: padding, traffic: traffic)
         let deadline = MonotonicClock.now() + limit.nanoseconds
         let expiry = Appointments.shared.make(at: deadline) { probe.finish() }
         defer { Appointments.shared.cancel(expiry) }
@@ -59,10 +70,12 @@ final class VersionProbe: SocketUser {
 
     private init(
         _ socket: TCPSocket,
+        _ session: DialledSession?,
         padding: Int,
         traffic: @escaping () -> ConnectionTraffic
     ) {
         self.socket = socket
+        self.session = session
         self.padding = padding
         self.traffic = traffic
     }
@@ -71,23 +84,57 @@ final class VersionProbe: SocketUser {
         guard events.isDisjoint(with: .over) || self.isConnected else { return self.refused() }
         if !self.isConnected {
             self.isConnected = true
-            self.send()
+            _ = try? self.session?.shakeHands([])
+            self.started = MonotonicClock.now()
+            self.send(self.session?.takeOutbound() ?? self.request)
+            self.socket.await(.readable, for: self)
         } else if case .bytes(let bytes, _) = self.socket.receive() {
-            self.answer.answered = bytes.starts(with: "HTTP/1.".utf8)
-            self.finish()
+            guard let session = self.session else { return self.take(bytes) }
+            guard self.padding > 0 else { return self.takeHello(bytes, session) }
+            do { try self.converse(bytes, session) } catch { self.refused() }
         } else {
             self.refused()
         }
     }
 
-    private func send() {
+    private var request: [UInt8] {
         let filling =
             self.padding == 0 ? "" : "X-Padding: \(String(repeating: "x", count: self.padding))\r\n"
-        let request = "GET /version HTTP/1.1\r\nHost: probe\r\nConnection: close\r\n\(filling)\r\n"
-        self.started = MonotonicClock.now()
+        return Array(
+            "GET /version HTTP/1.1\r\nHost: probe\r\nConnection: close\r\n\(filling)\r\n".utf8
+        )
+    }
+
+    private func send(_ bytes: [UInt8]) {
         // However slow the link, a socket's buffer takes a request whole.
-        _ = Array(request.utf8).withUnsafeBytes { self.socket.send($0) }
-        self.socket.await(.readable, for: self)
+        _ = bytes.withUnsafeBytes { self.socket.send($0) }
+    }
+
+    private func take(_ answer: some Sequence<UInt8>) {
+        self.answer.answered = answer.starts(with: "HTTP/1.".utf8)
+        self.finish()
+    }
+
+    private func takeHello(_ bytes: UnsafeRawBufferPointer, _ session: DialledSession) {
+        // A record of the handshake, RFC 8446 §5.1.
+        self.answer.answered = bytes.starts(with: [22, 3])
+        self.finish {
+            // The member would log a handshake that is broken off as a refusal.
+            guard (try? session.shakeHands(bytes)) == true else { return self.socket.reset() }
+            self.send(session.takeOutbound())
+            self.socket.close()
+        }
+    }
+
+    private func converse(_ bytes: UnsafeRawBufferPointer, _ session: DialledSession) throws {
+        if self.isAsked {
+            let answer = try session.read(bytes)
+            if !answer.isEmpty { self.take(answer) }
+            return
+        }
+        self.isAsked = try session.shakeHands(bytes)
+        if self.isAsked { try session.write(self.request) }
+        self.send(session.takeOutbound())
     }
 
     private func refused() {
@@ -95,13 +142,13 @@ final class VersionProbe: SocketUser {
         self.finish()
     }
 
-    private func finish() {
+    private func finish(ending: (() -> Void)? = nil) {
         guard let done = self.done else { return }
         self.done = nil
         self.answer.elapsed = .nanoseconds(MonotonicClock.now() - self.started)
         self.answer.traffic = self.traffic()
         // By a reset, so that a cut holds no request that nobody waits for.
-        self.socket.reset()
+        if let ending { ending() } else { self.socket.reset() }
         done.resume(returning: self.answer)
     }
 }

@@ -95,8 +95,25 @@ package enum ClusterDescription {
             YAMLField(
                 "scheme",
                 .choice(["http", "https"]),
-                "The scheme of all derived URLs. Default: http. With https, store.flags names the"
-                    + " certificates."
+                "The scheme of all derived URLs. Default: http, or https with tls: auto. Otherwise"
+                    + " store.flags names the certificates for https."
+            ),
+            YAMLField(
+                "tls",
+                .choice(Automatic.allCases.map(\.rawValue)),
+                "With auto the lab makes a CA and certificates, and clients and peers speak mutual"
+                    + " TLS. Default: what scheme and the flags say."
+            ),
+            YAMLField(
+                "client",
+                .object(Self.client),
+                "What the lab's client shows and trusts where members have certificates of their own."
+            ),
+            YAMLField(
+                "users",
+                .choice(Automatic.allCases.map(\.rawValue)),
+                "With auto the lab makes root with a random password, enables authentication, and"
+                    + " logs in as root. Default: no users."
             ),
             YAMLField(
                 "systemd",
@@ -182,6 +199,26 @@ package enum ClusterDescription {
                 Self.environment,
                 "Environment variables, which win over those of the store."
             ),
+            YAMLField(
+                "client",
+                .object(Self.client),
+                "What the lab's client shows to this member and trusts, instead of the cluster's."
+            ),
+        ]
+    )
+
+    static let client = YAMLObject(
+        "client",
+        "The files of the lab's client, relative to this file.",
+        [
+            YAMLField(
+                "cacert",
+                .text(Self.pathForm),
+                "The authorities that it trusts. Default: the member's trusted-ca-file, or the"
+                    + " system's; under auto-tls the member is not judged."
+            ),
+            YAMLField("cert", .text(Self.pathForm), "The certificate that it shows."),
+            YAMLField("key", .text(Self.pathForm), "The key of that certificate."),
         ]
     )
 

@@ -53,6 +53,27 @@ package struct ClusterPreview: Sendable {
         self.file = file
     }
 
+    /// Makes the certificates that units which are `written` need; what there is to say of those and of
+    /// users, whom no unit makes.
+    package func secureUnits(areWritten: Bool) throws -> [String] {
+        var notes: [String] = []
+        if self.cluster.tls != nil {
+            let secrets = ClusterSecrets(self.cluster)
+            if areWritten { try secrets.makeCertificates() }
+            notes.append(
+                "note: the certificates of tls: auto are in \(secrets.path)"
+                    + (areWritten ? "" : " once tern up or --out has made them")
+            )
+        }
+        if self.cluster.users != nil {
+            notes.append(
+                "note: users: auto is the work of tern up; a new cluster of these units alone is open"
+                    + " to everybody"
+            )
+        }
+        return notes
+    }
+
     /// The rendered units, or only the service of one member.
     package func units(ofMember name: String?) throws(YAMLError) -> [UnitRenderer.Unit] {
         let renderer = UnitRenderer(self.cluster, source: self.file)

@@ -24,7 +24,8 @@ extension ClusterSpec {
     /// What cannot be true at once, as far as the file alone shows it.
     func contradictions() -> [YAMLProblem] {
         self.memberNameProblems() + self.flagProblems() + self.urlProblems()
-            + self.certificateProblems() + self.signalProblems()
+            + (self.tls == nil ? self.certificateProblems() : []) + self.securityProblems()
+            + self.signalProblems()
     }
 
     private func memberNameProblems() -> [YAMLProblem] {
@@ -55,6 +56,12 @@ extension ClusterSpec {
             let place = "\(path).\(flag.name)"
             if let derived = Self.derivedFlags.first(where: { $0.flag == flag.name }) {
                 let message = "--\(flag.name) is derived by Tern; set \(derived.key) instead"
+                return self.problem(place, message)
+            }
+            if self.tls != nil, Self.automaticFlags.contains(flag.name) {
+                let message =
+                    "tls: auto decides --\(flag.name); for certificates of your own write scheme: https"
+                    + " instead"
                 return self.problem(place, message)
             }
             if let foreign = Self.foreignFlags.first(where: { $0.flag == flag.name }) {

@@ -16,6 +16,12 @@ extension ClusterSpec {
                 + " \(cluster.storeKind.rawValue) cannot read; \(advice)"
             return [YAMLProblem(self.positions["store.kind"] ?? .none(in: self.file), message)]
         }
+        if holdsData, previous.users != nil, cluster.users == nil {
+            let message =
+                "cluster \(cluster.name) has data that only its users may read; keep users: auto, or"
+                + " \(advice)"
+            return [YAMLProblem(.none(in: self.file), message)]
+        }
         let names = previous.members.map(\.name)
         guard cluster.members.map(\.name) == names else {
             let message =
@@ -66,6 +72,9 @@ extension ClusterSpec {
             ("systemd", self.systemd.over(running.systemd) == running.systemd),
             ("flags", Self.flags(of: again) == Self.flags(of: running)),
             ("environment", Self.environment(of: again) == Self.environment(of: running)),
+            ("tls", again.tls == running.tls),
+            ("users", again.users == running.users),
+            ("client", again.members.map(\.client) == running.members.map(\.client)),
             ("ports", Self.urls(of: again) == Self.urls(of: running)),
         ]
         let other = settings.filter { !$0.isSame }.map(\.key)

@@ -7,7 +7,7 @@ extension ClusterSpec {
         // Without proxies that can be, their ports mean nothing.
         let ports = links.isEmpty ? self.portProblems(cluster) : links
         return self.schemeProblems(cluster) + ports + self.dataProblems(cluster)
-            + self.wildcardProblems(cluster)
+            + self.wildcardProblems(cluster) + self.securityProblems(in: cluster)
     }
 
     /// The place to show for a URL of a member: where it was written, or what it was derived from.

@@ -37,7 +37,11 @@ extension ClusterSpec {
             members: [],
             basePorts: value["ports"].flatMap(PortPair.init),
             links: value["links"].flatMap(Self.word),
-            scheme: value["scheme"].flatMap(Self.word) ?? .http,
+            scheme: value["scheme"].flatMap(Self.word) ?? (value["tls"] == nil ? .http : .https),
+            // What was mistyped is taken for auto, so that no mistakes are told that follow from it.
+            tls: value["tls"].map { _ in .auto },
+            users: value["users"].flatMap(Self.word),
+            client: value["client"].map(ClientFiles.init),
             systemd: SystemdSpec(value["systemd"]),
             stateDirectory: value["stateDirectory"]?.string,
             positions: [:]
@@ -134,6 +138,16 @@ extension [EnvironmentVariable] {
     }
 }
 
+extension ClientFiles {
+    fileprivate init(_ value: YAMLValue) {
+        self.init(
+            cacert: value["cacert"]?.string,
+            cert: value["cert"]?.string,
+            key: value["key"]?.string
+        )
+    }
+}
+
 extension PortPair {
     fileprivate init?(_ value: YAMLValue) {
         guard let client = value["client"]?.integer, let peer = value["peer"]?.integer else {
@@ -153,7 +167,8 @@ extension MemberSpec {
             peerPort: value["ports"]?["peer"]?.integer,
             dataDirectory: value["dataDirectory"]?.string,
             flags: [ServerFlag](value["flags"]),
-            environment: [EnvironmentVariable](value["environment"])
+            environment: [EnvironmentVariable](value["environment"]),
+            client: value["client"].map(ClientFiles.init)
         )
         self.urls = URLs(
             listenClient: Self.url(value["urls"]?["listenClient"], &problems),

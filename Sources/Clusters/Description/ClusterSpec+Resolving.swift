@@ -1,3 +1,4 @@
+import Basics
 import Platform
 
 /// What a cluster file leaves to the place and time at which it is used.
@@ -70,7 +71,9 @@ extension ClusterSpec {
             links: links,
             initialState: self.initialState,
             systemd: self.systemd.over(settings),
-            members: members
+            members: members,
+            tls: self.tls,
+            users: self.users
         )
         var problems =
             self.contradictions(in: cluster) + self.departures(of: cluster, options.previous)
@@ -218,7 +221,8 @@ extension ClusterSpec {
             listenPeerURL: urls.listenPeer,
             advertisePeerURL: urls.advertisePeer,
             extraFlags: Self.merged(self.store.flags, member.flags, by: \.name),
-            environment: Self.merged(self.store.environment, member.environment, by: \.name)
+            environment: Self.merged(self.store.environment, member.environment, by: \.name),
+            client: urls.listenClient.isSecure ? self.clientFiles(for: member) : nil
         )
     }
 

@@ -20,6 +20,10 @@ package struct ClusterSpec: Sendable {
     package var links: LinkMode?
     /// The scheme of derived URLs.
     package var scheme: MemberURL.Scheme
+    package var tls: Automatic?
+    package var users: Automatic?
+    /// The files of the lab's client as written, when told.
+    package var client: ClientFiles?
     package var systemd: SystemdSpec
     /// Where the lab keeps state, as written, when told.
     package var stateDirectory: String?
@@ -52,6 +56,8 @@ package struct MemberSpec: Sendable, Equatable {
     package var flags: [ServerFlag] = []
     /// Environment variables, in the order of the file.
     package var environment: [EnvironmentVariable] = []
+    /// The files of the lab's client for this member as written, when told.
+    package var client: ClientFiles?
 
     /// The URLs of a member as far as its file tells them.
     package struct URLs: Sendable, Equatable {

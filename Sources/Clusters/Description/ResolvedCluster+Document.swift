@@ -5,7 +5,10 @@ extension ResolvedCluster {
     ///
     /// Reading it back and resolving it gives this very cluster again.
     package var document: JSONText {
-        .object([
+        let security = [("tls", self.tls), ("users", self.users)].compactMap { key, value in
+            value.map { (key, JSONText.string($0.rawValue)) }
+        }
+        let members: [(String, JSONText)] = [
             ("apiVersion", .string("tern/v1")),
             ("kind", .string("Cluster")),
             ("name", .string(self.name)),
@@ -16,7 +19,8 @@ extension ResolvedCluster {
             ("links", .string(self.links.rawValue)),
             ("systemd", self.systemd.document),
             ("stateDirectory", .string(self.stateDirectory)),
-        ])
+        ]
+        return .object(members + security)
     }
 
     private var storeMembers: [(String, JSONText)] {
@@ -48,6 +52,9 @@ extension ResolvedMember {
         if !self.environment.isEmpty {
             let variables = self.environment.map { ($0.name, JSONText.string($0.value)) }
             members.append(("environment", .object(variables)))
+        }
+        if let client = self.client {
+            members.append(("client", .object(client.named.map { ($0.name, .string($0.path)) })))
         }
         return .object(members)
     }

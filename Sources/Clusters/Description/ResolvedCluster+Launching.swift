@@ -1,5 +1,3 @@
-import Basics
-
 extension ResolvedCluster {
     /// Throws one sentence when the lab cannot launch and watch this cluster from here.
     package func checkIsLaunchable() throws(ClustersError) {
@@ -12,13 +10,19 @@ extension ResolvedCluster {
                     + " tern units render"
             )
         }
-        // The lab watches members and drives clients over plain connections.
-        guard let member = self.localMembers.first(where: { $0.listenClientURL.scheme == .https })
-        else { return }
-        throw ClustersError(
-            operation,
-            "\(member.name) serves clients over https, which the lab does not speak; use http for the"
-                + " client URLs of clusters on this machine"
-        )
+        // What tls: auto makes fits, and is not there yet.
+        guard self.tls == nil else { return }
+        let closed = self.localMembers.first {
+            $0.demandsCertificate(.client) && $0.client?.cert == nil
+        }
+        if let closed {
+            throw ClustersError(
+                operation,
+                "\(closed.name) demands a certificate of its clients; name one for the lab with client:"
+                    + " {cert: FILE, key: FILE}",
+                exitCode: 64
+            )
+        }
+        _ = try ClusterAccess.contexts(of: self)
     }
 }

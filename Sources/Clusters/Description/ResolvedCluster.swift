@@ -18,6 +18,10 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var systemd: SystemdSettings
     /// The members, in the order of the file.
     package var members: [ResolvedMember]
+    /// Whether the lab makes the certificates.
+    package var tls: Automatic?
+    /// Whether the lab makes root and enables authentication.
+    package var users: Automatic?
 
     package init(
         name: String,
@@ -29,7 +33,9 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
         links: LinkMode,
         initialState: InitialState,
         systemd: SystemdSettings,
-        members: [ResolvedMember]
+        members: [ResolvedMember],
+        tls: Automatic? = nil,
+        users: Automatic? = nil
     ) {
         self.name = name
         self.token = token
@@ -41,6 +47,8 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
         self.initialState = initialState
         self.systemd = systemd
         self.members = members
+        self.tls = tls
+        self.users = users
     }
 
     package subscript(name: String) -> ResolvedMember? {
@@ -83,6 +91,8 @@ package struct ResolvedMember: Codable, Hashable, Sendable {
     package var extraFlags: [ServerFlag]
     /// Environment variables, sorted by name.
     package var environment: [EnvironmentVariable]
+    /// What the file says of the lab's client for this member: absolute paths.
+    package var client: ClientFiles?
 
     package init(
         name: String,
@@ -94,7 +104,8 @@ package struct ResolvedMember: Codable, Hashable, Sendable {
         listenPeerURL: MemberURL,
         advertisePeerURL: MemberURL,
         extraFlags: [ServerFlag] = [],
-        environment: [EnvironmentVariable] = []
+        environment: [EnvironmentVariable] = [],
+        client: ClientFiles? = nil
     ) {
         self.name = name
         self.host = host
@@ -106,6 +117,7 @@ package struct ResolvedMember: Codable, Hashable, Sendable {
         self.advertisePeerURL = advertisePeerURL
         self.extraFlags = extraFlags
         self.environment = environment
+        self.client = client
     }
 }
 

@@ -9,10 +9,16 @@ package final class MemberLog: Sendable {
     /// Where the newest output is.
     package let path: String
     private let bytesMax: Int
+    private let masksTokens: Bool
     private let file: Mutex<(descriptor: Int32, bytes: Int)>
 
     /// Opens the log, to be continued when it is there already.
-    package init(path: String, bytesMax: Int = 16 << 20) throws(PlatformError) {
+    package init(
+        path: String,
+        bytesMax: Int = 16 << 20,
+        masksTokens: Bool = false
+    ) throws(PlatformError) {
+        self.masksTokens = masksTokens
         self.path = path
         self.bytesMax = bytesMax
         let descriptor = try Self.open(path)
@@ -27,18 +33,20 @@ package final class MemberLog: Sendable {
     package func openInput() throws(PlatformError) -> Int32 {
         let pipe = try Pipe.open()
         _ = fcntl(pipe.read, F_SETFL, O_NONBLOCK)
-        Poller.shared.watch(pipe.read) { descriptor in self.drain(descriptor) }
+        let mask = Mutex(self.masksTokens ? TokenMask() : nil)
+        Poller.shared.watch(pipe.read) { descriptor in mask.withLock { self.drain(descriptor, &$0) }
+        }
         return pipe.write
     }
 
-    private func drain(_ descriptor: Int32) -> Poller.Next {
+    private func drain(_ descriptor: Int32, _ mask: inout TokenMask?) -> Poller.Next {
         var chunk = [UInt8](repeating: 0, count: 65_536)
         let count = read(descriptor, &chunk, chunk.count)
-        if count > 0 {
-            self.append(chunk[..<count])
-            return .again
-        }
-        return count < 0 && (errno == EAGAIN || errno == EINTR) ? .again : .close
+        if count < 0, errno == EAGAIN || errno == EINTR { return .again }
+        let bytes = chunk[..<max(0, count)]
+        let passed = mask?.pass(bytes)[...] ?? bytes
+        if !passed.isEmpty { self.append(passed) }
+        return bytes.isEmpty ? .close : .again
     }
 
     private func append(_ bytes: ArraySlice<UInt8>) {

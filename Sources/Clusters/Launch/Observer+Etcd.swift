@@ -1,13 +1,23 @@
-import Basics
 import EtcdAPI
 import EtcdClient
 import NIOPosix
 
 extension Observer {
     /// An observer that asks members by Maintenance.Status, over a connection each.
-    package static func etcd(members: [ResolvedMember]) -> Observer {
+    package static func etcd(_ access: ClusterAccess) -> Observer {
+        let members = access.cluster.members
         let clients = Dictionary(
-            uniqueKeysWithValues: members.map { ($0.name, EtcdClient.observing($0)) }
+            uniqueKeysWithValues: members.map { member in
+                let client = access.client(
+                    of: member,
+                    way: .direct,
+                    group: .singletonMultiThreadedEventLoopGroup
+                ) {
+                    // A member that does not answer within this time is reported as silent, and asked again.
+                    $0.timeout = .milliseconds(500)
+                }
+                return (member.name, client)
+            }
         )
         return Observer(members: members) { member in
             guard let client = clients[member.name] else {
@@ -21,22 +31,19 @@ extension Observer {
 }
 
 extension EtcdClient {
-    /// A client of the member's real listener.
-    fileprivate static func observing(_ member: ResolvedMember) -> EtcdClient {
-        let url = member.listenClientURL
-        // A member that does not answer within this time is reported as silent, and asked again.
-        var options = EtcdClientOptions.lab
-        options.timeout = .milliseconds(500)
-        return EtcdClient(
-            endpoints: [Endpoint(host: url.host, port: url.port)],
-            group: .singletonMultiThreadedEventLoopGroup,
-            options: options
-        )
+    /// A token that has ended says nothing about the member, and must not look like a leader's loss.
+    private func statusWithLogin() async throws(EtcdClientError) -> StatusResponse {
+        do {
+            return try await self.status()
+        } catch {
+            guard error.wantsLogin else { throw error }
+            return try await self.status()
+        }
     }
 
     fileprivate func observe(_ member: String) async -> MemberObservation {
         do {
-            let status = try await self.status()
+            let status = try await self.statusWithLogin()
             var observation = MemberObservation(member: member, isReachable: true)
             observation.memberID = status.header?.memberID ?? 0
             observation.leaderID = status.leader

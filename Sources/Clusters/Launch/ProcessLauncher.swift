@@ -47,12 +47,14 @@ package actor ProcessLauncher {
     ///   - logDirectory: Where each member's output goes, to a file `NAME.log`.
     ///   - runtimeDirectory: Where the notify sockets are.
     ///   - guardian: Whom to tell about the members' process groups.
+    ///   - masksTokens: Whether what looks like a user's token is kept out of the logs.
     /// - Throws: `PlatformError` when a log cannot be opened.
     package init(
         services: [MemberService],
         logDirectory: String,
         runtimeDirectory: String,
-        guardian: Guardian? = nil
+        guardian: Guardian? = nil,
+        masksTokens: Bool = false
     ) throws {
         try Files.makeDirectories(logDirectory)
         try Files.makeDirectories(runtimeDirectory)
@@ -61,7 +63,10 @@ package actor ProcessLauncher {
         self.notifyDirectory = runtimeDirectory
         self.guardian = guardian
         for service in services {
-            let log = try MemberLog(path: "\(logDirectory)/\(service.member).log")
+            let log = try MemberLog(
+                path: "\(logDirectory)/\(service.member).log",
+                masksTokens: masksTokens
+            )
             self.members[service.member] = Managed(service: service, log: log)
         }
     }

@@ -26,7 +26,7 @@ struct StoragePlan {
         // What the lab runs has one directory for all its state.
         let lab = cluster.stateDirectory
         let isInLab = { (path: String) in member.isLocal && "\(path)/".hasPrefix("\(lab)/") }
-        let directory = isInLab(member.dataDirectory) ? lab : member.dataDirectory
+        let directory = Self.directory(of: member, in: cluster)
         let writable = (directory == lab ? [lab] : []) + others.filter { !isInLab($0) }
         // The lab makes that directory before it starts anybody; systemd alone finds none.
         let isThere = others.isEmpty || (cluster.links == .proxy && writable == [lab])
@@ -38,7 +38,7 @@ struct StoragePlan {
             + (isThere ? [] : [Self.making(others, for: cluster.systemd)])
             + (writable.isEmpty ? [] : [Self.list("ReadWritePaths", writable.map { dash + $0 })])
             + Self.logLines(member)
-        let paths = kept + [directory, cluster.binary] + Self.paths(toldTo: member)
+        let paths = kept + [directory, cluster.binary] + Self.paths(toldTo: member, of: cluster)
         let isInHome = Self.anyLies(paths, in: ["/home", "/root", "/run/user"])
         self.hardening = Self.fence(
             seesHomes: member.isLocal || isInHome,
@@ -46,6 +46,13 @@ struct StoragePlan {
             // Homes are closed to everybody but their owner, and to a root without capabilities.
             entersHomes: isInHome && cluster.links == .direct && cluster.systemd.user == nil
         )
+    }
+
+    /// The directory that a member's process starts in.
+    static func directory(of member: ResolvedMember, in cluster: ResolvedCluster) -> String {
+        let lab = cluster.stateDirectory
+        let isInLab = member.isLocal && "\(member.dataDirectory)/".hasPrefix("\(lab)/")
+        return isInLab ? lab : member.dataDirectory
     }
 
     /// The directory in which a member must be able to write for its log; nil when that is with the data.
@@ -102,8 +109,12 @@ struct StoragePlan {
         return files.isEmpty ? [] : [Self.list("ReadWritePaths", directories)]
     }
 
-    private static func paths(toldTo member: ResolvedMember) -> [String] {
-        let values = member.extraFlags.map(\.value) + member.environment.map(\.value)
+    private static func paths(
+        toldTo member: ResolvedMember,
+        of cluster: ResolvedCluster
+    ) -> [String] {
+        let flags = cluster.securityFlags(of: member) + member.extraFlags
+        let values = flags.map(\.value) + member.environment.map(\.value)
         return values.flatMap { $0.split(separator: ",") }.filter { $0.first == "/" }
             .map(String.init)
     }
@@ -139,14 +150,5 @@ struct StoragePlan {
             "CapabilityBoundingSet=" + (entersHomes ? "CAP_DAC_OVERRIDE" : ""),
             "UMask=0077",
         ]
-    }
-}
-
-extension ResolvedMember {
-    /// What a flag of the store is set to, by itself or by its variable in the environment.
-    fileprivate func setting(_ flag: String) -> String? {
-        let variable = "ETCD_" + flag.uppercased().replacing("-", with: "_")
-        return self.extraFlags.first { $0.name == flag }?.value
-            ?? self.environment.first { $0.name == variable }?.value
     }
 }

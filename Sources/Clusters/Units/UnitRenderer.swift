@@ -113,7 +113,9 @@ package struct UnitRenderer: Sendable {
             ServerFlag("initial-cluster-token", self.cluster.token),
             ServerFlag("initial-cluster-state", self.cluster.initialState.rawValue),
         ]
-        let flags = (derived + member.extraFlags).map { UnitText.commandWord($0.argument) }
+        let flags = (derived + self.cluster.securityFlags(of: member) + member.extraFlags).map {
+            UnitText.commandWord($0.argument)
+        }
         // The executable's path is a word too, but `$` means nothing in it.
         return ([UnitText.listItem(self.cluster.binary)] + flags).joined(separator: " \\\n    ")
     }

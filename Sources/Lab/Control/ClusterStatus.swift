@@ -10,6 +10,8 @@ package struct ClusterStatus: Codable, Hashable, Sendable {
     package var version: String?
     /// Whether the lab's proxies carry its traffic.
     package var links: LinkMode
+    /// What secures it, in words; an older supervisor does not say.
+    package var security: String?
     package var supervisor: ProcessIdentity
     /// The process that ends the members should the supervisor be killed.
     package var guardian: ProcessIdentity?

@@ -31,6 +31,7 @@ package enum Supervision: Hashable, Sendable {
 ///     supervisor.log          what it said
 ///     notify/                 where the members say that they are ready
 ///     logs/                   the members' output
+///     tern-secrets/           certificates, keys and root's password, where the lab makes them
 ///     data/                   the members' data, unless the cluster file puts it elsewhere
 package struct ClusterDirectory: Hashable, Sendable {
     /// Where it is: an absolute path.
@@ -47,6 +48,7 @@ package struct ClusterDirectory: Hashable, Sendable {
     package var dataPath: String { "\(self.path)/data" }
     package var controlPath: String { "\(self.path)/control.sock" }
     package var supervisorLogPath: String { "\(self.path)/supervisor.log" }
+    var secretsPath: String { "\(self.path)/\(ClusterSecrets.name)" }
     var recordPath: String { "\(self.path)/supervisor.json" }
     var lockPath: String { "\(self.path)/supervisor.lock" }
     var runtimePath: String { "\(self.path)/notify" }
@@ -58,7 +60,7 @@ package struct ClusterDirectory: Hashable, Sendable {
     var parts: [String] {
         [
             self.clusterPath, self.unitsPath, self.recordPath, self.lockPath, self.controlPath,
-            self.runtimePath, self.dataPath,
+            self.runtimePath, self.dataPath, self.secretsPath,
         ] + self.logs
     }
 
@@ -78,7 +80,7 @@ package struct ClusterDirectory: Hashable, Sendable {
 
     package var client: ControlClient { ControlClient(path: self.controlPath) }
 
-    /// Writes down what is to run: the resolved cluster and its rendered units.
+    /// Writes down what is to run: the resolved cluster, its secrets and its rendered units.
     ///
     /// - Parameters:
     ///   - cluster: What is to run; its state directory is this one.
@@ -86,6 +88,7 @@ package struct ClusterDirectory: Hashable, Sendable {
     /// - Throws: `PlatformError` when the directory cannot be written.
     package func prepare(_ cluster: ResolvedCluster, source: String) throws {
         try Files.makeDirectories(self.path)
+        try ClusterSecrets(cluster).prepare()
         try Files.remove(self.unitsPath)
         try Files.makeDirectories(self.unitsPath)
         for unit in UnitRenderer(cluster, source: source).all() {

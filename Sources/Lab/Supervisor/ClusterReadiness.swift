@@ -2,8 +2,10 @@ import Clusters
 import EtcdAPI
 import EtcdClient
 import FoundationEssentials
+import GRPCTransport
 import NIOPosix
 import Platform
+import Synchronization
 
 /// Waits until members serve: how a cluster comes up, whoever wants it.
 package struct ClusterReadiness: Sendable {
@@ -21,6 +23,8 @@ package struct ClusterReadiness: Sendable {
     /// Returns when a linearizable read has succeeded through each of these members, the way clients
     /// go; through every member that runs here when none is named.
     ///
+    /// A cluster with users has root by then, and authentication is enabled.
+    ///
     /// Throws one sentence when a member ends, with its last words, or when the time is over; then
     /// `advice` says what to do about it.
     package func wait(
@@ -32,12 +36,17 @@ package struct ClusterReadiness: Sendable {
         if let names { status.members.removeAll { !names.contains($0.process.member) } }
         let members = status.members
         guard !members.isEmpty else { return }
+        guard let cluster = try ClusterDirectory(path: status.directory).cluster() else {
+            throw ControlError("\(status.directory) is not a cluster's directory")
+        }
+        let access = try ClusterAccess(cluster)
+        let turn = Turn()
         var missing = Set(members.map(\.process.member))
         try await withThrowingTaskGroup(of: String?.self) { group in
-            for member in members {
+            for member in members.compactMap({ cluster[$0.process.member] }) {
                 group.addTask {
-                    try await Self.read(through: member)
-                    return member.process.member
+                    try await Self.read(through: member, access, turn)
+                    return member.name
                 }
             }
             group.addTask { try await self.watchForFailure(of: members) }
@@ -69,22 +78,58 @@ package struct ClusterReadiness: Sendable {
         }
     }
 
-    /// Reads linearizably through a member, again and again until it succeeds once.
-    private static func read(through member: MemberStatus) async throws {
-        let client = EtcdClient(
-            endpoints: [try Endpoint(parsing: member.clientURL)],
-            group: .singletonMultiThreadedEventLoopGroup,
-            options: .lab
-        )
+    /// Lets one member at a time be the way by which root is made.
+    private final class Turn: Sendable {
+        let isTaken = Atomic(false)
+    }
+
+    /// Reads linearizably through a member, again and again until it succeeds once; with users, as root.
+    private static func read(
+        through member: ResolvedMember,
+        _ access: ClusterAccess,
+        _ turn: Turn
+    ) async throws {
+        let client = access.client(of: member, group: .singletonMultiThreadedEventLoopGroup)
         var request = RangeRequest()
         request.key = Array("tern/ready".utf8)
         request.keysOnly = true
-        while !Task.isCancelled {
-            if (try? await client.range(request)) != nil { break }
+        var refusal: ControlError?
+        while !Task.isCancelled, refusal == nil {
+            do throws(EtcdClientError) {
+                _ = try await client.range(request)
+                guard let root = access.root else { break }
+                if !turn.isTaken.exchange(true, ordering: .acquiring) {
+                    defer { turn.isTaken.store(false, ordering: .releasing) }
+                    if try await RootUser.establish(root, through: client) { break }
+                }
+            } catch {
+                refusal = Self.refusal(error, by: member, of: access.cluster)
+            }
             try? await Task.sleep(for: .milliseconds(20))
         }
         await client.shutdown()
         try Task.checkCancellation()
+        if let refusal { throw refusal }
+    }
+
+    /// The sentence for a failure that no waiting mends; nil for any other.
+    private static func refusal(
+        _ error: EtcdClientError,
+        by member: ResolvedMember,
+        of cluster: ResolvedCluster
+    ) -> ControlError? {
+        if error.etcdError == .authFailed {
+            return ControlError(
+                "\(member.name) refuses root's password in \(ClusterSecrets(cluster).passwordFile); write"
+                    + " the right one there, or delete the data with tern down \(cluster.name) -v"
+            )
+        }
+        // Every sentence of a handshake that a rule has failed has this word.
+        guard error.origin == .client, error.message.contains("certificate") else { return nil }
+        return ControlError(
+            "the lab's client has no TLS connection to \(member.name): \(error.message)",
+            exitCode: cluster.tls == nil ? 64 : 3
+        )
     }
 
     /// A member that has ended for good, or ends whenever it is started, will not become ready: says

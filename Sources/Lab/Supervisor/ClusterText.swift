@@ -16,16 +16,20 @@ package enum ClusterText {
                 member.process.pid.map { "\($0)" } ?? "-", member.isLeader ? "leader" : "",
             ]
         }
-        let endpoints = status.members.map(\.clientURL).joined(separator: ",")
+        let security = self.security(status).map { " (\($0))" } ?? ""
         return """
             cluster \(status.name) \(state): \(self.count(status.members.count)) of \
-            \(status.storeKind.rawValue)\(version), \(self.leadership(status))
+            \(status.storeKind.rawValue)\(version)\(security), \(self.leadership(status))
 
             \(TextTable.lay(["MEMBER", "CLIENTS CONNECT TO", "PID", ""], rows))
 
-            use it:   \(Etcdctl.command()) --endpoints=\(endpoints) put greeting hello
+            use it:   \(Etcdctl.greeting(to: status))
             next:     tern status \(status.name)   or   tern down \(status.name)
             """
+    }
+
+    private static func security(_ status: ClusterStatus) -> String? {
+        status.security == ResolvedCluster.noSecurity ? nil : status.security
     }
 
     static func count(_ members: Int) -> String { "\(members) member\(members == 1 ? "" : "s")" }
@@ -88,7 +92,11 @@ package enum ClusterText {
         let ignored =
             isVerbose ? UnsupportedDirectives.sentence(status.unsupportedDirectives) : nil
         let lines = [heading, "", self.memberTable(status.members, isVerbose: isVerbose)] + faults
-        return (lines + [ignored].compactMap(\.self)).joined(separator: "\n")
+        // The addresses alone let nobody in.
+        let entrance = self.security(status).map {
+            "\nsecurity: \($0)\nuse it:   \(Etcdctl.greeting(to: status))"
+        }
+        return (lines + [ignored, entrance].compactMap(\.self)).joined(separator: "\n")
     }
 
     /// How many faults are in force, and how many were ended and wait for their members to answer.

@@ -34,14 +34,14 @@ enum SupervisedFaults {
     /// The environment variable TERN_SABOTAGE names kinds of faults that are only pretended, so that
     /// tests can show that the probes notice.
     static func make(
-        cluster: ResolvedCluster,
+        members: [FabricMember],
         launcher: ProcessLauncher,
         fabric: LinkFabric,
         observer: Observer,
         listener: @escaping @Sendable (SupervisorEvent) -> Void
     ) throws -> FaultInjector {
         FaultInjector(
-            members: cluster.localMembers.map { FabricMember($0) },
+            members: members,
             fabric: fabric,
             processes: launcher,
             observation: observer,

@@ -30,21 +30,21 @@ actor Supervisor {
         self.cluster = cluster
         self.isOwnedByRun = isOwnedByRun
         self.journal = SupervisorJournal(cluster: cluster.name)
+        let access = try ClusterAccess(cluster)
         self.guardian = try await Guardian.start()
         self.launcher = try ProcessLauncher(
             services: directory.services(of: cluster),
             logDirectory: directory.logsPath,
             runtimeDirectory: directory.runtimePath,
-            guardian: self.guardian
+            guardian: self.guardian,
+            masksTokens: access.hasUsers
         )
-        self.observer = Observer.etcd(members: cluster.members)
-        self.fabric = try await LinkFabric.start(
-            members: cluster.localMembers.map { FabricMember($0) },
-            seed: 0
-        )
+        self.observer = Observer.etcd(access)
+        let members = cluster.localMembers.map { FabricMember($0, access) }
+        self.fabric = try await LinkFabric.start(members: members, seed: 0)
         let (events, journal) = (self.events, self.journal)
         self.faults = try SupervisedFaults.make(
-            cluster: cluster,
+            members: members,
             launcher: self.launcher,
             fabric: self.fabric,
             observer: self.observer
@@ -165,6 +165,7 @@ actor Supervisor {
             storeKind: self.cluster.storeKind,
             version: self.cluster.version,
             links: self.cluster.links,
+            security: self.cluster.security,
             supervisor: ProcessIdentity.current,
             guardian: self.guardian.process.identity,
             isOwnedByRun: self.isOwnedByRun,

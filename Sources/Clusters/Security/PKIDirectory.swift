@@ -9,6 +9,7 @@ package import TLS
 package struct PKIDirectory {
     private let path: String
     private let days: Int32
+    static let loopback = ["localhost", "127.0.0.1", "::1"]
     private static let apiServer = "apiserver-etcd-client"
 
     /// What is made here is valid for `days`.
@@ -19,7 +20,7 @@ package struct PKIDirectory {
 
     /// Makes what is missing of a member's files, and returns their paths.
     package func initialise(member: String, hosts: [String]) throws -> [String] {
-        let hosts = hosts + ["localhost", "127.0.0.1", "::1"].filter { !hosts.contains($0) }
+        let hosts = hosts + Self.loopback.filter { !hosts.contains($0) }
         let wanted: [(String, String, Issuance.Usage?)] = [
             ("ca", "etcd-ca", nil), ("server", member, .peer), ("peer", member, .peer),
             ("healthcheck-client", "kube-etcd-healthcheck-client", .client),
@@ -87,8 +88,10 @@ package struct PKIDirectory {
         throw PKIError("\"\(name)\" is no file's name")
     }
 
-    private func pair(_ name: String) -> TLSSettings.Pair {
-        let stem = name == Self.apiServer ? "\(self.path)/\(name)" : "\(self.path)/etcd/\(name)"
+    private func pair(_ name: String) -> TLSSettings.Pair { Self.pair(name, in: self.path) }
+
+    static func pair(_ name: String, in path: String) -> TLSSettings.Pair {
+        let stem = name == Self.apiServer ? "\(path)/\(name)" : "\(path)/etcd/\(name)"
         return .init(certificate: "\(stem).crt", key: "\(stem).key")
     }
 }

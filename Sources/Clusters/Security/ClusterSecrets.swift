@@ -1,0 +1,86 @@
+import Basics
+import Platform
+import TLS
+
+/// What the lab makes for `tls: auto` and `users: auto`; it lives as long as the cluster's data.
+///
+///     tern-secrets/root.password
+///     tern-secrets/etcd/{ca,client,member-NAME}.{crt,key}     as `tern pki --dir tern-secrets` has them
+package struct ClusterSecrets: Sendable {
+    /// Its name in a state directory, where other people's `pki` and `secrets` may lie.
+    package static let name = "tern-secrets"
+    /// A cluster that is left running must not end for its certificates.
+    private static let days = 3_650
+
+    package let path: String
+    private let cluster: ResolvedCluster
+
+    package init(_ cluster: ResolvedCluster) {
+        self.path = "\(cluster.stateDirectory)/\(Self.name)"
+        self.cluster = cluster
+    }
+
+    package var passwordFile: String { "\(self.path)/root.password" }
+
+    var authority: String { self.pair("ca").certificate }
+
+    /// What the lab's clients show and trust.
+    var client: ClientFiles {
+        let pair = self.pair("client")
+        return ClientFiles(cacert: self.authority, cert: pair.certificate, key: pair.key)
+    }
+
+    /// What a member shows to clients and peers.
+    func pair(of member: ResolvedMember) -> TLSSettings.Pair { self.pair(Self.stem(member)) }
+
+    /// Makes everything for a start; members' certificates anew, since their URLs may have changed.
+    package func prepare() throws {
+        if self.cluster.tls != nil {
+            for member in self.cluster.members {
+                try Files.remove(self.pair(of: member).certificate)
+            }
+            try self.makeCertificates()
+        }
+        guard self.cluster.users != nil, !Files.exists(self.passwordFile) else { return }
+        var password: [UInt8] = []
+        // Letters and digits alone, which no shell and no `name:password` takes for anything else.
+        for byte in Entropy.bytes(16) {
+            password += String(0x100 + Int(byte), radix: 16).utf8.dropFirst()
+        }
+        try Files.makeDirectories(self.path)
+        try Files.writeAtomically(password + "\n".utf8, to: self.passwordFile, mode: 0o600)
+    }
+
+    /// Makes the certificates that are missing.
+    package func makeCertificates() throws {
+        let directory = try PKIDirectory(self.path, days: Self.days)
+        // A peer is held to the address that it comes from, and a link's relay comes from loopback or
+        // from the address that it dials: so each certificate is for them all.
+        let urls = self.cluster.members.flatMap { [$0.advertiseClientURL, $0.advertisePeerURL] }
+        let hosts = Set(urls.map(\.host) + PKIDirectory.loopback).sorted()
+        // The client's name is no user's: who it is, it says by logging in.
+        let wanted: [(String, String, Issuance.Usage?)] =
+            [("ca", "tern-ca", nil), ("client", "tern-lab", .client)]
+            + self.cluster.members.map { (Self.stem($0), $0.name, .peer) }
+        let isTrusted = self.isWhole("ca")
+        for (name, commonName, usage) in wanted where !isTrusted || !self.isWhole(name) {
+            for file in [self.pair(name).certificate, self.pair(name).key] {
+                try Files.remove(file)
+            }
+            _ = try directory.issue(
+                name,
+                commonName: commonName,
+                hosts: usage == .peer ? hosts : [],
+                usage: usage
+            )
+        }
+    }
+
+    private func isWhole(_ name: String) -> Bool {
+        Files.exists(self.pair(name).certificate) && Files.exists(self.pair(name).key)
+    }
+
+    private static func stem(_ member: ResolvedMember) -> String { "member-\(member.name)" }
+
+    private func pair(_ name: String) -> TLSSettings.Pair { PKIDirectory.pair(name, in: self.path) }
+}

@@ -1,0 +1,70 @@
+import Basics
+
+/// What a file's `tls` and `client` cannot be true with.
+extension ClusterSpec {
+    /// The flags that `tls: auto` sets, or that would undo those.
+    static let automaticFlags = MemberPort.allCases.flatMap { port in
+        [
+            "cert-file", "key-file", "trusted-ca-file", "client-cert-auth", "auto-tls",
+            "client-cert-file", "client-key-file",
+        ].map(port.flag)
+    }
+
+    func securityProblems() -> [YAMLProblem] {
+        let clients =
+            [("client", self.client)]
+            + self.members.enumerated().map { ("members.\($0).client", $1.client) }
+        let problems = clients.compactMap { path, files -> YAMLProblem? in
+            guard let files else { return nil }
+            if self.tls != nil {
+                return self.problem(
+                    path,
+                    "tls: auto makes the client's files; leave one of the two out"
+                )
+            }
+            guard (files.cert == nil) != (files.key == nil) else { return nil }
+            return self.problem(path, "the client's cert and key go together; give both")
+        }
+        return problems + (self.tls == nil ? [] : self.plainProblems())
+    }
+
+    private func plainProblems() -> [YAMLProblem] {
+        let urls = self.members.enumerated().flatMap { index, member in
+            [
+                ("listenClient", member.urls.listenClient),
+                ("advertiseClient", member.urls.advertiseClient),
+                ("listenPeer", member.urls.listenPeer),
+                ("advertisePeer", member.urls.advertisePeer),
+            ].map { ("members.\(index).urls.\($0)", $1?.scheme) }
+        }
+        return ([("scheme", self.scheme)] + urls).filter { $1 == .http }.map { path, _ in
+            self.problem(path, "with tls: auto every URL is https")
+        }
+    }
+
+    func securityProblems(in cluster: ResolvedCluster) -> [YAMLProblem] {
+        if self.tls != nil, let far = cluster.members.first(where: { !$0.isLocal }) {
+            let message =
+                "tls: auto makes certificates on this machine, and \(far.name) runs on \(far.host);"
+                + " make them with tern pki, and name them in store.flags with scheme: https"
+            return [self.problem("tls", message)]
+        }
+        guard self.tls == nil else { return [] }
+        let isIdle = self.client != nil && !cluster.members.contains { $0.isSecure(.client) }
+        let idle = cluster.members.indices.filter {
+            self.members[$0].client != nil && !cluster.members[$0].isSecure(.client)
+        }
+        return ((isIdle ? ["client"] : []) + idle.map { "members.\($0).client" }).map {
+            self.problem($0, "the client's files are of no use with http; set scheme: https")
+        }
+    }
+
+    /// What the file says of the client of a member, with absolute paths; its own certificate or CA wins.
+    func clientFiles(for member: MemberSpec) -> ClientFiles? {
+        let pair = member.client?.cert == nil ? self.client : member.client
+        let paths = [member.client?.cacert ?? self.client?.cacert, pair?.cert, pair?.key]
+            .map { $0.map { StoreBinary.absolute($0, in: self.directory) } }
+        let files = ClientFiles(cacert: paths[0], cert: paths[1], key: paths[2])
+        return files.named.isEmpty ? nil : files
+    }
+}

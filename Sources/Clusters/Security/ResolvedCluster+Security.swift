@@ -1,0 +1,121 @@
+import Basics
+import TLS
+
+/// The one value of `tls` and `users`: the lab makes what is needed.
+package enum Automatic: String, Codable, Sendable, CaseIterable {
+    case auto
+}
+
+/// The files of the lab's client, under the names of etcdctl's flags.
+package struct ClientFiles: Codable, Hashable, Sendable {
+    package var cacert: String?
+    package var cert: String?
+    package var key: String?
+
+    /// Those that are given, each with its name.
+    package var named: [(name: String, path: String)] {
+        [("cacert", self.cacert), ("cert", self.cert), ("key", self.key)]
+            .compactMap { name, path in path.map { (name, $0) } }
+    }
+}
+
+/// One of a member's two ports.
+package enum MemberPort: String, Sendable, CaseIterable {
+    case client
+    case peer
+
+    /// The name that a flag of TLS has for this port.
+    func flag(_ name: String) -> String { self == .peer ? "peer-\(name)" : name }
+}
+
+extension ResolvedMember {
+    func isSecure(_ port: MemberPort) -> Bool {
+        (port == .peer ? self.listenPeerURL : self.listenClientURL).isSecure
+    }
+
+    /// What a flag of the store is set to, by itself or by its variable in the environment.
+    func setting(_ flag: String) -> String? {
+        let variable = "ETCD_" + flag.uppercased().replacing("-", with: "_")
+        return self.extraFlags.first { $0.name == flag }?.value
+            ?? self.environment.first { $0.name == variable }?.value
+    }
+
+    /// Whether the port shows a certificate that the member has signed itself.
+    package func signsItself(_ port: MemberPort) -> Bool {
+        self.isOn(port.flag("auto-tls")) && self.setting(port.flag("cert-file")) == nil
+    }
+
+    /// Whether the member's own flags have the port ask for certificates.
+    func demandsCertificate(_ port: MemberPort) -> Bool {
+        self.isSecure(port) && !self.signsItself(port)
+            && (self.isOn(port.flag("client-cert-auth"))
+                || self.setting(port.flag("trusted-ca-file"))?.isEmpty == false)
+    }
+
+    private func isOn(_ flag: String) -> Bool {
+        ["1", "t", "true"].contains(self.setting(flag)?.lowercased())
+    }
+}
+
+extension ResolvedCluster {
+    /// The flags that `tls: auto` and `users: auto` stand for.
+    func securityFlags(of member: ResolvedMember) -> [ServerFlag] {
+        let secrets = ClusterSecrets(self)
+        let pair = secrets.pair(of: member)
+        var flags = (self.tls == nil ? [] : MemberPort.allCases).flatMap { port in
+            [
+                ServerFlag(port.flag("cert-file"), pair.certificate),
+                ServerFlag(port.flag("key-file"), pair.key),
+                ServerFlag(port.flag("trusted-ca-file"), secrets.authority),
+                ServerFlag(port.flag("client-cert-auth"), "true"),
+            ]
+        }
+        // A slow hash does nothing for a password of 128 random bits, and would count as an outage.
+        if self.users != nil, member.setting("bcrypt-cost") == nil {
+            flags.append(ServerFlag("bcrypt-cost", "4"))
+        }
+        return flags
+    }
+
+    /// What the lab's client shows to a member and trusts; nil where it speaks plain text.
+    package func clientFiles(for member: ResolvedMember) -> ClientFiles? {
+        guard member.isSecure(.client) else { return nil }
+        guard self.tls == nil else { return ClusterSecrets(self).client }
+        var files = member.client ?? ClientFiles()
+        if files.cacert == nil, !member.signsItself(.client) {
+            files.cacert = self.file("trusted-ca-file", of: member)
+        }
+        return files
+    }
+
+    /// What a member shows when it dials a peer.
+    func peerPair(of member: ResolvedMember) -> TLSSettings.Pair? {
+        guard self.tls == nil else { return ClusterSecrets(self).pair(of: member) }
+        return ["peer-client", "peer"].lazy.compactMap { prefix in
+            guard let certificate = self.file("\(prefix)-cert-file", of: member),
+                let key = self.file("\(prefix)-key-file", of: member)
+            else { return nil }
+            return TLSSettings.Pair(certificate: certificate, key: key)
+        }.first
+    }
+
+    private func file(_ flag: String, of member: ResolvedMember) -> String? {
+        guard let path = member.setting(flag), !path.isEmpty else { return nil }
+        return StoreBinary.absolute(path, in: StoragePlan.directory(of: member, in: self))
+    }
+
+    /// What secures it, in a few words, such as `mutual TLS, users`; of each port the weakest member's.
+    package var security: String {
+        let words = MemberPort.allCases.map { port in
+            if !self.members.allSatisfy({ $0.isSecure(port) }) { return "no TLS" }
+            let isMutual =
+                self.tls != nil || self.members.allSatisfy { $0.demandsCertificate(port) }
+            return isMutual ? "mutual TLS" : "TLS"
+        }
+        let tls = words[0] == words[1] ? words[0] : "\(words[0]) for clients, \(words[1]) for peers"
+        guard self.users == nil else { return "\(tls), users" }
+        return tls == "no TLS" ? Self.noSecurity : tls
+    }
+
+    package static let noSecurity = "none"
+}
