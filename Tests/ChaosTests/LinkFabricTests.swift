@@ -318,6 +318,25 @@ struct LinkFabricTests {
         await bench.fabric.shutdown()
     }
 
+    /// As `ternd` does to a request with more headers than it takes.
+    @Test func `a probe knows what passed although the member has hung up on it`() async throws {
+        let bench = try await Bench()
+        async let answer = bench.fabric.probe(
+            from: .client(1),
+            to: "n1",
+            padding: 500,
+            limit: .seconds(60)
+        )
+        do {
+            let member = try await bench.listener.accept()
+            _ = try await member.receive(500)
+            member.resetOnClose()
+        }
+        let traffic = await answer?.traffic
+        #expect(traffic?.forth ?? 0 >= 500)
+        await bench.fabric.shutdown()
+    }
+
     @Test func `a reset ends the open connections of one pair and no other`() async throws {
         let bench = try await Bench()
         let victim = try await bench.connect(client: 1)

@@ -9,6 +9,7 @@ extension LinkFabric {
     /// Finds out who dialled an accepted connection to `target`, and lets its bytes flow.
     func identify(_ connection: ProxiedConnection, _ target: SocketEnd, _ kind: ProxyKind) {
         if let probe = self.probe(at: connection.origin) {
+            self.probes[connection.origin.port]?.connection = connection
             self.attribute(connection, to: probe)
         } else if kind == .client {
             self.attribute(connection, to: Self.client(at: connection.origin))

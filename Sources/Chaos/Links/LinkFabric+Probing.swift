@@ -46,9 +46,9 @@ extension LinkFabric {
         return await VersionProbe.ask(proxy.address, tls: proxy.tls, padding: padding, limit: limit)
         {
             port = $0
-            self.probes[port] = end
+            self.probes[port] = (end, nil)
         } traffic: {
-            self.traffic(ofPort: port)
+            self.probes[port]?.connection?.traffic ?? ConnectionTraffic()
         }
     }
 
@@ -65,15 +65,7 @@ extension LinkFabric {
     ///
     /// A client on 127.1.0.N may by chance have the same port as a probe on 127.0.0.1.
     func probe(at end: SocketEnd) -> LinkEnd? {
-        end.isProbeHost ? self.probes[end.port] : nil
-    }
-
-    /// What the connection dialled from that local port carried so far.
-    private func traffic(ofPort port: Int) -> ConnectionTraffic {
-        let connection = self.connections.values.first { connection in
-            connection.origin.isProbeHost && connection.origin.port == port
-        }
-        return connection?.traffic ?? ConnectionTraffic()
+        end.isProbeHost ? self.probes[end.port]?.end : nil
     }
 }
 

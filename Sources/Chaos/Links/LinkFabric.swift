@@ -28,7 +28,9 @@ package final class LinkFabric {
     private(set) var processes: [(name: String, pid: Int32)] = []
     private var down: Set<String> = []
     /// As whom the connections of probes are meant, by the port they were dialled from.
-    var probes: [Int: LinkEnd] = [:]
+    ///
+    /// A connection is kept until its probe has read what it carried: the member may end it first.
+    var probes: [Int: (end: LinkEnd, connection: ProxiedConnection?)] = [:]
     private(set) var isClosed = false
     /// Connections nobody could say who dialled.
     var refusals = 0
