@@ -288,6 +288,8 @@ import Testing
                 + Certificates.flags("own", prefix: "peer-")
                 + ["--peer-client-cert-file=named.crt", "--peer-client-key-file=named.key"]
         )
+        // Until "b" has shown its first pair it may still be starting, which half a pair would stop.
+        try await Self.hear(stage, "server", "foreign", "is from the wrong CA")
         for (name, rule) in Self.bad + [("revoked", "is revoked"), ("misnamed", "name mismatch")] {
             try await stage.shell("cp \(name).crt own.crt; cp \(name).key own.key")
             try await Self.hear(stage, "server", name, rule)
