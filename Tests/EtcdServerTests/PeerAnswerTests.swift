@@ -13,8 +13,13 @@ import Testing
         _ body: [UInt8] = []
     ) -> String {
         let head = "\(line) HTTP/1.0\r\nHost: x\r\nContent-Length: \(body.count)\r\n\r\n"
-        let answer = PlainExchange.ask(port: member.peerPort, Array(head.utf8) + body) ?? []
-        let text = String(decoding: answer, as: UTF8.self)
+        // etcd often ends the connection only when its five seconds for a read are over.
+        let answer = PlainExchange.ask(port: member.peerPort, Array(head.utf8) + body) { bytes in
+            let parts = bytes.split(separator: "\r\n\r\n".utf8, maxSplits: 1)
+            guard parts.count == 2 else { return false }
+            return bytes.firstRange(of: "Content-Length: \(parts[1].count)\r".utf8) != nil
+        }
+        let text = String(decoding: answer ?? [], as: UTF8.self)
         let parts = text.split(separator: "\r\n\r\n", maxSplits: 1)
         let lines = text.split(separator: "\r\n")
         let kind = lines.first { $0.lowercased().hasPrefix("content-type:") } ?? ""

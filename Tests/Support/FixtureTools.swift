@@ -59,14 +59,16 @@ package enum PlainExchange {
     ///   - bytes: What to send.
     ///   - endsSending: Whether to say that nothing more will come.
     ///   - silenceMax: For how long nothing may come until the other side is given up.
+    ///   - isWhole: Whether what has come is all, though the connection stands.
     /// - Returns: What came; nil when nobody listens.
     package static func ask(
         port: Int,
         _ bytes: [UInt8],
         endsSending: Bool = false,
-        silenceMax: Duration = .seconds(60)
+        silenceMax: Duration = .seconds(60),
+        isWhole: ([UInt8]) -> Bool = { _ in false }
     ) -> [UInt8]? {
-        Self.exchange(AF_INET, loopback(port: port), bytes, endsSending, silenceMax)
+        Self.exchange(AF_INET, loopback(port: port), bytes, endsSending, silenceMax, isWhole)
     }
 
     /// The same with a Unix socket, whose path has to be short.
@@ -78,7 +80,7 @@ package enum PlainExchange {
         var address = sockaddr_un()
         address.sun_family = sa_family_t(AF_UNIX)
         withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: path.utf8.prefix(107)) }
-        return Self.exchange(AF_UNIX, address, bytes, true, silenceMax)
+        return Self.exchange(AF_UNIX, address, bytes, true, silenceMax) { _ in false }
     }
 
     private static func exchange<Address>(
@@ -86,7 +88,8 @@ package enum PlainExchange {
         _ address: Address,
         _ bytes: [UInt8],
         _ endsSending: Bool,
-        _ silenceMax: Duration
+        _ silenceMax: Duration,
+        _ isWhole: ([UInt8]) -> Bool
     ) -> [UInt8]? {
         let descriptor = socket(family, Int32(SOCK_STREAM.rawValue), 0)
         guard descriptor >= 0 else { return nil }
@@ -119,13 +122,13 @@ package enum PlainExchange {
             sent += count
         }
         if endsSending { shutdown(descriptor, Int32(SHUT_WR)) }
-        return Self.answer(descriptor)
+        return Self.answer(descriptor, isWhole)
     }
 
-    private static func answer(_ descriptor: Int32) -> [UInt8] {
+    private static func answer(_ descriptor: Int32, _ isWhole: ([UInt8]) -> Bool) -> [UInt8] {
         var bytes: [UInt8] = []
         var chunk = [UInt8](repeating: 0, count: 4096)
-        while bytes.count < 1 << 20 {
+        while bytes.count < 1 << 20, !isWhole(bytes) {
             let count = recv(descriptor, &chunk, chunk.count, 0)
             guard count > 0 else { break }
             bytes += chunk[0..<count]
