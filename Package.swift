@@ -141,7 +141,7 @@ let package = Package(
         core(
             "Simulator",
             [
-                "Basics", "Checkers", "EtcdAPI", "Faults", "Histories", "MVCC", "Raft",
+                "Access", "Basics", "Checkers", "EtcdAPI", "Faults", "Histories", "MVCC", "Raft",
                 "ReplicaCore", "Storage", "Verdicts", "WorkloadMessages", "Workloads",
             ]
         ),
@@ -182,7 +182,7 @@ let package = Package(
             name: "tern",
             dependencies: [
                 "Basics", "Chaos", "Checkers", "Clusters", "Faults", "Histories", "Lab", "Platform",
-                "Reports", "Simulator", "TLS", "Verdicts", arguments,
+                "Reports", "Simulator", "TLS", "Verdicts", "Workloads", arguments,
             ],
             path: "Sources/tern",
             swiftSettings: strict

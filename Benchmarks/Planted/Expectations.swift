@@ -36,6 +36,10 @@ extension PlantedBug {
             .watchTellsTooEarly, .progressAheadOfEvents, .previousPairIsCurrent:
             [.watches]
         case .leaseRevokedByDeposed, .keepAliveByDeposed, .leaseTimeLost: [.leases]
+        case .rightsAskedByProposer, .deniedWhileBehind, .readRightsAskedEarly,
+            .comparisonNeedsNoRight:
+            [.rights]
+        case .snapshotWithoutRoles: [.rights, .equalReplicas]
         }
     }
 }

@@ -1,3 +1,4 @@
+import Basics
 public import EtcdAPI
 
 /// What one principal may do while permissions are in force.
@@ -108,6 +109,10 @@ public struct Rights {
             try self.write(deletion.key, deletion.rangeEnd)
             if deletion.prevKV { try self.read(deletion.key, deletion.rangeEnd) }
         case .requestTxn(let txn):
+            #if PlantedBugs
+            var txn = txn
+            if PlantedBug.comparisonNeedsNoRight.isAlive { txn.compare = [] }
+            #endif
             for compared in txn.compare { try self.read(compared.key, compared.rangeEnd) }
             for branch in [txn.success, txn.failure] {
                 for step in branch {

@@ -69,6 +69,13 @@ private struct Accuser {
         case .leaseOutlived: Charge("A key", "outlived the lease that it was attached to")
         case .leaseSplit: Charge("The keys of a lease", "were not all deleted at once")
         case .leaseRevived: Charge("A lease", "was kept alive after its end")
+        case .answeredWithoutRight:
+            self.member(
+                "answered \(self.request) though its user had "
+                    + (self.witness.count > 1 ? "lost the right" : "never had the right")
+            )
+        case .refusedDespiteRight:
+            self.member("denied \(self.request) though its user had the right")
         }
     }
 

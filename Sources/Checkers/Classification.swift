@@ -1,4 +1,4 @@
-import Histories
+package import Histories
 
 /// What each operation is to the sweep, and its place in the order of revisions.
 ///
@@ -33,8 +33,7 @@ struct Classification: Sendable {
                 if Self.mayWrite(operation, of: history) { self.maybeWrites.append(Int32(id)) }
             case .ok:
                 self.report.ok += 1
-                // The header of an answer about a lease is no evidence: nobody says when it was taken.
-                if operation.kind == .lease { continue }
+                guard operation.isEvidence else { continue }
                 if Self.wrote(operation, of: history) {
                     self.writes.append(Int32(id))
                     self.keys[id] = 2 &* operation.revision
@@ -83,5 +82,9 @@ struct Classification: Sendable {
 
 extension Operation {
     /// Whether its answer's revision says what the store had come to.
-    var isEvidence: Bool { self.outcome == .ok && self.kind != .lease }
+    ///
+    /// Of an answer about a lease or a role nobody says when its header was taken.
+    package var isEvidence: Bool {
+        self.outcome == .ok && (self.kind == .transaction || self.kind == .compaction)
+    }
 }

@@ -1,11 +1,11 @@
-/// What the watch checker, or the lease checker, says about a history.
+/// What the checker of watches, of leases or of rights says about a history.
 public struct GuaranteeReport: Hashable, Sendable {
     /// The first violation of each guarantee that is violated.
     public var violations: [Violation] = []
     public var undecided: [Undecided] = []
-    /// How many watches or leases were judged.
+    /// How many watches, leases or requests of users were judged.
     public var judged = 0
-    /// How many messages of watches, or answers about leases, that rests on.
+    /// How many messages of watches, or answers, that rests on.
     public var evidence = 0
 
     public init() {}

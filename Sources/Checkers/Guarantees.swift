@@ -1,13 +1,15 @@
 package import Histories
 
-/// What the checkers of watches and leases say about a history that has any.
+/// What the checkers of watches, leases and rights say about a history that has any.
 package struct Guarantees: Hashable, Sendable {
     /// What is said of its watches; nil when it has none.
     package private(set) var watch: GuaranteeReport?
     /// What is said of its leases; nil when it has none.
     package private(set) var lease: GuaranteeReport?
+    /// What is said of its users' requests; nil when it has none.
+    package private(set) var users: GuaranteeReport?
 
-    /// What is said about a history without watches and leases.
+    /// What is said about a history without any of them.
     package init() {}
 
     /// Judges everything about a history at once, which sweeps it only once.
@@ -19,19 +21,23 @@ package struct Guarantees: Hashable, Sendable {
     ///   - isPatient: Whether an order that was not found in time is looked for a second time,
     ///     without the watches.
     /// - Returns: What the sweep says, of the answers alone where watches contradict them, how the
-    ///   watches do that, and what the checkers of watches and leases say.
+    ///   watches do that, and what the other checkers say.
     package static func all(
         of history: History,
         sweep: SweepOptions,
         lease: LeaseOptions,
         isPatient: Bool
     ) -> (sweep: SweepReport, contradiction: Violation?, guarantees: Guarantees) {
+        var guarantees = Guarantees()
+        if history.hasUsers {
+            let isStrict = sweep.serializableReadsAreLinearizable
+            guarantees.users = RightsCheck.check(history, judgesSerializable: isStrict)
+        }
         let courses = LeaseCourse.all(of: history)
         guard !history.watches.isEmpty || !courses.isEmpty else {
-            return (RevisionSweep.check(history, options: sweep), nil, Guarantees())
+            return (RevisionSweep.check(history, options: sweep), nil, guarantees)
         }
         let swept = SweptHistory(of: history, options: sweep, isPatient: isPatient)
-        var guarantees = Guarantees()
         if !history.watches.isEmpty { guarantees.watch = WatchCheck.check(history, swept) }
         if !courses.isEmpty {
             guarantees.lease = LeaseCheck.check(courses, of: history, swept, options: lease)
@@ -41,7 +47,9 @@ package struct Guarantees: Hashable, Sendable {
 
     /// What is said, by the name of what was judged.
     package var reports: [(name: String, report: GuaranteeReport)] {
-        [("watch", self.watch), ("lease", self.lease)].compactMap { name, report in
+        [("watch", self.watch), ("lease", self.lease), ("users", self.users)].compactMap {
+            name,
+            report in
             report.map { (name, $0) }
         }
     }

@@ -51,6 +51,10 @@ public struct Violation: Hashable, Sendable {
         case leaseSplit = "lease-split"
         /// A lease was kept alive after its end.
         case leaseRevived = "lease-revived"
+        /// A request was answered though its user had lost a right that it needs, or never had it.
+        case answeredWithoutRight = "answered-without-right"
+        /// A request was denied though its user had every right that it needs.
+        case refusedDespiteRight = "refused-despite-right"
     }
 
     public let kind: Kind

@@ -89,9 +89,13 @@ package struct VerdictText: Sendable {
                 "invalid (\($0.kind.rawValue)): \($0.sentence)\n  \($0.detail)"
             }
             lines += report.undecided.map { "unknown (\(name)): \($0.sentence)" }
-            let what = name == "watch" ? "watches" : "leases"
-            return lines.isEmpty
-                ? ["valid: \(report.judged) \(what) kept their promises."] : lines
+            let kept =
+                switch name {
+                case "watch": "watches kept their promises"
+                case "lease": "leases kept their promises"
+                default: "requests were answered or denied as their users' rights were"
+                }
+            return lines.isEmpty ? ["valid: \(report.judged) \(kept)."] : lines
         }
     }
 

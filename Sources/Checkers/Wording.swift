@@ -18,6 +18,7 @@ struct Wording: Sendable {
         let operation = self.history.operations[id]
         if let lease = self.history.leaseEnded(by: operation) { return "the end of lease \(lease)" }
         var parts = ["process \(operation.process)"]
+        if operation.user != 0 { parts[0] += " as \(self.history.labels[Int(operation.user)])" }
         if operation.member >= 0 {
             parts[0] += " through \(self.history.members[Int(operation.member)])"
         }
@@ -25,7 +26,7 @@ struct Wording: Sendable {
         switch operation.outcome {
         case .ok:
             parts.append("returned at \(Self.seconds(operation.ret))")
-            parts.append("revision \(operation.revision)")
+            if operation.kind != .access { parts.append("revision \(operation.revision)") }
             if operation.term > 0 { parts.append("term \(operation.term)") }
         case .fail: parts.append("failed")
         case .info: parts.append("outcome unknown")
@@ -36,6 +37,7 @@ struct Wording: Sendable {
     func request(_ operation: Operation) -> String {
         if operation.kind == .compaction { return "compaction to \(operation.argument)" }
         if let call = self.history.leaseCall(of: operation) { return self.request(call.request) }
+        if let change = self.history.accessChange(of: operation) { return change.words(self.keys) }
         let branch = Classification.branch(operation)
         var words = branch.prefix(Self.stepsMax).map { self.step(self.history.steps[$0]) }
         if branch.count > Self.stepsMax {

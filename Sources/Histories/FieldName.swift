@@ -7,6 +7,7 @@ enum FieldName: UInt8, CaseIterable {
     case range, put, delete
     case watching, start, noPut, noDelete, progress, fragment, created, cancelled, broken, reason
     case ttl, granted, keys, leases, grant, revoke, keepAlive, timeToLive, list
+    case user, access, role, use
 
     var text: String { "\(self)" }
 }

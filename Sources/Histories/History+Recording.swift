@@ -51,6 +51,7 @@ extension History {
         label: UInt16,
         transaction: Transaction,
         isSerializable: Bool = false,
+        user: String? = nil,
         at time: Int64
     ) -> OperationID {
         var operation = Operation(
@@ -60,6 +61,7 @@ extension History {
             isSerializable: isSerializable,
             call: time
         )
+        if let user { operation.user = self.label(user) }
         operation.compares = self.append(contentsOf: transaction.compares, to: \.comparisons)
         operation.success = self.append(contentsOf: transaction.success, to: \.steps)
         operation.failure = self.append(contentsOf: transaction.failure, to: \.steps)
@@ -109,7 +111,8 @@ extension History {
         self.operations[id].results = start..<self.results.count
     }
 
-    /// Records that the request failed: `fail` when it surely did nothing, `info` when nobody knows.
+    /// Records an end without content: `fail` when the request surely did nothing, `info` when nobody
+    /// knows, `ok` for a change of roles.
     ///
     /// An unknown outcome keeps `ret` at its maximum, whenever the client gave up: the request may
     /// take effect long after.

@@ -42,7 +42,7 @@ public struct History: Sendable {
     public var header: [LabEvent.Field] = []
     /// The members' names; operations refer to them by position.
     public var members: [String] = []
-    /// Short texts that operations refer to by position: operation names and errors.
+    /// Short texts that operations refer to by position: operation names, users and errors.
     ///
     /// The first is the empty text.
     public var labels: [String] = [""]
@@ -58,6 +58,8 @@ public struct History: Sendable {
     public var keyValues: [KeyValue] = []
     /// The requests about leases, which operations refer to, with their answers.
     public var leaseCalls: [LeaseCall] = []
+    /// The changes of roles, which operations refer to.
+    public var accessChanges: [AccessChange] = []
     /// The watches, in order of the requests for them.
     public var watches: [WatchOpening] = []
     /// The messages of the watches, in order of arrival.

@@ -101,6 +101,8 @@ struct HistoryLine {
     var isFragment = false
     var reason: UInt16 = 0
     var lease = LeaseFields()
+    var user: UInt16 = 0
+    var access: AccessChange?
     var compares = 0..<0
     var success = 0..<0
     var failure = 0..<0
@@ -133,13 +135,14 @@ extension HistoryReader {
         guard let version = fields.first(where: { $0.name == "version" })?.value else {
             throw Malformed("is a header without a version")
         }
-        guard Int64(version) == HistoryWriter.formatVersion else {
+        let known = HistoryWriter.formatVersion...HistoryWriter.formatVersionWithUsers
+        guard let number = Int64(version), known.contains(number) else {
             throw Malformed(
-                "has version \(version) of the format, and only version "
-                    + "\(HistoryWriter.formatVersion) is known here"
+                "has version \(version) of the format, and only versions \(known.lowerBound) and "
+                    + "\(known.upperBound) are known here"
             )
         }
-        self.version = HistoryWriter.formatVersion
+        self.version = number
         for field in fields where field.name != "version" {
             self.history.header.append(Self.unprefixed(field))
         }
@@ -162,6 +165,8 @@ extension HistoryReader {
 
     private mutating func fields() throws -> HistoryLine {
         var line = HistoryLine()
+        // In version 1 these names are anybody's.
+        let hasUsers = self.version == HistoryWriter.formatVersionWithUsers
         try self.eachField { reader, name in
             switch name {
             case .id: line.id = try reader.json.int64()
@@ -182,6 +187,8 @@ extension HistoryReader {
             case .results: line.results = try reader.results()
             case .events: line.events = try reader.watchEvents()
             case .lease: line.lease = try reader.lease()
+            case .user where hasUsers: line.user = try reader.label()
+            case .access where hasUsers: line.access = try reader.access()
             case .some(let name): try reader.watchField(name, of: &line)
             case nil: try reader.json.skip()
             }
@@ -208,6 +215,16 @@ extension HistoryReader {
             )
             return
         }
+        if let change = line.access {
+            _ = self.history.invoke(
+                process: process,
+                member: line.member,
+                label: line.label,
+                access: change,
+                at: try Self.time(line)
+            )
+            return
+        }
         var operation = Operation(
             process: process,
             member: line.member,
@@ -217,6 +234,7 @@ extension HistoryReader {
             call: try Self.time(line),
             argument: line.compaction ?? 0
         )
+        operation.user = line.user
         operation.compares = line.compares
         operation.success = line.success
         operation.failure = line.failure

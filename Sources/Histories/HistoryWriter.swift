@@ -29,14 +29,17 @@ public struct HistoryWriter: Sendable {
     }
     var json = JSONWriter(escapes: .numbered)
 
+    /// The version of a history without users, which every reader knows.
     public static let formatVersion: Int64 = 1
+    /// The version in which requests have users and change roles.
+    public static let formatVersionWithUsers: Int64 = 2
 
     public init() {}
 
     /// Appends the first line: facts about the run.
-    public mutating func header(_ fields: [LabEvent.Field]) {
+    public mutating func header(_ fields: [LabEvent.Field], hasUsers: Bool = false) {
         self.begin("header")
-        self.number("version", Self.formatVersion)
+        self.number("version", hasUsers ? Self.formatVersionWithUsers : Self.formatVersion)
         for field in fields { self.field(field) }
         self.endLine()
     }
@@ -51,11 +54,13 @@ public struct HistoryWriter: Sendable {
             self.text("member", history.members[Int(operation.member)])
         }
         self.text("f", history.labels[Int(operation.label)])
+        if operation.user != 0 { self.text("user", history.labels[Int(operation.user)]) }
         if operation.isSerializable { self.flag("serializable") }
         switch operation.kind {
         case .transaction: self.steps(operation, of: history)
         case .compaction: self.number("compact", operation.argument)
         case .lease: self.lease(history.leaseCalls[Int(operation.argument)].request)
+        case .access: self.access(history.accessChanges[Int(operation.argument)], of: history)
         }
         self.endLine()
     }
@@ -90,7 +95,7 @@ public struct HistoryWriter: Sendable {
 
     /// Appends a whole history: header, records in order of time, open operations without an end.
     public mutating func write(_ history: History) {
-        self.header(history.header)
+        self.header(history.header, hasUsers: history.hasUsers)
         for record in HistoryRecord.ordered(of: history) {
             switch record {
             case .invoke(let id): self.invoke(id, of: history)
@@ -161,6 +166,7 @@ extension HistoryWriter {
     }
 
     private mutating func answer(_ operation: Operation, of history: History) {
+        guard operation.kind != .access else { return }
         self.number("revision", operation.revision)
         self.number("term", operation.term)
         if let answer = history.leaseCall(of: operation)?.answer {

@@ -15,6 +15,8 @@ public enum OperationKind: UInt8, Sendable {
     case compaction
     /// A request about a lease; `argument` is its position in `History.leaseCalls`.
     case lease
+    /// A change of roles; `argument` is its position in `History.accessChanges`.
+    case access
 }
 
 /// One comparison of a transaction's guard: etcd's `Compare`.
@@ -150,6 +152,8 @@ public struct Operation: Sendable {
     public var label: UInt16
     /// The label of its error, an index into `History.labels`; 0, the empty label, for none.
     public var error: UInt16
+    /// The label of the user that asked; 0 for a client that may do everything.
+    public var user: UInt16 = 0
     /// When the request was recorded, before it left: nanoseconds on the run's monotonic clock.
     public var call: Int64
     /// When the answer was recorded, after it arrived; `Int64.max` while unknown.
@@ -158,7 +162,7 @@ public struct Operation: Sendable {
     public var revision: Int64
     /// The Raft term in the answer's header; 0 without an answer.
     public var term: Int64
-    /// A compaction's target revision, or where a request about a lease stands; 0 otherwise.
+    /// A compaction's target revision, or where a request about a lease or a role stands; 0 otherwise.
     public var argument: Int64
     /// Whether no completion has been recorded yet; its outcome is `info` meanwhile.
     public var isOpen: Bool

@@ -181,6 +181,7 @@ extension Experiment {
     }
 
     private mutating func readExpectations(_ value: YAMLValue?) {
+        self.expectations.users = value?["users"]?.boolean ?? (self.workload.kind == .users)
         guard let value else { return }
         self.expectations.linearizable = value["linearizable"]?.boolean ?? true
         self.expectations.watch = value["watch"]?.boolean ?? false

@@ -65,6 +65,7 @@ extension Experiment {
         var lines = ["expectations:", "  linearizable: \(self.expectations.linearizable)"]
         if self.expectations.watch { lines.append("  watch: true") }
         if self.expectations.lease { lines.append("  lease: true") }
+        if self.workload.kind == .users { lines.append("  users: \(self.expectations.users)") }
         if let lost = self.expectations.lostAcks { lines.append("  lostAcks: \(lost)") }
         if let limit = self.expectations.newLeaderWithin {
             lines.append("  newLeaderWithin: \(SpanText.print(limit))")

@@ -106,7 +106,8 @@ package enum ExperimentDescription {
                 "register: reads, writes and compare-and-set on a few keys; kubernetes: guarded"
                     + " updates, paginated lists and watches; watch: writes, and watches of all"
                     + " sorts that are resumed after breaks; lease: leases with short lives and keys"
-                    + " attached to them. Default: register."
+                    + " attached to them; users: reads and writes by users whose roles are granted and"
+                    + " revoked meanwhile. Default: register."
             ),
             YAMLField("keys", .integer(2...1_000_000), "How many keys. Default: 10."),
             YAMLField(
@@ -223,6 +224,12 @@ package enum ExperimentDescription {
                 .boolean,
                 "Whether leases must keep theirs: no early expiry, nothing left after the end."
                     + " Default: false."
+            ),
+            YAMLField(
+                "users",
+                .boolean,
+                "Whether users must be served exactly as far as their roles allow; for the workload"
+                    + " users only. Default: true."
             ),
             YAMLField(
                 "lostAcks",

@@ -19,6 +19,8 @@ struct LoadClient: Sendable {
     /// Its member, a position in the history's members.
     let member: Int16
     let store: EtcdClient
+    /// The same member, spoken to as each of the workload's users.
+    var users: [String: EtcdClient] = [:]
     let recorder: RunRecorder
     let watches: LoadWatches
 
@@ -45,13 +47,18 @@ struct LoadClient: Sendable {
         guard let id = begun.id else { return nil }
         return await self.ended(id) { () async throws(EtcdClientError) in
             if let request = begun.request {
-                let response = try await self.store.perform(request)
+                let store = begun.user.flatMap { self.users[$0] } ?? self.store
+                let response = try await store.perform(request)
                 let time = self.recorder.clock.now
                 self.recorder.answered(id, client: self.number, response: response, at: time)
             } else if let lease = begun.lease {
                 let reply = try await self.store.perform(lease)
                 let time = self.recorder.clock.now
                 self.recorder.answered(id, client: self.number, lease: reply, at: time)
+            } else if let change = begun.access {
+                try await self.store.perform(change)
+                let time = self.recorder.clock.now
+                self.recorder.ended(id, client: self.number, outcome: .ok, error: "", at: time)
             }
         }
     }

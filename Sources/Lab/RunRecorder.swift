@@ -37,7 +37,10 @@ package final class RunRecorder: Sendable {
         /// Its place in the history; nil for what is asked of a watch, which is no operation.
         var id: OperationID?
         var request: LoadRequest?
+        /// Who makes that request; nil for the client that may do everything.
+        var user: String?
         var lease: LeaseMessage?
+        var access: AccessMessage?
         var watch: (order: WatchOrder, request: WatchCreateRequest)?
         /// The slot of a watch that is to be asked how far it has come.
         var progress: Int?
@@ -81,7 +84,7 @@ package final class RunRecorder: Sendable {
         var state = State(workload: workload)
         state.history.header = header
         for member in members { _ = state.history.member(member) }
-        state.writer.header(header)
+        state.writer.header(header, hasUsers: workload is UsersWorkload)
         self.state = Mutex(state)
         self.state.withLock { self.flush(&$0) }
     }
@@ -164,7 +167,7 @@ package final class RunRecorder: Sendable {
         }
     }
 
-    /// Records that an operation ended without an answer.
+    /// Records that an operation ended without an answer, or with one that has no content.
     func ended(
         _ id: OperationID,
         client: Int?,
@@ -251,6 +254,16 @@ extension RunRecorder {
             )
             self.write(id, to: &state)
             return Begun(id: id, lease: LeaseMessage(lease))
+        case .access(let change):
+            let id = state.history.invoke(
+                process: process,
+                member: member,
+                label: state.history.label(operation.label),
+                access: change,
+                at: self.clock.now
+            )
+            self.write(id, to: &state)
+            return Begun(id: id, access: AccessMessage(change, symbols: state.history.symbols))
         case .compaction(let revision):
             let label = state.history.label(operation.label)
             let id = state.history.invoke(
@@ -275,10 +288,11 @@ extension RunRecorder {
                 label: label,
                 transaction: transaction,
                 isSerializable: isSerializable,
+                user: operation.user,
                 at: self.clock.now
             )
             self.write(id, to: &state)
-            return Begun(id: id, request: request)
+            return Begun(id: id, request: request, user: operation.user)
         }
     }
 
@@ -311,9 +325,13 @@ extension RunRecorder {
     ) {
         let label = state.history.label(error)
         state.history.complete(id, outcome: outcome, error: label, at: time)
-        if outcome == .fail { state.counts.fail += 1 } else { state.counts.info += 1 }
+        switch outcome {
+        case .ok: state.counts.ok += 1
+        case .fail: state.counts.fail += 1
+        case .info: state.counts.info += 1
+        }
         if let client {
-            state.workload.completed(client: client, result: outcome == .fail ? .failed : .unknown)
+            state.workload.completed(client: client, result: WorkloadResult(outcome, error: error))
         }
         state.writer.completion(id, of: state.history, at: time)
         self.flush(&state)

@@ -89,7 +89,13 @@ extension ReplicaCore {
         if slot == nil { self.scratch.removeAll() }
         let start = self.answers.bytes.count
         do throws(EtcdError) {
-            if self.permissions.accounts.isEnabled { try self.check(request, logged.header) }
+            var asks: Bool {
+                #if PlantedBugs
+                if PlantedBug.rightsAskedByProposer.isAlive { return false }
+                #endif
+                return self.permissions.accounts.isEnabled
+            }
+            if asks { try self.check(request, logged.header) }
             if slot == nil {
                 try self.apply(request, entry, into: &self.scratch)
             } else {

@@ -12,6 +12,11 @@ extension ReplicaCore {
     ) {
         var logged = InternalRaftRequest(id: self.proposals.pending.nextID, request)
         if self.permissions.accounts.isEnabled, !self.sign(&logged, by: caller) {
+            #if PlantedBugs
+            if PlantedBug.deniedWhileBehind.isAlive {
+                return self.serve(self.read(token, .doubted(request), by: caller))
+            }
+            #endif
             return self.reads.next.append(self.read(token, .doubted(request), by: caller))
         }
         if let refusal = self.refusal(request) { return self.answer(token, refusal) }

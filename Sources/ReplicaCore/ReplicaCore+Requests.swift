@@ -65,6 +65,13 @@ extension ReplicaCore {
             // Before 3.6 such an order was no order.
             guard error == .invalidSortOption, !self.options.answersAs36 else { throw error }
         }
+        #if PlantedBugs
+        var caller = caller
+        if PlantedBug.readRightsAskedEarly.isAlive, self.permissions.accounts.isEnabled {
+            try self.check(.range(request), by: caller)
+            caller = .member
+        }
+        #endif
         let read = self.read(token, .range(request), by: caller)
         if request.serializable {
             self.serveOrPostpone(read)

@@ -77,6 +77,9 @@ extension ReplicaCore {
 
     /// Takes over the users and roles of a received database.
     func noteAccounts(_ accounts: Accounts) {
+        #if PlantedBugs
+        if PlantedBug.snapshotWithoutRoles.isAlive { return }
+        #endif
         self.permissions.accounts = accounts
         // Among the entries that it stands for may be some that ended logins.
         self.permissions.tokens.forgetAll()

@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 import Verdicts
@@ -99,9 +100,7 @@ extension HTMLReport {
         let distance = Figures.duration(late.call - early.ret)
         var text = "\(first) had returned \(distance) before \(second) was called"
         text += ", so every order of the operations puts \(first) before \(second)."
-        // The revision in an answer about a lease says nothing of when it was given.
-        let isTold = early.kind != .lease && late.kind != .lease
-        if isTold, late.revision < early.revision {
+        if early.isEvidence, late.isEvidence, late.revision < early.revision {
             text += " \(first) was answered at revision \(early.revision), \(second) only at "
             text += "revision \(late.revision), "
             text += "\(Figures.count(Int(early.revision - late.revision))) older."
@@ -118,9 +117,11 @@ extension HTMLReport {
         var parts: [String] = []
         if early.member >= 0, late.member >= 0 {
             let members = self.report.history.members
-            let one = "\(members[Int(early.member)]) (term \(early.term))"
-            let other = "\(members[Int(late.member)]) (term \(late.term))"
-            parts.append("The earlier was answered by \(one), the later by \(other).")
+            func who(_ operation: Operation) -> String {
+                members[Int(operation.member)]
+                    + (operation.term > 0 ? " (term \(operation.term))" : "")
+            }
+            parts.append("The earlier was answered by \(who(early)), the later by \(who(late)).")
         }
         if !active.isEmpty {
             parts.append("In force meanwhile: \(active.joined(separator: "; ")).")

@@ -10,7 +10,9 @@ struct OperationText {
     func request(_ operation: Operation) -> String {
         if operation.kind == .compaction { return "compact to revision \(operation.argument)" }
         if let call = self.history.leaseCall(of: operation) { return self.request(call.request) }
-        let mode = operation.isSerializable ? " (serializable)" : ""
+        if let change = self.history.accessChange(of: operation) { return change.words(self.span) }
+        var mode = operation.isSerializable ? " (serializable)" : ""
+        if operation.user != 0 { mode += " as \(self.history.labels[Int(operation.user)])" }
         let success = self.steps(operation.success)
         guard !operation.compares.isEmpty else { return success + mode }
         let guards = operation.compares.map { self.comparison(self.history.comparisons[$0]) }
@@ -22,6 +24,7 @@ struct OperationText {
     /// What came back: `x = 17 (mod revision 1042) at revision 1045`, `done at revision 1042`, an error.
     func answer(_ operation: Operation) -> String {
         switch operation.outcome {
+        case .ok where operation.kind == .access: return "done"
         case .ok:
             if let answer = self.history.leaseCall(of: operation)?.answer {
                 return self.answer(answer, operation)
@@ -35,6 +38,7 @@ struct OperationText {
     /// What came back, as short as a picture needs it: `17@1042`, `r1042`, `?`.
     func shortAnswer(_ operation: Operation) -> String {
         switch operation.outcome {
+        case .ok where operation.kind == .access: return "done"
         case .ok:
             if let answer = self.history.leaseCall(of: operation)?.answer {
                 return answer.ttl == 0 ? "done" : "\(answer.ttl) s"

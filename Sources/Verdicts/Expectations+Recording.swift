@@ -12,6 +12,7 @@ extension Expectations {
         if self.linearizable { words.append("linearizable") }
         if self.watch { words.append("watch") }
         if self.lease { words.append("lease") }
+        if self.users { words.append("users") }
         if let limit = self.lostAcks { words.append("lostAcks=\(limit)") }
         if let limit = self.newLeaderWithin {
             words.append("newLeaderWithin=\(SpanText.print(limit))")
@@ -52,6 +53,7 @@ extension Expectations {
             case "linearizable": self.linearizable = true
             case "watch": self.watch = true
             case "lease": self.lease = true
+            case "users": self.users = true
             case "staleReads": self.serializableReadsMayBeStale = true
             case "agreement": self.agreement = true
             default: return false

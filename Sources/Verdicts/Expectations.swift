@@ -8,6 +8,8 @@ package struct Expectations: Sendable, Hashable {
     package var watch = false
     /// Whether leases must keep theirs: no early expiry, and nothing left after the end.
     package var lease = false
+    /// Whether users must be served exactly as far as their roles allow.
+    package var users = false
     /// The most acknowledged writes that the final reads may miss; nil for no promise.
     package var lostAcks: Int? = 0
     /// The longest time from a fault that hit the leader to a leader of a higher term, in
@@ -34,6 +36,7 @@ package struct Expectations: Sendable, Hashable {
         var expectations = Expectations()
         expectations.watch = true
         expectations.lease = true
+        expectations.users = true
         expectations.lostAcks = nil
         expectations.agreement = false
         return expectations

@@ -18,7 +18,7 @@ package struct Judgement: Sendable {
     package let course: RunCourse
     /// What the sweep says of reads and writes.
     package let sweep: SweepReport
-    /// What the checkers of watches and leases say.
+    /// What the checkers of watches, leases and rights say.
     package let guarantees: Guarantees
     package let outcome: CheckOutcome
     package let results: [ExpectationResult]
@@ -58,6 +58,7 @@ package struct Judgement: Sendable {
         if expectations.linearizable { outcome.add(sweep) }
         if expectations.watch { outcome.add(guarantees.watch) }
         if expectations.lease { outcome.add(guarantees.lease) }
+        if expectations.users { outcome.add(guarantees.users) }
         if history.isTruncated, expectations.agreement {
             outcome.doubt("The last line of the history was cut short and left out.")
         }
@@ -70,6 +71,7 @@ package struct Judgement: Sendable {
                 verdict: sweep,
                 watch: guarantees.watch?.verdict ?? .valid,
                 lease: guarantees.lease?.verdict ?? .valid,
+                users: guarantees.users?.verdict,
                 lost: expectations.lostAcks == nil ? nil : LostWrites(history),
                 course: course
             ),

@@ -37,6 +37,8 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         case watch
         /// Leases with short lives, and keys attached to them.
         case lease
+        /// Reads and writes by users whose roles are granted and revoked meanwhile.
+        case users
     }
 
     public enum Reads: String, Codable, CaseIterable, Hashable, Sendable {
@@ -93,6 +95,9 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         self.ttl = ttl
     }
 
+    /// The users that must exist, without roles, before the workload begins.
+    public var users: [String] { self.kind == .users ? UsersWorkload.users : [] }
+
     /// Every action of the workload with the weight it is drawn with.
     public var resolvedWeights: [Weight] {
         let defaults =
@@ -102,6 +107,7 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
                 KubernetesWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
             case .watch: WatchWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
             case .lease: LeaseWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
+            case .users: UsersWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
             }
         return defaults.map { entry in
             self.weights.last { $0.action == entry.action } ?? entry
@@ -137,6 +143,7 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         case .kubernetes: KubernetesWorkload(self, clients: clients, seed: seed)
         case .watch: WatchWorkload(self, clients: clients, seed: seed)
         case .lease: LeaseWorkload(self, clients: clients, seed: seed)
+        case .users: UsersWorkload(self, clients: clients, seed: seed)
         }
     }
 }

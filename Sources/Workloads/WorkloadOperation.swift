@@ -6,6 +6,7 @@ public struct WorkloadOperation: Hashable, Sendable {
         case transaction(Transaction, isSerializable: Bool)
         case compaction(revision: Int64)
         case lease(LeaseRequest)
+        case access(AccessChange)
         /// A watch to be opened beside the client's operations, in place of the one in its slot.
         case watch(WatchRequest)
         /// Asks the member of a watch how far it has come; nothing when the slot holds none.
@@ -17,10 +18,13 @@ public struct WorkloadOperation: Hashable, Sendable {
     /// The workload's own name for it, such as `read` or `cas`.
     public var label: String
     public var request: Request
+    /// Who asks for a key-value request; nil for a client that may do everything.
+    public var user: String?
 
-    public init(_ label: String, _ request: Request) {
+    public init(_ label: String, _ request: Request, as user: String? = nil) {
         self.label = label
         self.request = request
+        self.user = user
     }
 
     /// Reads every key of the store in one linearizable range: what the end of a run is judged by.
@@ -74,9 +78,21 @@ public struct WatchRequest: Hashable, Sendable {
 public enum WorkloadResult: Hashable, Sendable {
     case answered(TransactionAnswer)
     case leaseAnswered(LeaseAnswer)
+    /// A change of roles was done, or what it was to take away is not there.
+    case changed
     /// It surely was not done.
     case failed
     case unknown
+
+    /// What an end without content means.
+    public init(_ outcome: Outcome, error: String) {
+        self =
+            switch outcome {
+            case .ok: .changed
+            case .fail: AccessChange.isAbsence(error) ? .changed : .failed
+            case .info: .unknown
+            }
+    }
 }
 
 public enum WatchNotice: Hashable, Sendable {

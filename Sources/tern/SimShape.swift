@@ -1,5 +1,6 @@
-import ArgumentParser
+public import ArgumentParser
 import Simulator
+public import Workloads
 
 /// What may be fixed of a run whatever its seed says.
 struct SimShape: ParsableArguments {
@@ -8,6 +9,9 @@ struct SimShape: ParsableArguments {
 
     @Option(help: "How many clients there are, at least 1.")
     var clients: Int?
+
+    @Option(help: "What the clients do; drawn unless given.")
+    var workload: WorkloadOptions.Kind?
 
     @Option(help: "For how many simulated seconds faults happen.")
     var seconds: Int?
@@ -54,6 +58,7 @@ struct SimShape: ParsableArguments {
         var shape = SwarmShape()
         shape.voters = self.voters
         shape.clients = self.clients
+        shape.workload = self.workload
         shape.seconds = self.seconds
         shape.operations = self.operations
         shape.run = self.run
@@ -61,3 +66,5 @@ struct SimShape: ParsableArguments {
         return shape
     }
 }
+
+extension WorkloadOptions.Kind: ExpressibleByArgument {}

@@ -132,8 +132,8 @@ extension HistoryFileTests {
     @Test(
         arguments: [
             (
-                "{\"type\":\"header\",\"version\":2}",
-                "has version 2 of the format, and only version 1 is known here"
+                "{\"type\":\"header\",\"version\":3}",
+                "has version 3 of the format, and only versions 1 and 2 are known here"
             ),
             ("{\"type\":\"header\",\"seed\":2}", "is a header without a version"),
             (

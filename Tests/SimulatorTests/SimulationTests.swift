@@ -86,11 +86,15 @@ import Workloads
     }
 
     /// What the checkers said of a run in which members are killed and stand still.
-    private func judged(_ kind: WorkloadOptions.Kind) throws -> [String: GuaranteeReport] {
+    private func judged(
+        _ kind: WorkloadOptions.Kind,
+        usesTokens: Bool = false
+    ) throws -> [String: GuaranteeReport] {
         var options = SwarmOptions(calm: 11)
         options.faultPhase = 12_000_000_000
         options.operations = 900
         options.workload.kind = kind
+        options.usesTokens = usesTokens
         options.watchWindow = 1
         options.watchProgressTicks = 10
         options.watchFragmentBytes = 300
@@ -118,6 +122,12 @@ import Workloads
         #expect(watches.evidence > 1_000, "\(watches)")
     }
 
+    @Test(arguments: [true, false])
+    func `users are judged, whether tokens or certificates name them`(usesTokens: Bool) throws {
+        let report = try #require(try self.judged(.users, usesTokens: usesTokens)["users"])
+        #expect(report.judged > 400 && report.evidence > report.judged / 2, "\(report)")
+    }
+
     /// Large values in small segments: nearly every batch of the log begins a segment, before a room
     /// for it could be prepared.
     @Test func `the threads that write files keep apart`() {
@@ -134,7 +144,7 @@ import Workloads
         let drawn = (1...400).map { SwarmOptions(drawnFrom: UInt64($0)) }
         #expect(Set(drawn.map(\.voters)) == Set(1...7))
         for kind in WorkloadOptions.Kind.allCases {
-            #expect(drawn.count { $0.workload.kind == kind } > 50, "\(kind)")
+            #expect(drawn.count { $0.workload.kind == kind } > 25, "\(kind)")
         }
         for kind in HazardKind.allCases.indices {
             let count = drawn.count { $0.hazards[kind] > 0 }

@@ -90,7 +90,7 @@ import Testing
 
     @Test(arguments: [
         ([], "is empty"),
-        ([#"{"type":"header","version":2}"#], "has version 2 of the format"),
+        ([#"{"type":"header","version":3}"#], "has version 3 of the format"),
         ([#"{"type":"header"}"#], "is a header without a version"),
     ])
     func `refuses an empty file and a format it does not know`(

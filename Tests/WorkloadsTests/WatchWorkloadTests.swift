@@ -119,7 +119,7 @@ import Workloads
                     attached.append(lease)
                 }
                 self.workload.completed(client: client, result: .unknown)
-            case .compaction, .watch, .watchProgress, .cancelWatch: continue
+            case .access, .compaction, .watch, .watchProgress, .cancelWatch: continue
             }
         }
         return (requests, attached)

@@ -22,6 +22,7 @@ private func drive(
             let answer = LeaseAnswer(revision: 1, term: 2, id: request.id, ttl: 2)
             workload.completed(client: client, result: .leaseAnswered(answer))
         }
+        if case .access = operation.request { workload.completed(client: client, result: .changed) }
         guard case .transaction(let transaction, _) = operation.request else {
             answers.append(nil)
             continue

@@ -138,6 +138,23 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     /// Which keys are attached to a lease is forgotten by a restart. Caught by the agreement of
     /// replicas.
     case leaseKeysForgotten = "lease-keys-forgotten"
+
+    // Users.
+
+    /// Only the member that proposes a write asks whether its user may, and that one may not have heard
+    /// of a revocation. Caught by users' rights.
+    case rightsAskedByProposer = "rights-asked-by-proposer"
+    /// A member denies a write by what it knows, without asking whether it has heard of all grants.
+    /// Caught by users' rights.
+    case deniedWhileBehind = "denied-while-behind"
+    /// Whether a user may read is asked when the read comes, not when it is answered. Caught by users'
+    /// rights.
+    case readRightsAskedEarly = "read-rights-asked-early"
+    /// A transaction needs no right for what it compares. Caught by users' rights.
+    case comparisonNeedsNoRight = "comparison-needs-no-right"
+    /// A received snapshot replaces the rows and leaves the roles in memory as they were (cf. etcd
+    /// #14571). Caught by users' rights or the agreement of replicas.
+    case snapshotWithoutRoles = "snapshot-without-roles"
 }
 
 #endif

@@ -42,6 +42,8 @@ public enum Property: String, CaseIterable, Hashable, Sendable {
     /// A lease does not end before its time, and its keys end with it, all at once; the sentence
     /// begins like that of `watches`.
     case leases = "lease-guarantees"
+    /// Users are served exactly as far as their roles allow; the sentence begins like that of `watches`.
+    case rights = "user-rights"
     /// The log in memory and on disk stays within its bounds.
     case boundedLog = "bounded-log"
     /// Requests are answered or fail within their time.
@@ -71,6 +73,7 @@ extension Property {
         case .equalReplicas: "Members that applied the same hold different data."
         case .watches: "A watch broke its promise."
         case .leases: "A lease broke its promise."
+        case .rights: "A user was served beyond its rights, or denied within them."
         case .boundedLog: "A member's log outgrew its bounds."
         case .answeredInTime: "A request was neither answered nor refused in time."
         }

@@ -15,6 +15,9 @@ struct Call {
 
     enum Asker: Hashable {
         case client(Int)
+        /// A client that takes a step of the setup, of which so many were left.
+        case setup(Int, left: Int)
+        case login(Int, user: String)
         case chore(ChoreKind)
         /// The read of everything at the end, through one member.
         case final
@@ -44,7 +47,7 @@ enum CallMessage {
     case txn([UInt8], onlyReads: Bool)
     case compact([UInt8])
     case lease(LeaseAction, [UInt8])
-    /// What the operator asks; it is not part of the history.
+    /// One that travels as it is, and of whose answer no history tells more than that it came.
     case other(ReplicaRequest, RPCShape)
 
     init(_ request: LoadRequest) {

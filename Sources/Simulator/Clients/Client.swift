@@ -9,5 +9,7 @@ struct Client {
     var interval: Int64
     /// The stream of the watch in each of its slots.
     var streams: [Int: Int] = [:]
+    /// The token of each user that it is logged in as.
+    var tokens: [String: String] = [:]
     var isOpen = false
 }

@@ -3,6 +3,9 @@ import EtcdAPI
 struct Operator {
     /// The newest revision that any answer showed.
     var knownRevision: Int64 = 1
+    /// What is still to be done before there are users.
+    var setup: [CallMessage] = []
+    var loginCount = 0
     var leases: [Int64] = []
     var leaseCount: Int64 = 0
     var isReconfiguring = false

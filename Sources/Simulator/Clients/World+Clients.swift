@@ -7,6 +7,7 @@ import Workloads
 
 extension World {
     func addClients() {
+        self.operator.setup = Self.setup(for: self.options.workload.users)
         let interval = Int64(self.options.clients) * 1_000_000_000 / Int64(self.options.rate)
         for number in 0..<self.options.clients {
             let offset = interval * Int64(number) / Int64(self.options.clients)
@@ -26,6 +27,7 @@ extension World {
     func due(_ number: Int) {
         guard self.phase.rawValue < Phase.reading.rawValue else { return }
         if self.needsAnotherNode(number) { self.repin(number) }
+        if self.prepare(number) { return }
         let operation = self.workload.next(client: number, symbols: &self.history.symbols)
         let client = self.clients[number]
         switch operation.request {
@@ -54,6 +56,7 @@ extension World {
                 label: self.history.label(operation.label),
                 transaction: transaction,
                 isSerializable: isSerializable,
+                user: operation.user,
                 at: self.now
             )
             self.begin(number, id, CallMessage(request))
@@ -66,6 +69,19 @@ extension World {
                 at: self.now
             )
             self.begin(number, id, CallMessage(lease))
+        case .access(let change):
+            let id = self.history.invoke(
+                process: client.process,
+                member: Int16(client.node),
+                label: self.history.label(operation.label),
+                access: change,
+                at: self.now
+            )
+            self.begin(
+                number,
+                id,
+                CallMessage(AccessMessage(change, symbols: self.history.symbols))
+            )
         case .watchProgress(let slot):
             self.askProgress(number, slot: slot)
             self.planNext(number)
@@ -75,10 +91,15 @@ extension World {
         }
     }
 
-    private func begin(_ number: Int, _ id: OperationID, _ message: CallMessage) {
+    func begin(
+        _ number: Int,
+        _ id: OperationID,
+        _ message: CallMessage,
+        as asker: Call.Asker? = nil
+    ) {
         self.clients[number].isOpen = true
         self.call(
-            .client(number),
+            asker ?? .client(number),
             self.clients[number].node,
             message,
             id,
@@ -106,6 +127,12 @@ extension World {
         guard !candidates.isEmpty else { return }
         self.clients[number].node = candidates[number % candidates.count].place
         self.clients[number].process += Int32(self.options.clients)
+    }
+
+    /// A client's call is over.
+    func release(_ number: Int) {
+        self.clients[number].isOpen = false
+        self.planNext(number)
     }
 
     private func planNext(_ number: Int) {
@@ -162,7 +189,7 @@ extension World {
             request = .range(range)
         }
         self.calls.update(place) { $0.state = .open(life: node.life) }
-        core.request(CallTable.token(place, serial), request)
+        core.request(CallTable.token(place, serial), request, by: self.caller(of: call))
         self.planTurn(node)
     }
 
@@ -284,6 +311,11 @@ extension World {
     private func succeeded(_ call: Call) {
         switch call.asker {
         case .chore(let kind): self.choreDone(kind, call)
+        case .setup(let number, _), .login(let number, _): self.prepared(number, call, nil)
+        case .client(let number) where self.history.operations[call.operation].kind == .access:
+            self.history.complete(call.operation, outcome: .ok, error: 0, at: self.now)
+            self.workload.completed(client: number, result: .changed)
+            self.release(number)
         case .client(let number) where self.history.leaseCall(of: call) != nil:
             self.leaseAnswered(number, call)
         case .client, .final:
@@ -306,8 +338,7 @@ extension World {
                 return
             }
             self.workload.completed(client: number, result: .answered(answer))
-            self.clients[number].isOpen = false
-            self.planNext(number)
+            self.release(number)
         }
     }
 
@@ -323,8 +354,7 @@ extension World {
         let answer = reply.answer(to: request, symbols: &self.history.symbols)
         self.history.complete(call.operation, with: answer, at: self.now)
         self.workload.completed(client: number, result: .leaseAnswered(answer))
-        self.clients[number].isOpen = false
-        self.planNext(number)
+        self.release(number)
     }
 
     private func note(_ revision: Int64) {
@@ -342,15 +372,17 @@ extension World {
         let isUnknown = rule.outcome == .unknown
         switch call.asker {
         case .chore(let kind): self.choreFailed(kind, call, ending, isUnknown: isUnknown)
+        case .setup(let number, _), .login(let number, _): self.prepared(number, call, ending)
         case .final:
             self.end(call, ending, isUnknown)
             self.readAgain(call)
         case .client(let number):
             self.end(call, ending, isUnknown)
-            self.workload.completed(client: number, result: isUnknown ? .unknown : .failed)
+            let result = WorkloadResult(isUnknown ? .info : .fail, error: ending.message)
+            self.workload.completed(client: number, result: result)
             if isUnknown { self.clients[number].process += Int32(self.options.clients) }
-            self.clients[number].isOpen = false
-            self.planNext(number)
+            if ending.etcdError == .invalidAuthToken { self.forgetToken(number, of: call) }
+            self.release(number)
         }
     }
 

@@ -21,6 +21,9 @@ extension SwarmOptions {
         self.exile = random.pick([0, 0.7])
         self.upgrades = random.chance(0.25)
         self.drawAccidents(&random)
+        // Drawn last, so that a stored seed of another workload stays the run that it was.
+        if random.chance(0.5), self.workload.kind == .register { self.workload.kind = .users }
+        self.usesTokens = random.chance(0.5)
     }
 
     private mutating func drawCluster(_ random: inout SeededRandom) {

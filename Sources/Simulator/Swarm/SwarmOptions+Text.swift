@@ -46,6 +46,9 @@ extension SwarmOptions {
             ("syncs", "\(Self.span(self.syncTime))"),
             ("down", "up to \(Self.span(self.downTime))"),
         ]
+        if self.workload.kind == .users {
+            fields.append(("users", self.usesTokens ? "by tokens" : "by certificates"))
+        }
         fields.append(("hazards", Self.list(HazardKind.allCases.map(\.rawValue), self.hazards)))
         fields.append(("ambushes", "\(self.ambush)"))
         fields.append(("damages", self.damagesLearners ? "learners" : "anybody"))

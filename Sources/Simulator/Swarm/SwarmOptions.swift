@@ -35,6 +35,8 @@ package struct SwarmOptions: Sendable {
     package var rate = 100
     /// How long a client waits for an answer, in nanoseconds.
     package var clientTimeout: Int64 = 1_000_000_000
+    /// Whether users log in; otherwise their certificates name them.
+    package var usesTokens = false
 
     /// How many messages of a watch may wait for its client before the member's stream is full.
     package var watchWindow = 100

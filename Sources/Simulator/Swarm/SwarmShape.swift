@@ -1,8 +1,11 @@
+package import Workloads
+
 /// What is fixed of a run whatever its seed draws, as a command line says it.
 package struct SwarmShape: Hashable, Sendable {
     /// The members that the cluster is founded with, 1 to 7.
     package var voters: Int?
     package var clients: Int?
+    package var workload: WorkloadOptions.Kind?
     /// For how many simulated seconds things go wrong.
     package var seconds: Int?
     /// How many operations there are to be before that ends.
@@ -18,6 +21,7 @@ package struct SwarmShape: Hashable, Sendable {
         var options = SwarmOptions(drawnFrom: seed)
         if let voters { options.voters = voters }
         if let clients { options.clients = clients }
+        if let workload { options.workload.kind = workload }
         if let seconds { options.faultPhase = Int64(seconds) * 1_000_000_000 }
         if let operations { options.operations = operations }
         if let run { options.run = UInt64(run) }
@@ -32,6 +36,7 @@ package struct SwarmShape: Hashable, Sendable {
         ]
         let names = self.without.map(\.name).joined(separator: ",")
         return given.flatMap { name, value in value.map { [name, "\($0)"] } ?? [] }
+            + (self.workload.map { ["--workload", $0.rawValue] } ?? [])
             + (names.isEmpty ? [] : ["--without", names])
     }
 }

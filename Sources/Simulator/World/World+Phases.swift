@@ -328,6 +328,7 @@ extension World {
     var expectations: Expectations {
         var expectations = Expectations.unspoken
         expectations.clockDriftMax = self.clockDriftMax
+        expectations.users = self.options.workload.kind == .users
         expectations.operationsMin = 0
         return expectations
     }
@@ -350,6 +351,7 @@ extension Violation.Kind {
             .watchResumable, .watchBookmarkable, .watchPrevious:
             .watches
         case .leaseEarly, .leaseOutlived, .leaseSplit, .leaseRevived: .leases
+        case .answeredWithoutRight, .refusedDespiteRight: .rights
         case .duplicateRevision, .staleRead, .writeInThePast, .wrongAnswer, .unexplainedRevision,
             .neverWritten, .failedTookEffect, .duplicateExecution:
             .linearizability

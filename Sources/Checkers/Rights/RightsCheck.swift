@@ -1,0 +1,134 @@
+public import Histories
+
+/// Checks that users were served exactly as far as their roles allowed.
+///
+/// - *nothing without a right*: a request that was answered had each right that it needs at some moment
+///   between its call and its return;
+/// - *no refusal of a right*: a request that was told "permission denied" lacked one at some moment.
+///
+/// A change of roles counts for the store wherever it is in doubt: from its call, and one of unknown
+/// outcome for as long as its role may exist. Users begin without roles, and none is given `root`.
+public enum RightsCheck {
+    /// - Parameters:
+    ///   - history: What was recorded.
+    ///   - judgesSerializable: Whether reads that a member answers alone are held to the present too.
+    /// - Returns: `judged` counts the requests that were answered or refused, `evidence` those of them for
+    ///   which the opposite would have been a violation.
+    public static func check(_ history: History, judgesSerializable: Bool = true) -> GuaranteeReport
+    {
+        let course = RightsCourse(of: history)
+        let refusals = history.labels.map { $0.contains("permission denied") }
+        var report = GuaranteeReport()
+        for (id, operation) in history.operations.enumerated() where operation.user != 0 {
+            let isRefused = operation.outcome == .fail && refusals[Int(operation.error)]
+            guard operation.outcome == .ok || isRefused,
+                judgesSerializable || !operation.isSerializable,
+                let trial = Trial(id, of: history, course)
+            else { continue }
+            report.judged += 1
+            let (lack, grant) = (trial.lack, trial.grant)
+            if lack != nil || grant != nil { report.evidence += 1 }
+            if let lack, !isRefused { report.add(trial.violation(lacking: lack)) }
+            if let grant, isRefused { report.add(trial.violation(granted: grant)) }
+        }
+        if report.evidence == 0 {
+            let sentence =
+                "No request of a user was answered or refused while its rights were certain."
+            report.add(Undecided(sentence: sentence, operations: []))
+        }
+        return report
+    }
+}
+
+/// One request with the rights that it needs.
+private struct Trial {
+    typealias Need = RightsCourse.Need
+
+    private let id: OperationID
+    private let history: History
+    private let operation: Operation
+    private let user: String
+    private var rights: [(need: Need, times: RightsCourse.Times)] = []
+
+    /// Nil for a request whose needs cannot be told from itself.
+    init?(_ id: OperationID, of history: History, _ course: RightsCourse) {
+        (self.id, self.history, self.operation) = (id, history, history.operations[id])
+        self.user = history.labels[Int(self.operation.user)]
+        guard let needs = Self.needs(self.operation, of: history) else { return nil }
+        for need in needs {
+            let times = course.times(of: self.user, need)
+            guard !times.isEmpty else { return nil }
+            self.rights += times.map { (need, $0) }
+        }
+    }
+
+    /// Those of what it compares and of both its branches, whichever was taken.
+    private static func needs(_ operation: Operation, of history: History) -> [Need]? {
+        var needs = history.comparisons[operation.compares].map {
+            Need(key: $0.key, rangeEnd: $0.rangeEnd, writes: false)
+        }
+        func write(_ key: Symbol, _ end: Symbol?, _ wantsPrevious: Bool) {
+            needs.append(Need(key: key, rangeEnd: end, writes: true))
+            if wantsPrevious { needs.append(Need(key: key, rangeEnd: end, writes: false)) }
+        }
+        for step in history.steps[operation.success] + history.steps[operation.failure] {
+            switch step {
+            case .range(let range):
+                needs.append(Need(key: range.key, rangeEnd: range.rangeEnd, writes: false))
+            case .delete(let key, let end, let wantsPrevious): write(key, end, wantsPrevious)
+            case .put(let key, _, let lease, let wantsPrevious):
+                // It needs the other keys of its lease as well.
+                guard lease == 0 else { return nil }
+                write(key, nil, wantsPrevious)
+            }
+        }
+        return needs.isEmpty ? nil : needs
+    }
+
+    /// A right that it surely never had, with the change that took it away if it had ever been there.
+    var lack: (need: Need, revocation: OperationID?)? {
+        for (need, times) in self.rights {
+            let (before, next) = times.possible.around(self.operation.call)
+            if next?.start ?? .max > self.operation.ret { return (need, before?.closer) }
+        }
+        return nil
+    }
+
+    /// The change since which it surely had every right, if it had them all the time.
+    var grant: OperationID? {
+        var last: Stretches.Stretch?
+        for (_, times) in self.rights {
+            guard let stretch = times.certain.around(self.operation.call).next,
+                stretch.start <= self.operation.call, stretch.end >= self.operation.ret
+            else { return nil }
+            if stretch.start > last?.start ?? .min { last = stretch }
+        }
+        return last?.opener
+    }
+
+    func violation(lacking lack: (need: Need, revocation: OperationID?)) -> Violation {
+        let wording = Wording(history: self.history)
+        let keys = wording.keys(lack.need.key, lack.need.rangeEnd)
+        let right = "the right to \(lack.need.writes ? "write" : "read") \(keys)"
+        let cause =
+            lack.revocation.map { "had lost \(right) by \(wording.operation($0))" }
+            ?? "had never been given \(right)"
+        return Violation(
+            .answeredWithoutRight,
+            "\(wording.operation(self.id)) was answered, and \(self.user) \(cause).",
+            witness: [lack.revocation, self.id].compactMap(\.self),
+            in: self.history
+        )
+    }
+
+    func violation(granted grant: OperationID) -> Violation {
+        let wording = Wording(history: self.history)
+        return Violation(
+            .refusedDespiteRight,
+            "\(wording.operation(self.id)) was denied, and \(self.user) had every right that it needs"
+                + " since \(wording.operation(grant)).",
+            witness: [grant, self.id],
+            in: self.history
+        )
+    }
+}

@@ -1,0 +1,72 @@
+import Histories
+
+/// The times at which something is so: closed stretches of the run's clock, in order and apart.
+struct Stretches {
+    struct Stretch {
+        var start: Int64
+        var end: Int64
+        /// The operation that makes it so.
+        var opener: OperationID
+        /// The one that ends it; nil when none does.
+        var closer: OperationID?
+    }
+
+    private(set) var all: [Stretch] = []
+
+    /// The union of stretches in any order.
+    init(_ stretches: [Stretch] = []) {
+        for next in stretches.sorted(by: { $0.start < $1.start }) where next.start <= next.end {
+            guard let last = self.all.last, next.start <= last.end else {
+                self.all.append(next)
+                continue
+            }
+            guard next.end > last.end else { continue }
+            self.all[self.all.count - 1].end = next.end
+            self.all[self.all.count - 1].closer = next.closer
+        }
+    }
+
+    /// The times that are in both; the cost follows this one's count.
+    func intersection(_ other: Stretches) -> Stretches {
+        var common = Stretches()
+        for one in self.all {
+            let first = other.firstPlace(reaching: one.start)
+            for two in other.all[first...].lazy.prefix(while: { $0.start <= one.end }) {
+                let (later, shorter) = (
+                    two.start > one.start ? two : one, two.end < one.end ? two : one
+                )
+                common.all.append(
+                    Stretch(
+                        start: later.start,
+                        end: shorter.end,
+                        opener: later.opener,
+                        closer: shorter.closer
+                    )
+                )
+            }
+        }
+        return common
+    }
+
+    /// The last stretch that is over before a time, and the first that is not.
+    func around(_ time: Int64) -> (before: Stretch?, next: Stretch?) {
+        let place = self.firstPlace(reaching: time)
+        return (self.all[..<place].last, self.all[place...].first)
+    }
+
+    private func firstPlace(reaching time: Int64) -> Int {
+        self.all.firstPlace { $0.end >= time }
+    }
+}
+
+extension Array {
+    /// Where the elements begin of which something is true, all of them at the end.
+    func firstPlace(where isTrue: (Element) -> Bool) -> Int {
+        var (low, high) = (0, self.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if isTrue(self[middle]) { high = middle } else { low = middle + 1 }
+        }
+        return low
+    }
+}
