@@ -103,6 +103,7 @@ package struct ExperimentRun: Sendable {
         )
         do {
             try await self.awaitReady(client)
+            try await load.prepare()
             let nemesis = NemesisDriver(
                 plan: self.plan,
                 client: client,

@@ -20,7 +20,7 @@ struct LoadClient: Sendable {
     let member: Int16
     let store: EtcdClient
     /// The same member, spoken to as each of the workload's users.
-    var users: [String: EtcdClient] = [:]
+    let users: [String: EtcdClient]
     let recorder: RunRecorder
     let watches: LoadWatches
 

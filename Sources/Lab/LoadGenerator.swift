@@ -1,10 +1,12 @@
 import Clusters
 import EtcdClient
 import NIOCore
+import Workloads
 
 /// All the clients of a run.
 struct LoadGenerator: Sendable {
     private let clients: [LoadClient]
+    private let users: LoadUsers
     private let rate: Double
 
     /// Clients pinned to the members of an experiment, not yet connected.
@@ -16,23 +18,36 @@ struct LoadGenerator: Sendable {
     ) {
         let members = access.cluster.members
         let pinned = experiment.pinning ?? members.map(\.name)
+        let users = LoadUsers(experiment.workload.users)
+        self.users = users
         self.rate = experiment.rate
         self.clients = (0..<experiment.clients).map { number in
             let name = pinned[number % pinned.count]
             guard let index = members.firstIndex(where: { $0.name == name }) else {
                 preconditionFailure("client \(number) is pinned to \(name), which is no member")
             }
+            func client(as user: ClusterAccess.User) -> EtcdClient {
+                access.client(of: members[index], as: user, group: group) {
+                    $0.localAddress = LoadPace.address(of: number)
+                }
+            }
             return LoadClient(
                 number: number,
                 clients: experiment.clients,
                 member: Int16(index),
-                store: access.client(of: members[index], group: group) {
-                    $0.localAddress = LoadPace.address(of: number)
-                },
+                store: client(as: .root),
+                users: Dictionary(
+                    uniqueKeysWithValues: users.all.map { ($0.name, client(as: .named($0))) }
+                ),
                 recorder: recorder,
                 watches: LoadWatches()
             )
         }
+    }
+
+    /// Adds the users that the workload needs.
+    func prepare() async throws {
+        try await self.users.add(as: self.clients[0].store)
     }
 
     /// Works from `start` to `end`, nanoseconds of the run's clock, or until the board shows a
@@ -51,7 +66,7 @@ struct LoadGenerator: Sendable {
     func shutdown() async {
         for client in self.clients {
             await client.watches.end()
-            await client.store.shutdown()
+            for store in [client.store] + client.users.values { await store.shutdown() }
         }
     }
 }

@@ -1,6 +1,48 @@
+import Basics
+import Clusters
 import EtcdAPI
 import EtcdClient
 import WorkloadMessages
+
+/// The users of a workload, with passwords that are nowhere but here and in the store.
+struct LoadUsers: Sendable {
+    struct Refused: ExitCoded {
+        let description: String
+        var exitCode: Int32 { 3 }
+    }
+
+    private static let attemptsMax = 10
+
+    let all: [EtcdCredentials]
+
+    init(_ names: [String]) {
+        self.all = names.map { EtcdCredentials(name: $0, password: ClusterSecrets.newPassword()) }
+    }
+
+    func add(as root: EtcdClient) async throws {
+        for user in self.all { try await Self.add(user, as: root) }
+    }
+
+    private static func add(_ user: EtcdCredentials, as root: EtcdClient) async throws {
+        for attempt in 1...Self.attemptsMax {
+            do throws(EtcdClientError) {
+                _ = try await root.userAdd(
+                    AuthUserAddRequest(name: user.name, password: user.password)
+                )
+                return
+            } catch {
+                // The cluster is new: only an attempt that went unanswered can have added it.
+                if error.etcdError == .userAlreadyExist { return }
+                guard attempt < Self.attemptsMax else {
+                    throw Refused(
+                        description: "the workload's user \(user.name) cannot be added: \(error)"
+                    )
+                }
+            }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+    }
+}
 
 extension EtcdClient {
     /// Sends a change of roles, once.

@@ -3,6 +3,7 @@ package import Clusters
 package import Faults
 import Foundation
 import Platform
+import Workloads
 
 /// A run with nothing left to decide: its directory is made and says what will happen.
 package struct RunPlan: Sendable {
@@ -154,7 +155,7 @@ package struct UnfitExperiment: ExitCoded {
 }
 
 extension Experiment {
-    /// Refuses what names members that the cluster does not have, and clusters not all here.
+    /// Refuses what needs members or users that the cluster does not have, and clusters not all here.
     fileprivate func check(against cluster: ResolvedCluster) throws {
         let unknown = self.unknownMembers(cluster.name, cluster.members.map(\.name))
         guard unknown.isEmpty else { throw YAMLError(unknown) }
@@ -162,6 +163,12 @@ extension Experiment {
             throw UnfitExperiment(
                 description: "\(self.clusterFile): member \(far.name) runs on \(far.host); a run"
                     + " needs every member on this machine"
+            )
+        }
+        if !self.workload.users.isEmpty, cluster.users == nil {
+            throw UnfitExperiment(
+                description: "the workload users needs a cluster with users: add \"users: auto\" to"
+                    + " \(self.clusterFile), or run with --cluster secure"
             )
         }
     }

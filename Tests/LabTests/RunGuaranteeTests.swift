@@ -7,18 +7,22 @@ import Reports
 import TestSupport
 import Testing
 
-/// Whole runs whose watches and leases are judged, on real processes that lose their leader.
+/// Whole runs whose watches, leases and users are judged, on real processes that lose their leader.
 ///
 /// On a busy machine etcd takes three seconds to find another one, and some must be left to judge.
 @Suite(.serialized) struct RunGuaranteeTests {
-    private func run(_ experiment: String, store: String) async throws -> History {
+    private func run(
+        _ experiment: String,
+        store: String,
+        cluster: String = "three"
+    ) async throws -> History {
         let temporary = try TemporaryDirectory()
         let path = temporary.path
         try FileManager.default.copyItem(
             atPath: "\(BuiltTool.repository())/clusters",
             toPath: "\(path)/clusters"
         )
-        let text = "apiVersion: tern/v1\nkind: Experiment\ncluster: three\n\(experiment)"
+        let text = "apiVersion: tern/v1\nkind: Experiment\ncluster: \(cluster)\n\(experiment)"
         try Files.writeAtomically(Array(text.utf8), to: "\(path)/try.yaml")
         let result = try await BuiltTool.tern(
             ["run", "try.yaml", "--store", store],
@@ -87,5 +91,27 @@ import Testing
         }
         let kinds = LeaseCheck.check(tampered).violations.map(\.kind)
         #expect(kinds.contains(.leaseEarly), "\(kinds)")
+    }
+
+    @Test(.timeLimit(.minutes(2)))
+    func `users are served as their rights are when the leader dies`() async throws {
+        let history = try await self.run(
+            """
+            workload: {kind: users}
+            rate: 120
+            duration: 5s
+            schedule: [{at: 1s, fault: kill @leader, for: 1s}]
+            """,
+            store: "tern",
+            cluster: "secure"
+        )
+        #expect(RightsCheck.check(history).evidence > 50)
+        // Had one user made the other's requests, some would have been answered and some denied wrongly.
+        var tampered = history
+        let (ann, bob) = (tampered.label("ann"), tampered.label("bob"))
+        for index in tampered.operations.indices where tampered.operations[index].user != 0 {
+            tampered.operations[index].user = tampered.operations[index].user == ann ? bob : ann
+        }
+        #expect(!RightsCheck.check(tampered).violations.isEmpty)
     }
 }

@@ -42,13 +42,14 @@ package struct ClusterSecrets: Sendable {
             try self.makeCertificates()
         }
         guard self.cluster.users != nil, !Files.exists(self.passwordFile) else { return }
-        var password: [UInt8] = []
-        // Letters and digits alone, which no shell and no `name:password` takes for anything else.
-        for byte in Entropy.bytes(16) {
-            password += String(0x100 + Int(byte), radix: 16).utf8.dropFirst()
-        }
         try Files.makeDirectories(self.path)
-        try Files.writeAtomically(password + "\n".utf8, to: self.passwordFile, mode: 0o600)
+        let line = Array("\(Self.newPassword())\n".utf8)
+        try Files.writeAtomically(line, to: self.passwordFile, mode: 0o600)
+    }
+
+    /// Letters and digits alone, which no shell and no `name:password` takes for anything else.
+    package static func newPassword() -> String {
+        Entropy.bytes(16).map { String(0x100 + Int($0), radix: 16).dropFirst() }.joined()
     }
 
     /// Makes the certificates that are missing.
