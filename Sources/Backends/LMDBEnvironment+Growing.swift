@@ -12,11 +12,40 @@ extension LMDBEnvironment {
         if wanted > self.room.map / 4 * 3 { _ = try self.grow(to: self.next(wanted)) }
         while true {
             let code = self.write(batch)
-            if code == 0 { return }
+            if code == 0 { return self.letGoOfGrowth() }
             try self.openAgainIfBroken(path)
             guard code == MDB_MAP_FULL else { throw self.failure(code, batch.bytes, path) }
             try self.growOrGiveUp(path)
         }
+    }
+
+    /// Takes the end of the file off the map whenever it has grown by some megabytes.
+    ///
+    /// A commit reads the last pages of the one before, and none is read again by another: they would add
+    /// up to a twentieth of a file that is being filled. Some lie in gaps of the stretch before, so each
+    /// stretch is let go of twice. Older pages stay, which readers may be using.
+    private func letGoOfGrowth() {
+        let length = self.room.used
+        let (earlier, last) = self.lengthsLetGo ?? (length, length)
+        self.lengthsLetGo = (earlier, last)
+        guard length - last >= 4 << 20 else { return }
+        self.lengthsLetGo = (last, length)
+        guard let row = self.addressOfFirstRow(), let map = self.pages.map(around: row)
+        else { return }
+        self.pages.letGo(map.lowerBound + UInt(earlier)..<map.lowerBound + UInt(length))
+    }
+
+    private func addressOfFirstRow() -> UInt? {
+        var (transaction, cursor): (OpaquePointer?, OpaquePointer?)
+        guard mdb_txn_begin(self.handle, nil, UInt32(MDB_RDONLY), &transaction) == 0 else {
+            return nil
+        }
+        defer { mdb_txn_abort(transaction) }
+        guard mdb_cursor_open(transaction, self.tree, &cursor) == 0 else { return nil }
+        defer { mdb_cursor_close(cursor) }
+        var (key, value) = (MDB_val(), MDB_val())
+        guard mdb_cursor_get(cursor, &key, &value, MDB_FIRST) == 0 else { return nil }
+        return UInt(bitPattern: key.mv_data)
     }
 
     /// What a commit failed of.

@@ -19,6 +19,9 @@ final class LMDBEnvironment: @unchecked Sendable {
     /// How often it was opened: a transaction of an earlier opening is void.
     private(set) var openings = 1
     let gate = ReadGate()
+    let pages = MappedPages()
+    /// The writer's: how long the file was the last two times that it let go of pages, the earlier first.
+    var lengthsLetGo: (Int, Int)?
     /// The snapshots that are being read.
     let views = Mutex<[SnapshotView]>([])
     /// The file opened once more, for its lock.
@@ -122,6 +125,7 @@ final class LMDBEnvironment: @unchecked Sendable {
 
     private func openAgain(_ path: String) {
         let mapBytes = self.room.map
+        self.pages.forget()
         mdb_env_close(self.handle)
         self.openings += 1
         do throws(LMDBError) {
@@ -166,9 +170,11 @@ final class LMDBEnvironment: @unchecked Sendable {
     /// belongs to the caller, and a reader that waits outside begins with the new map: so the
     /// process has no transaction on the map while it is taken away and made anew.
     func grow(to bytes: Int) throws(LMDBError) -> Bool {
-        guard let code = self.gate.exclusively({ mdb_env_set_mapsize(self.handle, bytes) }) else {
-            return false
+        let code = self.gate.exclusively {
+            self.pages.forget()
+            return mdb_env_set_mapsize(self.handle, bytes)
         }
+        guard let code else { return false }
         guard code == 0 else {
             throw LMDBError(.failed, "mapping \(bytes) bytes", String(cString: mdb_strerror(code)))
         }

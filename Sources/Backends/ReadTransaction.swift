@@ -15,6 +15,8 @@ final class ReadTransaction {
     /// Uses within uses, as when the body of a scan reads.
     private var depth = 0
     private var cursorIsTaken = false
+    /// How much walks have read since the whole map was let go of.
+    private var bytesWalked = 0
 
     /// Begins one; with `staysOpen` it keeps its view until the end.
     init(_ environment: LMDBEnvironment, staysOpen: Bool = false) throws(LMDBError) {
@@ -117,7 +119,16 @@ final class ReadTransaction {
         body(&walk)
         // Within the transaction: between two the map may be made anew elsewhere, and what lies at its
         // old addresses belongs to others.
-        walk.walked.letGoIfMany()
+        walk.walked.letGoIfMany(self.environment.pages)
+        // A pass over the file leaves the tree's branches, which lie anywhere, and its short pieces. The
+        // faults that this costs readers are few beside the work of the pass.
+        self.bytesWalked += walk.walked.bytes
+        if walk.isAtEnd, self.bytesWalked >= WalkedPages.bytesMax,
+            self.bytesWalked >= self.environment.room.used / 4,
+            walk.walked.letGoOfAll(self.environment.pages)
+        {
+            self.bytesWalked = 0
+        }
     }
 
     private func begin() {
@@ -191,35 +202,5 @@ struct RowWalk: ~Copyable {
         self.key = key.keyInBucket
         self.value = value.buffer
         self.walked.add(self.value)
-    }
-}
-
-/// The stretch of the map that walks have read.
-///
-/// Whoever starts, hashes or exports reads the whole file once. Its pages would count as this process's
-/// memory for good; let go of, they stay in the machine's cache and cost a short fault when they are
-/// read again.
-struct WalkedPages {
-    /// After how many bytes read it is worth letting go.
-    private static let bytesMax = 1 << 20
-
-    private var low = UInt.max
-    private var high: UInt = 0
-    private var bytes = 0
-
-    mutating func add(_ value: UnsafeBufferPointer<UInt8>) {
-        let address = UInt(bitPattern: value.baseAddress)
-        self.low = min(self.low, address)
-        self.high = max(self.high, address + UInt(value.count))
-        self.bytes += value.count
-    }
-
-    /// Takes what was read off the process's map, when it was much.
-    func letGoIfMany() {
-        guard self.bytes >= Self.bytesMax else { return }
-        let page = UInt(getpagesize())
-        let start = self.low / page * page
-        // Only advice: where it is not taken, the pages stay mapped.
-        madvise(UnsafeMutableRawPointer(bitPattern: start), Int(self.high - start), MADV_DONTNEED)
     }
 }

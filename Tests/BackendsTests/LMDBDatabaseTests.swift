@@ -54,6 +54,34 @@ private func smallMap(_ bytes: Int) -> LMDBOptions {
         #expect(found == 100)
     }
 
+    /// With a small map too, which is made anew on the way.
+    @Test(arguments: [LMDBOptions(), smallMap(1 << 20)])
+    func `keeps little of its file mapped when it is filled, and when it is read in pieces`(
+        options: LMDBOptions
+    ) throws {
+        var subject = try LMDBStore(options)
+        func mappedKiB() throws -> Int {
+            let maps = try Files.readText("/proc/self/smaps").split(separator: "\n")
+            let own = maps.drop { !$0.hasSuffix(subject.path) }.first { $0.hasPrefix("Rss:") }
+            return try #require(own?.split(separator: " ").lazy.compactMap { Int($0) }.first)
+        }
+        // Two fill a page; longer ones would have pages of their own, which no commit reads.
+        let value = [UInt8](repeating: 7, count: 1_900)
+        for row in 1...12_000 {
+            subject.store.put(.key, revision(row), value)
+            guard row % 60 == 0 else { continue }
+            subject.seal()
+            try subject.commit()
+        }
+        let filled = try mappedKiB()
+        #expect(filled < 5_000)
+        for first in stride(from: 1, to: 12_000, by: 600) {
+            let rows = subject.store.rows(.key, from: revision(first), limit: 601)
+            #expect(rows.count >= 600 && rows.first?.value == value)
+        }
+        #expect(try mappedKiB() < 500)
+    }
+
     @Test func `A snapshot stays as it was while batches are committed`() throws {
         var subject = try filled(500)
         let snapshot = try subject.database.snapshot()
