@@ -245,7 +245,7 @@ let package = Package(
 
         .executableTarget(
             name: "tern-bench-store",
-            dependencies: ["Basics", "EtcdAPI", "GRPCTransport", "Platform"] + nio,
+            dependencies: ["Basics", "EtcdAPI", "GRPCTransport", "Platform", "TLS"] + nio,
             path: "Benchmarks/Store",
             swiftSettings: strict
         ),

@@ -2,7 +2,6 @@ import Basics
 import EtcdAPI
 import GRPCTransport
 import NIOCore
-import NIOPosix
 import Platform
 
 /// Writes keys in order, as many in a transaction as etcd allows by default.
@@ -65,11 +64,11 @@ final class Filling: Sendable {
 /// Asks a member that is starting until it answers a linearizable read.
 struct FirstRead {
     private let endpoint: String
-    private let group: MultiThreadedEventLoopGroup
+    private let dialler: Dialler
 
-    init(_ endpoint: String, _ group: MultiThreadedEventLoopGroup) {
+    init(_ endpoint: String, _ dialler: Dialler) {
         self.endpoint = endpoint
-        self.group = group
+        self.dialler = dialler
     }
 
     /// The time of the first answer, on the machine's monotonic clock, in nanoseconds.
@@ -85,11 +84,7 @@ struct FirstRead {
 
     private func attempt(_ host: String, _ port: Int) async -> Int64? {
         do {
-            let connection = try await GRPCConnection.connect(
-                host: host,
-                port: port,
-                group: self.group
-            )
+            let connection = try await self.dialler.connect((host, port))
             defer { Task { await connection.close() } }
             for _ in 0..<200 {
                 let answer = try? await connection.unary(

@@ -1,5 +1,4 @@
 import Foundation
-import NIOPosix
 
 // The load behind scripts/bench-store, which starts the clusters and prints the table.
 //
@@ -8,7 +7,7 @@ import NIOPosix
 //     tern-bench-store await ENDPOINT                                  until a linearizable read succeeds
 //
 // ENDPOINTS is a list of host:port; PIDS a list of the servers' processes, whose processor time is
-// added up. What is measured is printed as JSON.
+// added up. What is measured is printed as JSON. `--tls CA,CERTIFICATE,KEY` may stand before each.
 
 /// The size of a value, as in the tables of etcd's own documentation.
 let valueBytes = 256
@@ -26,17 +25,19 @@ func fail(_ message: String, status: Int32) -> Never {
     exit(status)
 }
 
-let arguments = Array(CommandLine.arguments.dropFirst())
-let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+let words = Array(CommandLine.arguments.dropFirst())
+let isSecure = words.count > 1 && words[0] == "--tls"
+let arguments = Array(words.dropFirst(isSecure ? 2 : 0))
 
 do {
+    let dialler = try Dialler(tls: isSecure ? list(words[1]) : [])
     switch (arguments.first, arguments.count) {
     case ("load", 7):
         guard let kind = LoadKind(rawValue: arguments[1]),
             let clients = Int(arguments[3]), let seconds = Double(arguments[4]),
             let keys = Int(arguments[5])
         else { fail("load takes a kind, endpoints, clients, seconds, keys and pids", status: 64) }
-        let connections = try await Connections.open(list(arguments[2]), clients: clients, group)
+        let connections = try await Connections.open(list(arguments[2]), clients: clients, dialler)
         let load = ClosedLoop(kind, connections, clients: clients, keys: keys)
         let measured = try await load.run(
             seconds: seconds,
@@ -46,10 +47,10 @@ do {
     case ("fill", 4):
         guard let first = Int(arguments[2]), let count = Int(arguments[3])
         else { fail("fill takes endpoints, the first key's number and how many keys", status: 64) }
-        let connections = try await Connections.open(list(arguments[1]), clients: 30, group)
+        let connections = try await Connections.open(list(arguments[1]), clients: 30, dialler)
         try await Filling(connections, first: first, count: count).run()
     case ("await", 2):
-        print(try await FirstRead(arguments[1], group).succeeded())
+        print(try await FirstRead(arguments[1], dialler).succeeded())
     default:
         fail("the first lines of Benchmarks/Store/main.swift say what it takes", status: 64)
     }
