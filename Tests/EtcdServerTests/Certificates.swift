@@ -46,10 +46,13 @@ enum Certificates {
         return directory
     }
 
+    /// Where they are, for who changes none.
+    static var directory: String { get async throws { try await Self.made.value.path } }
+
     /// A stage that has copies of them all.
     static func stage() async throws -> Stage {
         let stage = try Stage()
-        try await stage.shell("cp \(try await Self.made.value.path)/*.[ck][re][tyl] .")
+        try await stage.shell("cp \(try await Self.directory)/*.[ck][re][tyl] .")
         return stage
     }
 

@@ -149,7 +149,7 @@ import Testing
         #expect(heard == watched.map(\.values))
     }
 
-    @Test(arguments: ClusterShape.allCases, ["", "--physical"])
+    @Test(arguments: ClusterShape.plain, ["", "--physical"])
     func `what is compacted is neither read nor compacted again`(
         shape: ClusterShape,
         how: String
@@ -166,7 +166,7 @@ import Testing
         #expect(try await member.refusal("compact \(revisions[0]) \(how)").contains(gone))
     }
 
-    @Test(arguments: ClusterShape.allCases)
+    @Test(arguments: ClusterShape.plain)
     func `every member is defragmented while it serves`(shape: ClusterShape) async throws {
         let member = try await shape.emptied()
         let revisions = try await Self.put("k=1 k=2 k=3", at: member)

@@ -10,6 +10,7 @@ import Testing
     }
 
     private static let lenient = "--strict-reconfig-check=false"
+    private static let securities = [ClusterSecurity()] + ClusterSecurity.etcds
 
     /// Asks the first member for a change, and looks at the answer; a removal is of the last member.
     ///
@@ -44,14 +45,15 @@ import Testing
     }
 
     /// All changes at once, each in a cluster of its own, so that the five seconds pass once.
-    @Test func `the strict check refuses until the members have been connected for a while`()
-        async throws
-    {
+    @Test(arguments: Self.securities)
+    func `the strict check refuses until the members have been connected for a while`(
+        security: ClusterSecurity
+    ) async throws {
         try await withThrowingDiscardingTaskGroup { group in
             for change in Change.allCases {
                 group.addTask {
                     let began = ContinuousClock.now
-                    let fixture = try await ternd(3)
+                    let fixture = try await ternd(3, security: security)
                     var refusal: EtcdError?
                     _ = try await eventually {
                         try await Task.sleep(for: .milliseconds(100))
@@ -66,17 +68,36 @@ import Testing
         }
     }
 
-    @Test(arguments: Change.allCases)
-    func `without the strict check a change is made at once`(change: Change) async throws {
-        #expect(try await Self.make(change, in: ternd(3, flags: [Self.lenient])) == nil)
+    @Test(arguments: Change.allCases, Self.securities)
+    func `without the strict check a change is made at once`(
+        change: Change,
+        security: ClusterSecurity
+    ) async throws {
+        let fixture = try await ternd(3, flags: [Self.lenient], security: security)
+        #expect(try await Self.make(change, in: fixture) == nil)
     }
 
-    @Test(arguments: [Change.addVoter, .addLearner], [[], [Self.lenient]])
-    func `a cluster of one may always grow`(change: Change, flags: [String]) async throws {
-        #expect(try await Self.make(change, in: ternd(flags: flags)) == nil)
+    @Test(arguments: [Change.addVoter, .addLearner], Self.securities)
+    func `a cluster of one may always grow`(change: Change, security: ClusterSecurity) async throws
+    {
+        for flags in [[], [Self.lenient]] {
+            #expect(try await Self.make(change, in: ternd(flags: flags, security: security)) == nil)
+        }
     }
 
-    @Test func `the only member is not removed`() async throws {
-        #expect(try await Self.make(.remove, in: ternd()) == .memberNotEnoughStarted)
+    @Test(arguments: Self.securities)
+    func `the only member is not removed`(security: ClusterSecurity) async throws {
+        #expect(
+            try await Self.make(.remove, in: ternd(security: security)) == .memberNotEnoughStarted
+        )
+    }
+
+    @Test(arguments: Self.securities)
+    func `another member leads when the leader is stopped`(security: ClusterSecurity) async throws {
+        let fixture = try await ternd(3, security: security)
+        let first = try await EtcdMember.leader(of: fixture.members)
+        _ = first.terminate()
+        let second = try await EtcdMember.leader(of: fixture.members.filter { $0 !== first })
+        #expect(try await second.lines("put k v") == ["OK"])
     }
 }

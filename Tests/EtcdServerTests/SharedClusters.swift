@@ -2,10 +2,16 @@ import TestSupport
 import Testing
 
 /// The clusters that etcd's own black-box tests ask the same of.
-enum ClusterShape: CaseIterable {
+enum ClusterShape: CaseIterable, Hashable {
     case one, three
     /// Three members in the middle of a migration.
     case withOneEtcd, withTwoEtcds
+    /// Three members where peers speak TLS, else one.
+    case secured(ClusterSecurity)
+
+    static let plain: [Self] = [.one, .three, .withOneEtcd, .withTwoEtcds]
+    static let allCases =
+        Self.plain + ([ClusterSecurity.combined] + ClusterSecurity.etcds).map(Self.secured)
 
     fileprivate func start() async throws -> EtcdFixture {
         let (ours, theirs) = (try BuiltTool.path("ternd"), try ToolLookup.etcd())
@@ -15,8 +21,11 @@ enum ClusterShape: CaseIterable {
             case .three: [ours, ours, ours]
             case .withOneEtcd: [ours, ours, theirs]
             case .withTwoEtcds: [ours, theirs, theirs]
+            case .secured(let security): security.peers == .plain ? [ours] : [ours, ours, ours]
             }
-        return try await EtcdFixture.start(programs: programs, timeout: .seconds(120))
+        var security = ClusterSecurity()
+        if case .secured(let chosen) = self { security = chosen }
+        return try await security.start(programs, flags: Login.flags)
     }
 
     /// The suite's cluster of this shape; the first member is a `ternd`.
@@ -25,7 +34,7 @@ enum ClusterShape: CaseIterable {
     /// Empties the cluster, and returns a `ternd` of it: one that follows, where there is one.
     func emptied() async throws -> EtcdMember {
         var member = try #require(self.members.first)
-        if self == .three || self == .withOneEtcd, try await member.leads() {
+        if self.members.count > 1, self != .withTwoEtcds, try await member.leads() {
             member = self.members[1]
         }
         try await member.etcdctl.run(["del", "", "--prefix"])

@@ -2,16 +2,17 @@ import EtcdAPI
 import EtcdClient
 import Glibc
 import NIOPosix
+import TLS
 import TestSupport
 import Testing
 
-func ternd(_ count: Int = 1, flags: [String] = []) async throws -> EtcdFixture {
-    try await EtcdFixture.start(
-        members: count,
-        program: try BuiltTool.path("ternd"),
-        flags: flags,
-        timeout: .seconds(120)
-    )
+func ternd(
+    _ count: Int = 1,
+    flags: [String] = [],
+    security: ClusterSecurity = ClusterSecurity()
+) async throws -> EtcdFixture {
+    let programs = [String](repeating: try BuiltTool.path("ternd"), count: count)
+    return try await security.start(programs, flags: flags)
 }
 
 /// A `ternd` with exactly these flags and a directory of its own, killed at the end.
@@ -60,7 +61,7 @@ func askHTTP(
 }
 
 extension EtcdMember {
-    var etcdctl: Etcdctl { Etcdctl(endpoint: self.clientURL) }
+    var etcdctl: Etcdctl { Etcdctl(endpoint: self.clientURL, flags: self.tls.client?.flags ?? []) }
 
     /// Reads a key through this member once it answers; empty when the key is not there.
     func read(_ key: String) async throws -> String {
@@ -87,6 +88,8 @@ extension EtcdMember {
     ) async throws -> Answer {
         var options = EtcdClientOptions(mode: .lab, timeout: .seconds(60))
         options.token = token
+        options.connectTimeout = .seconds(60)
+        options.tls = try self.tls.client.map { try TLSContext($0.settings) }
         let client = EtcdClient(
             endpoints: [try Endpoint(parsing: self.clientURL)],
             group: MultiThreadedEventLoopGroup.singleton,

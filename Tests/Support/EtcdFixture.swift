@@ -40,13 +40,14 @@ package final class EtcdFixture: Sendable {
     package static func start(
         programs: [String],
         flags: [String] = [],
+        tls: FixtureTLS = FixtureTLS(),
         timeout: Duration = .seconds(60)
     ) async throws -> EtcdFixture {
         // A free port may be taken by someone else before etcd binds it, so a member that exits at
         // once is given new ports, a few times.
         var failure: any Error = FixtureError("no attempt was made to start etcd")
         for _ in 0..<4 {
-            let fixture = try EtcdFixture(programs: programs, flags: flags)
+            let fixture = try EtcdFixture(programs: programs, flags: flags, tls: tls)
             do {
                 try await fixture.launch(timeout: timeout)
                 return fixture
@@ -61,14 +62,14 @@ package final class EtcdFixture: Sendable {
         throw failure
     }
 
-    private init(programs: [String], flags: [String]) throws {
+    private init(programs: [String], flags: [String], tls: FixtureTLS) throws {
         let count = programs.count
         precondition((1...7).contains(count), "a fixture of \(count) members makes no sense")
         let directory = try TemporaryDirectory()
-        let ports = try FreePorts.pick(2 * count)
+        let ports = try FreePorts.pick((tls.client == nil ? 2 : 3) * count)
         let names = (1...count).map { "m\($0)" }
-        let cluster = zip(names, ports.suffix(count))
-            .map { "\($0)=http://127.0.0.1:\($1)" }
+        let cluster = zip(names, ports[count...])
+            .map { "\($0)=\(tls.peerURL($1))" }
             .joined(separator: ",")
         let token = "tern-fixture-\(ports[0])"
         self.directory = directory
@@ -80,6 +81,8 @@ package final class EtcdFixture: Sendable {
                 directory: directory.path,
                 clientPort: ports[index],
                 peerPort: ports[count + index],
+                probePort: ports[tls.client == nil ? index : 2 * count + index],
+                tls: tls,
                 cluster: cluster,
                 token: token,
                 flags: flags

@@ -12,6 +12,10 @@ package final class EtcdMember: Sendable {
     package let dataDirectory: String
     package let logPath: String
 
+    package let tls: FixtureTLS
+
+    /// Where health is told in plain text.
+    private let probePort: Int
     private let arguments: [String]
     private let running = Mutex<Int32?>(nil)
 
@@ -21,6 +25,8 @@ package final class EtcdMember: Sendable {
         directory: String,
         clientPort: Int,
         peerPort: Int,
+        probePort: Int,
+        tls: FixtureTLS,
         cluster: String,
         token: String,
         flags: [String]
@@ -30,8 +36,11 @@ package final class EtcdMember: Sendable {
         self.peerPort = peerPort
         self.dataDirectory = "\(directory)/\(name)"
         self.logPath = "\(directory)/\(name).log"
-        let client = "http://127.0.0.1:\(clientPort)"
-        let peer = "http://127.0.0.1:\(peerPort)"
+        self.probePort = probePort
+        self.tls = tls
+        let (client, peer) = (tls.clientURL(clientPort), tls.peerURL(peerPort))
+        let probes =
+            probePort == clientPort ? [] : ["--listen-metrics-urls=http://127.0.0.1:\(probePort)"]
         self.arguments =
             [
                 binary,
@@ -45,10 +54,10 @@ package final class EtcdMember: Sendable {
                 "--initial-cluster-token=\(token)",
                 "--initial-cluster-state=new",
                 "--logger=zap",
-            ] + flags
+            ] + probes + flags
     }
 
-    package var clientURL: String { "http://127.0.0.1:\(self.clientPort)" }
+    package var clientURL: String { self.tls.clientURL(self.clientPort) }
 
     /// The process id while the member runs (paused counts as running).
     package var pid: Int32? { self.running.withLock { $0 } }
@@ -117,7 +126,7 @@ package final class EtcdMember: Sendable {
     /// Waits until the member answers its health check, which needs a leader.
     package func untilHealthy(deadline: ContinuousClock.Instant) async throws {
         while ContinuousClock.now < deadline {
-            if await HealthProbe.isHealthy(port: self.clientPort) { return }
+            if await HealthProbe.isHealthy(port: self.probePort) { return }
             if self.hasExited() {
                 throw FixtureError(
                     "etcd \(self.name) exited while starting; its last words: \(self.lastWords())",

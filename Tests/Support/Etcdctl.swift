@@ -3,10 +3,12 @@ import Foundation
 /// etcd's own client tool, version 3.4.
 package struct Etcdctl: Sendable {
     private let endpoint: String?
+    private let flags: [String]
 
     /// Talks to one member, or to none where a command works on files.
-    package init(endpoint: String? = nil) {
+    package init(endpoint: String? = nil, flags: [String] = []) {
         self.endpoint = endpoint
+        self.flags = flags
     }
 
     /// Runs a command; `input` is a file that it reads.
@@ -17,7 +19,7 @@ package struct Etcdctl: Sendable {
         let result = try await BuiltTool.run(
             "/bin/sh",
             ["-c", #"input=$1; shift; exec "$@" <"$input""#, "sh", input ?? "/dev/null", tool]
-                + endpoints + arguments,
+                + endpoints + self.flags + arguments,
             environment: ["ETCDCTL_API": "3", "PATH": "/usr/bin:/bin"]
         )
         guard result.status == 0 else {

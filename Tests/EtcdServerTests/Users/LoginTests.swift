@@ -120,7 +120,7 @@ import Testing
         #expect(user.put() == "revision of auth store is old")
     }
 
-    @Test func `a signed token ends`() async throws {
+    @Test func `a signed token ends, and the next login gives a good one`() async throws {
         let directory = try TemporaryDirectory()
         let key = "\(directory.path)/key"
         try Files.writeAtomically("secret".utf8, to: key)
@@ -130,5 +130,6 @@ import Testing
         try await Login.secure(fixture.members[0])
         let user = try Login(fixture.members[0], as: "u")
         #expect(try await eventually { user.put() == "invalid auth token" })
+        #expect(try await eventually { try Login(fixture.members[0], as: "u").put() == "ok" })
     }
 }
