@@ -156,7 +156,8 @@ let package = Package(
         edge("EtcdClient", ["Basics", "EtcdAPI", "GRPCTransport", "TLS"] + nio),
         edge(
             "Clusters",
-            ["Basics", "EtcdAPI", "EtcdClient", "Faults", "Platform", "TLS", yams] + nio
+            ["Basics", "EtcdAPI", "EtcdClient", "Faults", "GRPCTransport", "Platform", "TLS", yams]
+                + nio
         ),
         edge("Chaos", ["Basics", "Clusters", "Faults", "Platform", "TLS"] + nio),
         edge(

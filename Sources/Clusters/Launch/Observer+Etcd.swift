@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdClient
+import GRPCTransport
 import NIOPosix
 
 extension Observer {
@@ -55,9 +56,9 @@ extension EtcdClient {
             observation.version = status.version
             return observation
         } catch {
-            // A question that surely never left found nobody listening; one that did found a silent
-            // member, or one that was just ending.
-            return .unreachable(member, error.message, isRefused: error.outcome == .definite)
+            // What the member says itself, and its silence, are signs of a process.
+            let isRefused = error.origin != .server && error.code != .deadlineExceeded
+            return .unreachable(member, error.message, isRefused: isRefused)
         }
     }
 }
