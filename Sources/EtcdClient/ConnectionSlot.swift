@@ -37,6 +37,12 @@ final class ConnectionSlot: Sendable {
         self.options = options
     }
 
+    deinit {
+        // The event loop would keep the connection of a client that was dropped for ever.
+        guard case .open(let connection) = self.state.withLock({ $0 }) else { return }
+        Task { await connection.close() }
+    }
+
     /// A connection that takes calls, opened if there is none.
     func connection(deadline: NIODeadline) async throws(GRPCError) -> GRPCConnection {
         // The common case must not pay for a continuation.

@@ -198,6 +198,11 @@ public final class EtcdClient: Sendable {
             && !self.isShutDown.load(ordering: .acquiring)
     }
 
+    /// Sends the next calls elsewhere, if they would go to this endpoint.
+    func leave(_ endpoint: Endpoint) {
+        if let index = self.endpoints.firstIndex(of: endpoint) { self.leave(index) }
+    }
+
     /// Sends the next calls elsewhere after an endpoint failed.
     ///
     /// Other calls may have moved on already, which the exchange leaves alone.
@@ -205,6 +210,10 @@ public final class EtcdClient: Sendable {
         guard !error.wantsLogin,
             error.isTransient || error.code == .unavailable || error.code == .deadlineExceeded
         else { return }
+        self.leave(index)
+    }
+
+    private func leave(_ index: Int) {
         _ = self.preferred.compareExchange(
             expected: index,
             desired: (index + 1) % self.slots.count,

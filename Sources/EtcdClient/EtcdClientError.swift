@@ -28,6 +28,14 @@ public struct EtcdClientError: Error, Sendable, CustomStringConvertible {
         return EtcdError(code: self.code.rawValue, message: self.message)
     }
 
+    /// Whether a write may have been done although it failed, or may still be done.
+    ///
+    /// Made again it could then count twice; a condition in a transaction prevents that.
+    public var mayHaveHappened: Bool { self.outcome == .unknown }
+
+    /// Whether the revision that a read or a watch needs was compacted away.
+    public var isCompacted: Bool { self.etcdError == .compacted }
+
     /// One sentence: what, where, how it ended and what that means.
     public var description: String {
         let outcome =

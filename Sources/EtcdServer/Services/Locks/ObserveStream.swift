@@ -1,6 +1,7 @@
 import Access
 import Basics
 import EtcdAPI
+import EtcdClient
 import GRPCTransport
 import NIOCore
 import ReplicaCore

@@ -1,0 +1,125 @@
+import EtcdAPI
+
+/// Something that must be so for a transaction to take its first branch.
+public struct EtcdCondition: Sendable {
+    let compare: Compare
+
+    private init(
+        _ key: [UInt8],
+        _ target: Compare.CompareTarget,
+        _ result: Compare.CompareResult,
+        _ operand: Compare.TargetUnion
+    ) {
+        self.compare = Compare(result: result, target: target, key: key, targetUnion: operand)
+    }
+
+    /// The key is there.
+    public static func exists(_ key: some EtcdBytes) -> EtcdCondition {
+        Self(key.etcdBytes, .create, .greater, .createRevision(0))
+    }
+
+    /// The key is not there.
+    public static func absent(_ key: some EtcdBytes) -> EtcdCondition {
+        Self(key.etcdBytes, .create, .equal, .createRevision(0))
+    }
+
+    /// The key is there, with this value.
+    public static func value(of key: some EtcdBytes, is value: some EtcdBytes) -> EtcdCondition {
+        Self(key.etcdBytes, .value, .equal, .value(value.etcdBytes))
+    }
+
+    /// Nobody has written or deleted the key since it was read.
+    public static func unchanged(_ entry: EtcdEntry) -> EtcdCondition {
+        Self(entry.keyBytes, .mod, .equal, .modRevision(entry.revision))
+    }
+
+    /// The lock is still held, or the election still led, when the transaction is carried out.
+    public static func holds(_ hold: EtcdHold) -> EtcdCondition {
+        Self(hold.key, .create, .equal, .createRevision(hold.fencingRevision))
+    }
+}
+
+/// Something that a branch of a transaction does; it may write a key once.
+public struct EtcdStep: Sendable {
+    let request: RequestOp.Request
+
+    /// Reads a key, as the steps before have left it.
+    public static func get(_ key: some EtcdBytes) -> EtcdStep {
+        Self(request: .requestRange(RangeRequest(key: key.etcdBytes)))
+    }
+
+    /// Reads all keys that begin with a prefix.
+    public static func get(prefix: some EtcdBytes) -> EtcdStep {
+        let keys = Prefixed(prefix)
+        return Self(request: .requestRange(RangeRequest(key: keys.key, rangeEnd: keys.end)))
+    }
+
+    /// Writes a key.
+    public static func put(
+        _ key: some EtcdBytes,
+        _ value: some EtcdBytes,
+        lease: EtcdLease? = nil
+    ) -> EtcdStep {
+        Self(
+            request: .requestPut(
+                PutRequest(key: key.etcdBytes, value: value.etcdBytes, lease: lease?.id ?? 0)
+            )
+        )
+    }
+
+    /// Deletes a key.
+    public static func delete(_ key: some EtcdBytes) -> EtcdStep {
+        Self(request: .requestDeleteRange(DeleteRangeRequest(key: key.etcdBytes)))
+    }
+
+    /// Deletes all keys that begin with a prefix.
+    public static func delete(prefix: some EtcdBytes) -> EtcdStep {
+        let keys = Prefixed(prefix)
+        return Self(
+            request: .requestDeleteRange(DeleteRangeRequest(key: keys.key, rangeEnd: keys.end))
+        )
+    }
+}
+
+/// What a transaction did.
+public struct EtcdTransactionResult: Hashable, Sendable {
+    /// Whether every condition held, and the first branch was taken.
+    public let succeeded: Bool
+    /// The revision that it made, or the one it saw if it wrote nothing.
+    public let revision: Int64
+    /// What the steps of its branch read, in their order; keys that are not there are left out.
+    public let entries: [EtcdEntry]
+}
+
+extension EtcdClient {
+    /// Does some steps if all conditions hold and others if not, all at one revision.
+    ///
+    /// - Parameters:
+    ///   - conditions: What must be so.
+    ///   - steps: What is done then.
+    ///   - others: What is done otherwise.
+    /// - Returns: Which branch was taken, and what it read.
+    /// - Throws: `EtcdClientError`, which says whether the transaction `mayHaveHappened`.
+    public func transaction(
+        if conditions: [EtcdCondition] = [],
+        then steps: [EtcdStep],
+        else others: [EtcdStep] = []
+    ) async throws(EtcdClientError) -> EtcdTransactionResult {
+        let response = try await self.txn(
+            TxnRequest(
+                compare: conditions.map(\.compare),
+                success: steps.map { RequestOp(request: $0.request) },
+                failure: others.map { RequestOp(request: $0.request) }
+            )
+        )
+        var entries: [EtcdEntry] = []
+        for case .responseRange(let range)? in response.responses.map(\.response) {
+            entries += range.kvs.map(EtcdEntry.init)
+        }
+        return EtcdTransactionResult(
+            succeeded: response.succeeded,
+            revision: response.header?.revision ?? 0,
+            entries: entries
+        )
+    }
+}
