@@ -71,6 +71,12 @@ extension History {
         !self.accessChanges.isEmpty || self.operations.contains { $0.user != 0 }
     }
 
+    /// Whether the store has told a user that it may not: as much of an answer as any other.
+    public func isDenied(_ operation: Operation) -> Bool {
+        operation.user != 0 && operation.outcome == .fail
+            && self.labels[Int(operation.error)].hasSuffix("permission denied")
+    }
+
     /// The change that an operation is; nil for other operations.
     public func accessChange(of operation: Operation) -> AccessChange? {
         operation.kind == .access ? self.accessChanges[Int(operation.argument)] : nil

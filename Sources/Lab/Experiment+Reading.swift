@@ -51,7 +51,7 @@ extension Experiment {
         let option = duration == nil ? "duration:" : "--duration"
         let setting = "\(option) \(SpanText.print(experiment.duration))"
         experiment.readDisturbance(value, length: setting, &problems)
-        experiment.readExpectations(value["expectations"])
+        experiment.readExpectations(value["expectations"], &problems)
         return (experiment, problems)
     }
 
@@ -180,8 +180,13 @@ extension Experiment {
         }
     }
 
-    private mutating func readExpectations(_ value: YAMLValue?) {
+    private mutating func readExpectations(_ value: YAMLValue?, _ problems: inout [YAMLProblem]) {
         self.expectations.users = value?["users"]?.boolean ?? (self.workload.kind == .users)
+        if let users = value?["users"], self.expectations.users, self.workload.kind != .users {
+            problems.append(
+                users.problem("only the workload users has users whose rights can be judged")
+            )
+        }
         guard let value else { return }
         self.expectations.linearizable = value["linearizable"]?.boolean ?? true
         self.expectations.watch = value["watch"]?.boolean ?? false

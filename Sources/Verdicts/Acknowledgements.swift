@@ -1,3 +1,4 @@
+import Checkers
 import Histories
 
 /// A stretch of time without an answer, although there was load.
@@ -38,7 +39,9 @@ package struct Acknowledgements: Sendable {
         where operation.call < end && history.operationClass(operation) == wanted {
             first = min(first, operation.call)
             last = max(last, operation.call)
-            if operation.outcome == .ok { self.moments.append(operation.ret) }
+            if operation.outcome == .ok || history.isDenied(operation) {
+                self.moments.append(operation.ret)
+            }
         }
         self.moments.sort()
         guard first <= last else { return }

@@ -7,7 +7,7 @@ extension Expectations {
         verdict: Verdict,
         watch: Verdict,
         lease: Verdict,
-        users: Verdict?,
+        users: GuaranteeReport?,
         lost: LostWrites?,
         course: RunCourse
     ) -> [ExpectationResult] {
@@ -15,7 +15,13 @@ extension Expectations {
         if self.linearizable { results.append(Self.promise("linearizable", verdict)) }
         if self.watch { results.append(Self.promise("watch", watch)) }
         if self.lease { results.append(Self.promise("lease", lease)) }
-        if self.users, let users { results.append(Self.promise("users", users)) }
+        if self.users, let users {
+            var result = Self.promise("users", users.verdict)
+            if result.status == .holds {
+                result.observed += ", in \(Figures.quantity(users.judged, "request"))"
+            }
+            results.append(result)
+        }
         if let limit = self.lostAcks { results.append(Self.losses(lost, limit, course.history)) }
         var timed: [ExpectationResult] = []
         if let limit = self.newLeaderWithin { timed.append(Self.newLeader(limit, course)) }

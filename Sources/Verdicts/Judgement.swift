@@ -71,7 +71,7 @@ package struct Judgement: Sendable {
                 verdict: sweep,
                 watch: guarantees.watch?.verdict ?? .valid,
                 lease: guarantees.lease?.verdict ?? .valid,
-                users: guarantees.users?.verdict,
+                users: guarantees.users,
                 lost: expectations.lostAcks == nil ? nil : LostWrites(history),
                 course: course
             ),

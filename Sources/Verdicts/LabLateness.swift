@@ -1,3 +1,4 @@
+import Checkers
 package import Faults
 import Histories
 

@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 
 /// When a majority of the members ran and heard each other: only then can a store be held to answers.

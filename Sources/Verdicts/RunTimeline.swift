@@ -1,3 +1,4 @@
+import Checkers
 package import Histories
 
 /// A stretch of time in which one member led, or nobody did.

@@ -52,32 +52,38 @@ private struct Story {
         ])
     }
 
-    /// What the checker makes of a request that comes next.
-    func judge(
+    mutating func ask(
         _ request: (inout Story) -> Transaction,
         isAnswered: Bool,
         isSerializable: Bool = false
-    ) -> Violation? {
-        var story = self
-        let transaction = request(&story)
-        let id = story.history.invoke(
+    ) {
+        let transaction = request(&self)
+        self.now += 10
+        let id = self.history.invoke(
             process: 1,
             member: 0,
             label: 0,
             transaction: transaction,
             isSerializable: isSerializable,
             user: "ann",
-            at: self.now + 10
+            at: self.now
         )
-        let error = story.history.label(isAnswered ? "" : "etcdserver: permission denied")
-        story.history.complete(
-            id,
-            outcome: isAnswered ? .ok : .fail,
-            error: error,
-            at: self.now + 11
-        )
+        let error = self.history.label(isAnswered ? "" : "etcdserver: permission denied")
+        self.history.complete(id, outcome: isAnswered ? .ok : .fail, error: error, at: self.now + 1)
+    }
+
+    /// What the checker would make of a request that came next.
+    func judge(
+        _ request: (inout Story) -> Transaction,
+        isAnswered: Bool,
+        isSerializable: Bool = false
+    ) -> Violation? {
+        var story = self
+        story.ask(request, isAnswered: isAnswered, isSerializable: isSerializable)
         return RightsCheck.check(story.history, judgesSerializable: false).violations.first
     }
+
+    var doubt: String { RightsCheck.check(self.history).undecided.first?.sentence ?? "" }
 
     enum Right { case stands, lacks, isInDoubt }
 
@@ -168,10 +174,36 @@ private struct Story {
         #expect(story.right() == .stands && story.right { $0.write("b") } == .lacks)
     }
 
-    @Test func `a history in which no user was served shows nothing`() {
+    @Test func `an old read needs a right that there has been`() {
+        var story = Story()
+        story.give(keys: ("x", "y"))
+        let violation = story.judge({ $0.read("b") }, isAnswered: true, isSerializable: true)
+        #expect(violation?.sentence.hasSuffix("though its user had never had the right.") == true)
+    }
+
+    @Test func `a history shows nothing until a right that stands and one that lacks were tried`() {
         var story = Story()
         story.give()
-        #expect(RightsCheck.check(story.history).undecided.count == 1)
+        story.ask({ $0.read("z") }, isAnswered: false)
+        #expect(
+            story.doubt == "No request was answered or denied while its user surely had its rights."
+        )
+        story.ask({ $0.read("b") }, isAnswered: true)
+        #expect(RightsCheck.check(story.history).verdict == .valid)
+    }
+
+    @Test(arguments: [("root", "where root is"), ("old", "The role old is older")])
+    func `rights that the history does not tell of convict nobody`(role: String, doubt: String) {
+        var story = Story()
+        story.change(.grantRole, role)
+        #expect(story.right() == .isInDoubt && story.doubt.contains(doubt))
+    }
+
+    @Test func `thousands of overlapping permissions are given up`() {
+        var story = Story()
+        story.give()
+        for number in 1_000..<2_000 { story.change(.grantPermission, keys: ("k\(number)", "z")) }
+        #expect(story.doubt.hasPrefix("Too many permissions overlap"))
     }
 
     /// Changes overlap, and take effect at any moment that their outcome allows.

@@ -123,6 +123,10 @@ import Workloads
             "4:41: the first end of a range must not be the longer one"
         ),
         (
+            "expectations: {users: true}\n",
+            "4:23: only the workload users has users whose rights can be judged"
+        ),
+        (
             "workload: {weights: {wirte: 3}}\n",
             "4:11: the register workload has no action \"wirte\": choose from read, write, cas, "
                 + "cas-revision, list, delete, txn"

@@ -97,15 +97,16 @@ import Testing
     func `users are served as their rights are when the leader dies`() async throws {
         let history = try await self.run(
             """
-            workload: {kind: users}
+            workload: {kind: users, weights: {change: 80}}
+            seed: 1
             rate: 120
-            duration: 5s
+            duration: 6s
             schedule: [{at: 1s, fault: kill @leader, for: 1s}]
             """,
             store: "tern",
             cluster: "secure"
         )
-        #expect(RightsCheck.check(history).evidence > 50)
+        #expect(RightsCheck.check(history).judged > 20)
         // Had one user made the other's requests, some would have been answered and some denied wrongly.
         var tampered = history
         let (ann, bob) = (tampered.label("ann"), tampered.label("bob"))

@@ -125,7 +125,7 @@ import Workloads
     @Test(arguments: [true, false])
     func `users are judged, whether tokens or certificates name them`(usesTokens: Bool) throws {
         let report = try #require(try self.judged(.users, usesTokens: usesTokens)["users"])
-        #expect(report.judged > 400 && report.evidence > report.judged / 2, "\(report)")
+        #expect(report.evidence > 400 && report.judged > report.evidence / 2, "\(report)")
     }
 
     /// Large values in small segments: nearly every batch of the log begins a segment, before a room

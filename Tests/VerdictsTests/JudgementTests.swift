@@ -222,6 +222,26 @@ private struct Sketch {
         #expect(sketch.verdict().status == .holds)
     }
 
+    @Test func `a user that is denied has been answered, and suffers no outage`() {
+        var history = History()
+        let key = history.symbols.intern("k")
+        let put = Transaction(success: [.put(key: key, value: key, lease: 0, wantsPrevious: false)])
+        for (time, error) in [(10, "etcdserver: permission denied"), (20, "etcdserver: no leader")]
+        {
+            let time = Int64(time)
+            let id = history.invoke(
+                process: 0,
+                member: -1,
+                label: 0,
+                transaction: put,
+                user: "ann",
+                at: time
+            )
+            history.complete(id, outcome: .fail, error: history.label(error), at: time + 1)
+        }
+        #expect(Judgement(of: history, held: .unspoken).course.writes.moments == [11])
+    }
+
     @Test func `a history says what its run is held to`() throws {
         var expectations = Expectations()
         expectations.lease = true

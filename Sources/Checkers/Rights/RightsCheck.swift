@@ -7,36 +7,51 @@ public import Histories
 /// - *no refusal of a right*: a request that was told "permission denied" lacked one at some moment.
 ///
 /// A change of roles counts for the store wherever it is in doubt: from its call, and one of unknown
-/// outcome for as long as its role may exist. Users begin without roles, and none is given `root`.
+/// outcome for as long as its role may exist. Users begin without roles.
 public enum RightsCheck {
     /// - Parameters:
     ///   - history: What was recorded.
-    ///   - judgesSerializable: Whether reads that a member answers alone are held to the present too.
-    /// - Returns: `judged` counts the requests that were answered or refused, `evidence` those of them for
-    ///   which the opposite would have been a violation.
+    ///   - judgesSerializable: Whether reads that a member answers alone are held to the present too;
+    ///     otherwise only to a right that their user has had at some time.
+    /// - Returns: `judged` counts the requests for which the opposite answer would have been a violation,
+    ///   `evidence` all that were answered or denied.
     public static func check(_ history: History, judgesSerializable: Bool = true) -> GuaranteeReport
     {
-        let course = RightsCourse(of: history)
-        let refusals = history.labels.map { $0.contains("permission denied") }
         var report = GuaranteeReport()
-        for (id, operation) in history.operations.enumerated() where operation.user != 0 {
-            let isRefused = operation.outcome == .fail && refusals[Int(operation.error)]
-            guard operation.outcome == .ok || isRefused,
-                judgesSerializable || !operation.isSerializable,
-                let trial = Trial(id, of: history, course)
-            else { continue }
-            report.judged += 1
-            let (lack, grant) = (trial.lack, trial.grant)
-            if lack != nil || grant != nil { report.evidence += 1 }
-            if let lack, !isRefused { report.add(trial.violation(lacking: lack)) }
-            if let grant, isRefused { report.add(trial.violation(granted: grant)) }
-        }
-        if report.evidence == 0 {
-            let sentence =
-                "No request of a user was answered or refused while its rights were certain."
-            report.add(Undecided(sentence: sentence, operations: []))
+        do {
+            try Self.check(history, judgesSerializable, into: &report)
+        } catch {
+            report.add(Undecided(sentence: error.sentence, operations: []))
         }
         return report
+    }
+
+    private static func check(
+        _ history: History,
+        _ judgesSerializable: Bool,
+        into report: inout GuaranteeReport
+    ) throws(RightsCourse.Doubt) {
+        var course = try RightsCourse(of: history)
+        var (lacks, grants) = (0, 0)
+        for (id, operation) in history.operations.enumerated() where operation.user != 0 {
+            let isDenied = history.isDenied(operation)
+            guard operation.outcome == .ok || isDenied,
+                var trial = try Trial(id, of: history, &course)
+            else { continue }
+            if operation.isSerializable, !judgesSerializable { trial.start = .min }
+            report.evidence += 1
+            if let lack = trial.lack {
+                lacks += 1
+                if !isDenied { report.add(trial.violation(lacking: lack)) }
+            } else if let grant = trial.grant {
+                grants += 1
+                if isDenied { report.add(trial.violation(granted: grant)) }
+            }
+            report.judged = lacks + grants
+        }
+        guard lacks == 0 || grants == 0 else { return }
+        let what = grants == 0 ? "had its rights" : "lacked a right"
+        throw .init(sentence: "No request was answered or denied while its user surely \(what).")
     }
 }
 
@@ -48,15 +63,22 @@ private struct Trial {
     private let history: History
     private let operation: Operation
     private let user: String
+    /// From when on the store may have looked at the rights.
+    var start: Int64
     private var rights: [(need: Need, times: RightsCourse.Times)] = []
 
     /// Nil for a request whose needs cannot be told from itself.
-    init?(_ id: OperationID, of history: History, _ course: RightsCourse) {
+    init?(
+        _ id: OperationID,
+        of history: History,
+        _ course: inout RightsCourse
+    ) throws(RightsCourse.Doubt) {
         (self.id, self.history, self.operation) = (id, history, history.operations[id])
         self.user = history.labels[Int(self.operation.user)]
+        self.start = self.operation.call
         guard let needs = Self.needs(self.operation, of: history) else { return nil }
         for need in needs {
-            let times = course.times(of: self.user, need)
+            let times = try course.times(of: self.user, need)
             guard !times.isEmpty else { return nil }
             self.rights += times.map { (need, $0) }
         }
@@ -88,7 +110,7 @@ private struct Trial {
     /// A right that it surely never had, with the change that took it away if it had ever been there.
     var lack: (need: Need, revocation: OperationID?)? {
         for (need, times) in self.rights {
-            let (before, next) = times.possible.around(self.operation.call)
+            let (before, next) = times.possible.around(self.start)
             if next?.start ?? .max > self.operation.ret { return (need, before?.closer) }
         }
         return nil
@@ -98,8 +120,8 @@ private struct Trial {
     var grant: OperationID? {
         var last: Stretches.Stretch?
         for (_, times) in self.rights {
-            guard let stretch = times.certain.around(self.operation.call).next,
-                stretch.start <= self.operation.call, stretch.end >= self.operation.ret
+            guard let stretch = times.certain.around(self.start).next,
+                stretch.start <= self.start, stretch.end >= self.operation.ret
             else { return nil }
             if stretch.start > last?.start ?? .min { last = stretch }
         }

@@ -14,6 +14,11 @@ struct RightsCourse {
         var certain = Stretches()
     }
 
+    /// Why the rights of a history cannot be worked out.
+    struct Doubt: Error {
+        var sentence: String
+    }
+
     private struct Role {
         var exists = RoleFact()
         var holders: [String: RoleFact] = [:]
@@ -33,9 +38,13 @@ struct RightsCourse {
     /// several roles can cover a range together; piece `n` ends at border `n`.
     private var borders: [[UInt8]] = []
     private var rights: [Right: Times] = [:]
+    /// What may still be spent; permissions that overlap a great deal would cost the square of their number.
+    private var work: Int
 
-    init(of history: History) {
+    init(of history: History) throws(Doubt) {
         self.symbols = history.symbols
+        self.work = 100_000 + 100 * history.operations.count
+        try Self.checkIsModelled(history)
         var borders: Set<[UInt8]> = []
         for permission in history.accessChanges.compactMap(\.permission) {
             let (first, end) = self.span(permission.key, permission.rangeEnd)
@@ -43,7 +52,7 @@ struct RightsCourse {
         }
         self.borders = borders.sorted { $0.lexicographicallyPrecedes($1) }
         var found: [Right: (possible: [Stretches.Stretch], certain: [Stretches.Stretch])] = [:]
-        for role in Self.roles(of: history) { self.gather(role, into: &found) }
+        for role in Self.roles(of: history) { try self.gather(role, into: &found) }
         // Whichever role came first above, the same operation is named for the same time.
         func joined(_ stretches: [Stretches.Stretch]) -> Stretches {
             Stretches(
@@ -56,16 +65,43 @@ struct RightsCourse {
     }
 
     /// The times of each right that a need takes; none for a range that holds no key.
-    func times(of user: String, _ need: Need) -> [Times] {
-        self.pieces(need).map {
+    mutating func times(of user: String, _ need: Need) throws(Doubt) -> [Times] {
+        let pieces = self.pieces(need)
+        try self.spend(pieces.count)
+        return pieces.map {
             self.rights[Right(user: user, piece: $0, writes: need.writes)] ?? Times()
         }
     }
 
-    private func gather(
+    private mutating func spend(_ work: Int) throws(Doubt) {
+        self.work -= work
+        guard self.work < 0 else { return }
+        throw Doubt(sentence: "Too many permissions overlap for users' rights to be worked out.")
+    }
+
+    /// Root needs no permissions, and those of a role that is older than the history are not in it.
+    private static func checkIsModelled(_ history: History) throws(Doubt) {
+        let added = Set(history.accessChanges.filter { $0.action == .addRole }.map(\.role))
+        for operation in history.operations {
+            let role = history.accessChange(of: operation)?.role
+            if role == "root" || history.labels[Int(operation.user)] == "root" {
+                throw Doubt(
+                    sentence: "Users' rights are not judged where root is a user or a role."
+                )
+            }
+            if let role, operation.outcome == .ok, !added.contains(role) {
+                throw Doubt(
+                    sentence:
+                        "The role \(role) is older than the history, so its rights are unknown."
+                )
+            }
+        }
+    }
+
+    private mutating func gather(
         _ role: Role,
         into found: inout [Right: (possible: [Stretches.Stretch], certain: [Stretches.Stretch])]
-    ) {
+    ) throws(Doubt) {
         // A deletion takes all that a role has; a grant that comes later still, of unknown outcome, finds
         // no role.
         let exists = role.exists.possible
@@ -81,7 +117,9 @@ struct RightsCourse {
             for (user, held) in holders {
                 let possible = permitted.possible.intersection(held.possible).all
                 let certain = permitted.certain.intersection(held.certain).all
-                for piece in self.pieces(need) {
+                let pieces = self.pieces(need)
+                try self.spend(1 + pieces.count * (1 + possible.count))
+                for piece in pieces {
                     let right = Right(user: user, piece: piece, writes: need.writes)
                     found[right, default: ([], [])].possible += possible
                     found[right, default: ([], [])].certain += certain
@@ -132,10 +170,10 @@ struct RightsCourse {
 
     private func pieces(_ need: Need) -> Range<Int> {
         let (first, end) = self.span(need.key, need.rangeEnd)
-        let low = self.borders.firstPlace { first.lexicographicallyPrecedes($0) }
+        let low = self.borders.countInFront { !first.lexicographicallyPrecedes($0) }
         guard let end else { return low..<(self.borders.count + 1) }
         guard first.lexicographicallyPrecedes(end) else { return low..<low }
-        return low..<(self.borders.firstPlace { !$0.lexicographicallyPrecedes(end) } + 1)
+        return low..<(self.borders.countInFront { $0.lexicographicallyPrecedes(end) } + 1)
     }
 
     /// The first key, and the first that is beyond; nil when none is.

@@ -59,6 +59,6 @@ struct RoleFact {
         where measure(best[place + 1]) < measure(best[place]) {
             best[place] = best[place + 1]
         }
-        return { time in best[sorted.firstPlace { bound($0) >= time }...].first }
+        return { time in best[sorted.countInFront { bound($0) < time }...].first }
     }
 }

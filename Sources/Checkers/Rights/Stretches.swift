@@ -55,18 +55,6 @@ struct Stretches {
     }
 
     private func firstPlace(reaching time: Int64) -> Int {
-        self.all.firstPlace { $0.end >= time }
-    }
-}
-
-extension Array {
-    /// Where the elements begin of which something is true, all of them at the end.
-    func firstPlace(where isTrue: (Element) -> Bool) -> Int {
-        var (low, high) = (0, self.count)
-        while low < high {
-            let middle = (low + high) / 2
-            if isTrue(self[middle]) { high = middle } else { low = middle + 1 }
-        }
-        return low
+        self.all.countInFront { $0.end < time }
     }
 }

@@ -1,7 +1,7 @@
 extension Array {
     /// How many elements stand in front of the first that does not belong there, by binary search:
     /// whatever belongs in front has to stand there.
-    func countInFront(where belongs: (Element) -> Bool) -> Int {
+    package func countInFront(where belongs: (Element) -> Bool) -> Int {
         var low = 0
         var high = self.count
         while low < high {
