@@ -53,6 +53,11 @@ extension ExperimentRun {
         let directory = ClusterDirectory(path: self.plan.directory.path)
         if !isWorthKeeping {
             try [directory.dataPath, directory.secretsPath].forEach(Files.remove)
+        } else if Files.exists(directory.secretsPath) {
+            self.printer.say(
+                "note: tern-secrets/ and data/ of this run hold its keys and passwords;"
+                    + " leave them out when you pass it on"
+            )
         }
         return report
     }

@@ -81,7 +81,8 @@ package struct RunFiles: Sendable {
         var artefacts: [Artefact] = []
         for case let file as String in files where file != ReportForm.html.fileName {
             guard files.fileAttributes?[.type] as? FileAttributeType == .typeRegular else {
-                // A member's data is the store's, and there may be a great deal of it.
+                // A member's data is the store's, and there may be a great deal of it; secrets are
+                // for nobody who is sent the report.
                 if Self.isHidden(file) { files.skipDescendants() }
                 continue
             }
@@ -94,6 +95,7 @@ package struct RunFiles: Sendable {
     private static func isHidden(_ directory: String) -> Bool {
         let name = directory.split(separator: "/").last ?? ""
         return name == "data" || name.hasSuffix(".data") || name == "member"
+            || name == "tern-secrets"
     }
 
     private var name: String {

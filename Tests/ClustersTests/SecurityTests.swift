@@ -33,10 +33,18 @@ import Testing
             "members: [{name: a, client: {cacert: a}}]",
             "f:4:21: the client's files are of no use with http; set scheme: https"
         ),
+        (
+            "members: 1\nusers: auto\nstore: {flags: {bcrypt-cost: 11}}",
+            "f:5:8: with bcrypt-cost 11 a login takes longer than the lab waits for a member; users:"
+                + " auto allows at most 10"
+        ),
     ]
 
     @Test(arguments: Self.mistakes)
-    func `a mistake about TLS is told in one sentence`(_ text: String, _ sentence: String) throws {
+    func `a mistake about TLS or users is told in one sentence`(
+        _ text: String,
+        _ sentence: String
+    ) throws {
         #expect(try ClusterFileTests.problems(text) == [sentence])
     }
 

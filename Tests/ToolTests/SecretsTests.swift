@@ -6,8 +6,9 @@ import Testing
 @Suite(.serialized) struct `Secrets of a run` {
     /// etcd writes into its log the tokens that a restart has made it forget; `ternd` gets a key to sign its own.
     @Test(arguments: ["etcd", "tern"])
-    func `A secured run holds, says so, and shows no secret to anybody`(store: String) async throws
-    {
+    func `A secured run is not violated, says that it is secured, and shows no secret to anybody`(
+        store: String
+    ) async throws {
         try await Shell.use { shell in
             let place = shell.scratch.path
             let signingKey = UUID().uuidString
@@ -45,6 +46,9 @@ import Testing
                 #expect(try Files.readText("\(place)/run/\(name)").contains("mutual TLS, users"))
             }
 
+            #expect(try !Files.readText("\(place)/run/report.html").contains("root.password"))
+            #expect(shown["the terminal"]?.contains("leave them out when you pass it on") == true)
+
             let secrets = "\(place)/run/tern-secrets"
             let password = String(try Files.readText("\(secrets)/root.password").dropLast())
             let keys = try Files.list("\(secrets)/etcd").filter { $0.hasSuffix(".key") }
@@ -79,11 +83,17 @@ import Testing
     /// Command line and environment of every process whose command line has `place`, until cancelled.
     private static func processes(naming place: String) async throws -> [String: String] {
         var seen: [String: String] = [:]
+        // Whoever runs the tests may have tokens of their own.
+        let inherited = Set(Environment.all().map { "\($0)=\($1)" })
         repeat {
             for pid in try Files.list("/proc") where Int(pid) != nil {
                 guard let line = try? Files.readText("/proc/\(pid)/cmdline"), line.contains(place),
-                    let variables = try? Files.readText("/proc/\(pid)/environ")
+                    let all = try? Files.readText("/proc/\(pid)/environ")
                 else { continue }
+                let variables = all.split(separator: "\0").filter {
+                    !inherited.contains(String($0))
+                }
+                .joined(separator: "\n")
                 let name = "process \(pid)"
                 if seen[name]?.contains(line + variables) != true {
                     seen[name, default: ""] += line + variables

@@ -1,6 +1,6 @@
 import Basics
 
-/// What a file's `tls` and `client` cannot be true with.
+/// What a file's `tls`, `users` and `client` cannot be true with.
 extension ClusterSpec {
     /// The flags that `tls: auto` sets, or that would undo those.
     static let automaticFlags = MemberPort.allCases.flatMap { port in
@@ -9,6 +9,9 @@ extension ClusterSpec {
             "client-cert-file", "client-key-file",
         ].map(port.flag)
     }
+
+    /// etcd's default, about a tenth of a second; each step doubles it, and the observer waits half a second.
+    private static let bcryptCostMax = 10
 
     func securityProblems() -> [YAMLProblem] {
         let clients =
@@ -48,6 +51,13 @@ extension ClusterSpec {
                 "tls: auto makes certificates on this machine, and \(far.name) runs on \(far.host);"
                 + " make them with tern pki, and name them in store.flags with scheme: https"
             return [self.problem("tls", message)]
+        }
+        let costs = cluster.members.compactMap { $0.setting("bcrypt-cost").flatMap { Int($0) } }
+        if self.users != nil, let cost = costs.max(), cost > Self.bcryptCostMax {
+            let message =
+                "with bcrypt-cost \(cost) a login takes longer than the lab waits for a member;"
+                + " users: auto allows at most \(Self.bcryptCostMax)"
+            return [self.problem("users", message)]
         }
         guard self.tls == nil else { return [] }
         let isIdle = self.client != nil && !cluster.members.contains { $0.isSecure(.client) }

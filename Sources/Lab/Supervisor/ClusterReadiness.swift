@@ -121,7 +121,8 @@ package struct ClusterReadiness: Sendable {
         if error.etcdError == .authFailed {
             return ControlError(
                 "\(member.name) refuses root's password in \(ClusterSecrets(cluster).passwordFile); write"
-                    + " the right one there, or delete the data with tern down \(cluster.name) -v"
+                    + " the right one there while the cluster is down, or delete the data with"
+                    + " tern down \(cluster.name) -v"
             )
         }
         // Every sentence of a handshake that a rule has failed has this word.
@@ -174,7 +175,7 @@ package struct ClusterReadiness: Sendable {
         )
     }
 
-    /// Which of the members ended and how, and where to read why; the advice when none did.
+    /// Which of the members ended and how, or refuses a peer, and where to read why; otherwise the advice.
     private static func reasons(
         _ status: ClusterStatus,
         among missing: [String],
@@ -187,7 +188,12 @@ package struct ClusterReadiness: Sendable {
             }
         }
         guard deaths.isEmpty else { return deaths.joined() }
-        return "; their logs are in \(status.directory)/logs\(advice)"
+        let refusals = late.lazy.compactMap { member in
+            LastWords.refusal(logAt: member.logPath).map {
+                "; \(member.process.member) says \"\($0)\", its log is \(member.logPath)"
+            }
+        }
+        return refusals.first ?? "; their logs are in \(status.directory)/logs\(advice)"
     }
 }
 
@@ -209,6 +215,16 @@ enum LastWords {
             try await Task.sleep(for: .milliseconds(20))
         }
         return ""
+    }
+
+    /// What a log has lately said against a certificate that it was shown.
+    static func refusal(logAt path: String) -> String? {
+        let lines = ((try? Files.readText(path)) ?? "").split(separator: "\n").suffix(200)
+        // etcd's words and ternd's; the end that is refused knows less, and has neither.
+        let line = lines.last { line in
+            ["x509: ", "DNSNames", "'s certificate \\\""].contains { line.contains($0) }
+        }
+        return line.map { String(self.plain(String($0)).prefix(300)) }
     }
 
     /// What of a line in JSON is for people; any other line as it is.

@@ -1,5 +1,6 @@
 import Basics
 import Clusters
+import EtcdAPI
 import Faults
 import Platform
 
@@ -96,7 +97,19 @@ package enum ClusterText {
         let entrance = self.security(status).map {
             "\nsecurity: \($0)\nuse it:   \(Etcdctl.greeting(to: status))"
         }
-        return (lines + [ignored, entrance].compactMap(\.self)).joined(separator: "\n")
+        return (lines + [self.lockout(status), ignored, entrance].compactMap(\.self)).joined(
+            separator: "\n"
+        )
+    }
+
+    /// Why members that may well serve are unreachable for the lab, if that is its password.
+    private static func lockout(_ status: ClusterStatus) -> String? {
+        let refusal = EtcdError.authFailed.message
+        guard status.members.contains(where: { $0.observation?.problem == refusal }) else {
+            return nil
+        }
+        return "root's password is not the one that the lab started with: write it into"
+            + " \(status.directory)/\(ClusterSecrets.name)/root.password, then tern down and tern up"
     }
 
     /// How many faults are in force, and how many were ended and wait for their members to answer.
