@@ -64,10 +64,11 @@ extension EtcdClient {
         _ request: LeaseKeepAliveRequest,
         timeout: Duration? = nil
     ) async throws(EtcdClientError) -> LeaseKeepAliveResponse {
+        let end = ContinuousClock.now + (timeout ?? self.options.timeout)
         func renew() async throws(EtcdClientError) -> LeaseKeepAliveResponse {
-            let stream = try await self.leaseKeepAliveStream(timeout: timeout)
+            let stream = try await self.leaseKeepAliveStream(timeout: end - .now)
             defer { stream.close() }
-            return try await stream.renew(request.id, timeout: timeout)
+            return try await stream.renew(request.id, timeout: end - .now)
         }
         do throws(EtcdClientError) {
             return try await renew()

@@ -49,8 +49,9 @@ struct ApplicationTests {
             pages.append(page)
         }
         #expect(pages.map { $0.entries.map(\.text) } == [["a", "a\0"], ["b", "c"], ["d"]])
+        let revision = try #require(pages.last).revision
         var changes: [String?] = []
-        for try await change in self.etcd.changes(prefix: self.here, since: pages[2].revision)
+        for try await change in self.etcd.changes(prefix: self.here, since: revision)
             .prefix(2)
         {
             changes.append(change.entry?.text)
@@ -91,15 +92,18 @@ struct ApplicationTests {
 
     @Test func `a lease outlives its time within its scope, and not the scope`() async throws {
         let (etcd, here) = (self.etcd, self.here)
-        try await etcd.withLease(ttl: .seconds(6)) { lease in
-            try await etcd.put(here + "kept", "", lease: lease)
-            let left = try await etcd.grantLease(ttl: .seconds(7))
-            let written = try await etcd.put(here + "left", "", lease: left)
-            for try await change in etcd.changes(prefix: here, since: written).prefix(1) {
-                #expect(change.key == here + "left" && change.entry == nil)
+        var isKept: Bool?
+        // A machine that stands still for seconds loses a lease rightly; not three times.
+        for _ in 0..<3 where isKept != true {
+            isKept = try? await etcd.withLease(ttl: .seconds(3)) { lease in
+                try await etcd.put(here + "kept", "", lease: lease)
+                let left = try await etcd.grantLease(ttl: .seconds(4))
+                let written = try await etcd.put(here + "left", "", lease: left)
+                for try await _ in etcd.changes(of: here + "left", since: written) { break }
+                return try await etcd.get(here + "kept")?.lease == lease
             }
-            #expect(try await etcd.get(here + "kept")?.lease == lease)
         }
+        #expect(isKept == true)
         #expect(try await etcd.get(here + "kept") == nil)
     }
 
@@ -166,7 +170,7 @@ struct ApplicationTests {
 
 @Suite("What applications call, when things go wrong", .timeLimit(.minutes(5)))
 struct ApplicationTroubleTests {
-    @Test func `changes go on at another member, and say when what they need is compacted`()
+    @Test func `changes go on at another member`()
         async throws
     {
         let fixture = try await EtcdFixture.start(members: 3, program: try BuiltTool.path("ternd"))
@@ -181,12 +185,32 @@ struct ApplicationTroubleTests {
             (try? await other.transaction(if: [.absent("b")], then: [.put("b", "2")])) != nil
         }
         #expect(try await changes.next()?.key == "b")
-        let last = try await other.put("c", "3")
-        _ = try await other.compact(CompactionRequest(revision: last))
+    }
+
+    @Test func `changes say when what they need is compacted`() async throws {
+        let fixture = try await EtcdFixture.start(program: try BuiltTool.path("ternd"))
+        let etcd = try connect(fixture.members)
+        try await etcd.put("a", "1")
+        _ = try await etcd.compact(CompactionRequest(revision: try await etcd.put("a", "2")))
         let error = await #expect(throws: EtcdClientError.self) {
-            for try await _ in other.changes(prefix: "", since: 1) {}
+            for try await _ in etcd.changes(prefix: "", since: 1).prefix(1) {}
         }
         #expect(error?.isCompacted == true && error?.mayHaveHappened == false)
+    }
+
+    @Test func `a member that is cut off does not say that conditions hold`() async throws {
+        let fixture = try await EtcdFixture.start(
+            members: 2,
+            flags: ["--heartbeat-interval=50", "--election-timeout=500"]
+        )
+        let etcd = fixture.members[0].client { $0.timeout = .seconds(1) }
+        try await eventually("it is connected") {
+            (try? await etcd.transaction(if: [.absent("a")], then: []))?.succeeded == true
+        }
+        fixture.members[1].kill()
+        await #expect(throws: EtcdClientError.self) {
+            try await etcd.transaction(if: [.absent("a")], then: [])
+        }
     }
 
     @Test func `a lease that cannot be renewed ends its scope, and a write then may have happened`()

@@ -36,7 +36,7 @@ public struct EtcdChanges: AsyncSequence, Sendable {
         /// Waits for the next change; nil only after it has thrown.
         public mutating func next(
             isolation actor: isolated (any Actor)? = #isolation
-        ) async throws(EtcdClientError) -> EtcdChange? {
+        ) async throws -> EtcdChange? {
             if self.watch == nil {
                 self.watch = try await self.changes.client.watch(self.changes.request)
             }

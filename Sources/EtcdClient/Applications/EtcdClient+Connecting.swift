@@ -14,7 +14,8 @@ extension EtcdClient {
     ///   - tls: Whom the client trusts and how it proves itself; without it, `https` endpoints are held to
     ///     the system's authorities.
     ///   - credentials: Whom it logs in as.
-    ///   - timeout: How long a call may take with all its attempts.
+    ///   - timeout: How long a call may take with all its attempts; a read has a fifth of it at each
+    ///     member, and at least two seconds.
     /// - Throws: `EndpointError` for an endpoint that is none, `TLSError` for a file that cannot be used.
     public convenience init(
         _ endpoints: String,
@@ -26,9 +27,14 @@ extension EtcdClient {
         guard !words.isEmpty else { throw EndpointError(text: endpoints, problem: "there is none") }
         // The timeout alone ends the attempts.
         var options = Options.application(
-            RetryPolicy(attemptsMax: .max, seed: .random(in: 0...UInt64.max))
+            RetryPolicy(
+                attemptsMax: .max,
+                attemptTimeout: max(.seconds(2), timeout / 5),
+                seed: .random(in: 0...UInt64.max)
+            )
         )
         options.timeout = timeout
+        options.connectTimeout = max(options.connectTimeout, timeout / 10)
         options.credentials = credentials
         options.tls = try tls.map(TLSContext.init)
         // A watch at a member that is cut off, or whose host is gone, would wait in silence for ever.

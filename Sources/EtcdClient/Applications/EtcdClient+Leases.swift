@@ -54,8 +54,10 @@ extension EtcdClient {
         ttl: Duration = .seconds(60),
         _ body: @escaping @Sendable (EtcdLease) async throws -> Value
     ) async throws -> Value {
-        let asked = Moment.now
-        let grant = try await self.grant(ttl)
+        // A grant whose answer was lost has no keys, and ends by itself.
+        let (asked, grant) = try await Self.repeating(for: self.options.timeout) {
+            (Moment.now, try await self.grant(ttl))
+        }
         let lease = EtcdLease(id: grant.id)
         let result = await withTaskGroup(of: Result<Value, any Error>?.self) { group in
             group.addTask {
@@ -70,12 +72,14 @@ extension EtcdClient {
             return first
         }
         // In a task of its own, since this one may be cancelled; a lease that stays ends by itself.
-        await Task { try? await self.revoke(lease) }.value
+        await Task {
+            try? await Self.repeating(for: self.options.timeout) { try await self.revoke(lease) }
+        }.value
         return try (result ?? .failure(CancellationError())).get()
     }
 
     private func grant(_ ttl: Duration) async throws(EtcdClientError) -> LeaseGrantResponse {
-        let (seconds, fraction) = ttl.components
+        let (seconds, fraction) = min(max(ttl, .zero), .seconds(Int64.max)).components
         return try await self.leaseGrant(LeaseGrantRequest(ttl: seconds + (fraction > 0 ? 1 : 0)))
     }
 

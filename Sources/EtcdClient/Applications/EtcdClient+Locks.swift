@@ -62,8 +62,9 @@ extension EtcdClient {
     ) async throws -> Value {
         let (line, value) = (Line(name: election.etcdBytes), value.etcdBytes)
         return try await self.withLease(ttl: ttl) { lease in
-            let hold = try await self.persisting { try await self.enter(line, value, lease) }
-            while try await !self.persisting({ try await self.advance(hold, in: line) }) {}
+            // The loss of the lease ends these, however long they take.
+            let hold = try await Self.repeating { try await self.enter(line, value, lease) }
+            while try await !Self.repeating({ try await self.advance(hold, in: line) }) {}
             return try await body(hold)
         }
     }
@@ -102,18 +103,4 @@ extension EtcdClient {
         return false
     }
 
-    /// Does what may be done twice until it is answered; the loss of the lease cancels it.
-    private func persisting<Value>(_ body: () async throws -> Value) async throws -> Value {
-        while true {
-            do {
-                return try await body()
-            } catch let error as EtcdClientError {
-                try Task.checkCancellation()
-                guard error.isTransient || error.mayHaveHappened || error.isCompacted else {
-                    throw error
-                }
-                try await Task.sleep(for: .milliseconds(100))
-            }
-        }
-    }
 }

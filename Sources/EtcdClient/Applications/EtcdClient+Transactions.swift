@@ -105,6 +105,11 @@ extension EtcdClient {
         then steps: [EtcdStep],
         else others: [EtcdStep] = []
     ) async throws(EtcdClientError) -> EtcdTransactionResult {
+        var steps = steps
+        if steps.isEmpty, others.isEmpty, let key = conditions.first?.compare.key {
+            // Without any step etcd takes it for serializable, and a member that is cut off answers it.
+            steps = [EtcdStep(request: .requestRange(RangeRequest(key: key, countOnly: true)))]
+        }
         let response = try await self.txn(
             TxnRequest(
                 compare: conditions.map(\.compare),

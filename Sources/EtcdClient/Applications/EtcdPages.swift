@@ -27,9 +27,12 @@ public struct EtcdPages: AsyncSequence, Sendable {
         var request: RangeRequest?
 
         /// The next page; nil after the last.
+        ///
+        /// - Throws: `EtcdClientError`. These sequences do not declare the type, since Swift 6.3 crashes on a
+        ///   `catch` with a pattern around a loop over one that does.
         public mutating func next(
             isolation actor: isolated (any Actor)? = #isolation
-        ) async throws(EtcdClientError) -> EtcdPage? {
+        ) async throws -> EtcdPage? {
             guard var request = self.request else { return nil }
             let response = try await self.client.range(request)
             if request.revision <= 0 { request.revision = response.header?.revision ?? 0 }
@@ -58,7 +61,7 @@ public struct EtcdEntries: AsyncSequence, Sendable {
         /// The next key; nil after the last.
         public mutating func next(
             isolation actor: isolated (any Actor)? = #isolation
-        ) async throws(EtcdClientError) -> EtcdEntry? {
+        ) async throws -> EtcdEntry? {
             if self.rest.isEmpty {
                 self.rest = try await self.pages.next(isolation: actor)?.entries[...] ?? []
             }
