@@ -195,6 +195,7 @@ private struct Story {
     @Test(arguments: [("root", "where root is"), ("old", "The role old is older")])
     func `rights that the history does not tell of convict nobody`(role: String, doubt: String) {
         var story = Story()
+        story.change(.addRole, role, ending: .fail, error: "role name already exists")
         story.change(.grantRole, role)
         #expect(story.right() == .isInDoubt && story.doubt.contains(doubt))
     }

@@ -15,7 +15,10 @@ package struct Etcdctl: Sendable {
     @discardableResult
     package func run(_ arguments: [String], input: String? = nil) async throws -> String {
         let tool = try ToolLookup.etcdctl()
-        let endpoints = self.endpoint.map { ["--endpoints=\($0)"] } ?? []
+        let endpoints =
+            self.endpoint.map {
+                ["--endpoints=\($0)", "--dial-timeout=60s", "--command-timeout=60s"]
+            } ?? []
         let result = try await BuiltTool.run(
             "/bin/sh",
             ["-c", #"input=$1; shift; exec "$@" <"$input""#, "sh", input ?? "/dev/null", tool]

@@ -53,6 +53,18 @@ import Testing
             #expect(try await shell.tern("restart", "n1").status == 0)
             #expect(try await shell.paste(up).output == "OK\n")
             #expect(try await shell.tern("status").output.contains("n1 leads"))
+            let changed = try await shell.paste(up) {
+                "echo other | "
+                    + $0.replacing(
+                        "put greeting hello",
+                        with: "user passwd root --interactive=false"
+                    )
+            }
+            #expect(changed.status == 0, "\(changed.errors)")
+            let isTold = try await eventually {
+                try await shell.tern("status").output.contains("root's password is not the one")
+            }
+            #expect(isTold)
             #expect(try await shell.tern("down").status == 0)
             try Files.remove("\(shell.root)/safe/tern-secrets/root.password")
             let lost = try await shell.tern("up", "safe")
@@ -94,6 +106,30 @@ import Testing
             #expect(pasted.output == "OK\n", "\(up.output)\(pasted.errors)")
             #expect(try await shell.tern("pause", "b").status == 0)
             #expect(try await shell.tern("heal", "--all").status == 0)
+        }
+    }
+
+    @Test func `Peers that refuse each other's certificates are named as the cause`() async throws {
+        try await Shell.use { shell in
+            for name in ["a", "b"] {
+                #expect(try await shell.tern("pki", "init", "--dir", name).status == 0)
+            }
+            let (own, other) = ("\(shell.scratch.path)/a/etcd", "\(shell.scratch.path)/b/etcd")
+            let text = """
+                members: 2
+                scheme: https
+                store:
+                  kind: tern
+                  flags: {auto-tls: true, peer-cert-file: \(own)/peer.crt, peer-key-file: \(own)/peer.key, peer-trusted-ca-file: \(other)/ca.crt}
+                """
+            try shell.write(Self.head + text, to: "safe.yaml")
+            // On a busy machine the time may be over before they have dialled.
+            let isTold = try await eventually {
+                try await shell.tern("up", "safe.yaml", "--timeout", "2").errors.contains(
+                    "is from the wrong CA"
+                )
+            }
+            #expect(isTold)
         }
     }
 

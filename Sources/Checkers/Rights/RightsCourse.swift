@@ -81,7 +81,10 @@ struct RightsCourse {
 
     /// Root needs no permissions, and those of a role that is older than the history are not in it.
     private static func checkIsModelled(_ history: History) throws(Doubt) {
-        let added = Set(history.accessChanges.filter { $0.action == .addRole }.map(\.role))
+        let made = history.operations.lazy.filter { $0.outcome != .fail }.compactMap(
+            history.accessChange
+        )
+        let added = Set(made.filter { $0.action == .addRole }.map(\.role))
         for operation in history.operations {
             let role = history.accessChange(of: operation)?.role
             if role == "root" || history.labels[Int(operation.user)] == "root" {

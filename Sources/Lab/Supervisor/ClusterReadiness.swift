@@ -190,7 +190,7 @@ package struct ClusterReadiness: Sendable {
         guard deaths.isEmpty else { return deaths.joined() }
         let refusals = late.lazy.compactMap { member in
             LastWords.refusal(logAt: member.logPath).map {
-                "; \(member.process.member) says \"\($0)\", its log is \(member.logPath)"
+                "; \(member.process.member) says \"\($0)\", its log is \(member.logPath)\(advice)"
             }
         }
         return refusals.first ?? "; their logs are in \(status.directory)/logs\(advice)"
@@ -220,9 +220,11 @@ enum LastWords {
     /// What a log has lately said against a certificate that it was shown.
     static func refusal(logAt path: String) -> String? {
         let lines = ((try? Files.readText(path)) ?? "").split(separator: "\n").suffix(200)
-        // etcd's words and ternd's; the end that is refused knows less, and has neither.
+        // etcd's words, and ternd's.
         let line = lines.last { line in
-            ["x509: ", "DNSNames", "'s certificate \\\""].contains { line.contains($0) }
+            ["x509: ", "DNSNames", "bad certificate", "'s certificate \\\""].contains {
+                line.contains($0)
+            }
         }
         return line.map { String(self.plain(String($0)).prefix(300)) }
     }

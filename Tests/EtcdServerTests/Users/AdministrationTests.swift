@@ -135,6 +135,19 @@ import Testing
         #expect(revisions.count == 1 && !revisions.contains(0))
     }
 
+    @Test func `a lease ends by itself although nobody in particular ends it`() async throws {
+        let fixture = try await ternd(flags: Login.flags + ["--election-timeout=500"])
+        let member = fixture.members[0]
+        try await Login.secure(member)
+        #expect(try Login(member, as: "root").post("lease/grant", #"{"ID":1,"TTL":1}"#) == "ok")
+        let isOver = try await eventually {
+            try await member.lines("--user=root:root! lease timetolive 1").joined().contains(
+                "expired"
+            )
+        }
+        #expect(isOver)
+    }
+
     @Test func `root alone maintains members, and removes one`() async throws {
         let fixture = try await ternd(3, flags: Login.flags + ["--strict-reconfig-check=false"])
         let first = fixture.members[0]
