@@ -27,9 +27,17 @@ class AcceptanceError(Exception):
 
 
 def find(name):
-    """The path of a program: a path as it is, else by the rules of the tests' fixtures."""
+    """The path of a program: a path as it is, else by the rules of the tests' fixtures.
+
+    `etcd-3.5` is the etcd of Debian 13, which is fetched when it is missing.
+    """
     if "/" in name:
         return os.path.abspath(name)
+    if name == "etcd-3.5":
+        binary = CACHE / "etcd-3.5/usr/bin/etcd"
+        if not binary.exists() and subprocess.run([ROOT / "scripts/prepare", name]).returncode != 0:
+            raise AcceptanceError("scripts/prepare etcd-3.5 could not fetch the etcd of Debian 13")
+        return str(binary)
     variable = {"etcd": "TERN_ETCD", "etcdctl": "TERN_ETCDCTL", "ternd": "TERN_TERND"}.get(name)
     candidates = [
         os.environ.get(variable or ""),
