@@ -92,8 +92,11 @@ struct OutageTable {
         within reach: Range<Int64>
     ) -> (FaultOutage.Leadership, vacancy: Range<Int64>?) {
         // The request, not the effect, tells who was aimed at: by the time a cut bites, the leader
-        // may already have been replaced because of it.
-        let start = min(fault.requestedStart, reach.lowerBound)
+        // may already have been replaced because of it. But a fault that is meant for the leader, and
+        // finds none, waits for the next.
+        let hasWaited =
+            fault.fault.needsLeader && self.timeline.leader(at: fault.requestedStart) == nil
+        let start = hasWaited ? reach.lowerBound : min(fault.requestedStart, reach.lowerBound)
         guard let before = self.timeline.lastLeader(upTo: start),
             fault.hit.contains(before.member)
         else { return (.notHit, nil) }

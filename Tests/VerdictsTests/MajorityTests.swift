@@ -12,7 +12,8 @@ private struct Kills {
 
     var history = History()
 
-    init(_ count: Int) {
+    /// With `waits` each kill but the first is asked for during the election before it.
+    init(_ count: Int, waits: Bool = false) {
         let members = (1...5).map { "n\($0)" }
         for name in members { _ = self.history.member(name) }
         self.lead(members[0], term: 2, from: 0)
@@ -22,7 +23,7 @@ private struct Kills {
                 id: index + 1,
                 fault: .kill(.leader, signal: 9),
                 resolved: [name],
-                requestedStart: time,
+                requestedStart: waits && index > 0 ? time - Self.second * 9 / 10 : time,
                 effectiveStart: time
             )
             let fields = record.fields(phase: .bit).map { LabEvent.Field($0.name, $0.value) }
@@ -79,6 +80,11 @@ private struct Kills {
 }
 
 @Suite struct MajorityTests {
+    @Test func `a fault that had to wait for a leader has hit that one`() {
+        let outage = Kills(3, waits: true).judgement.course.outages[1]
+        #expect(outage.leadership == .changed(after: Kills.second / 5, member: "n3", term: 4))
+    }
+
     @Test func `a store is not blamed for having no leader while a majority is down`() {
         let judgement = Kills(3).judgement
         #expect(judgement.status == .holds, "\(judgement.sentence) \(judgement.evidence)")

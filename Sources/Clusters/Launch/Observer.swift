@@ -62,6 +62,8 @@ package final class Observer: Sendable {
     private struct State {
         var observations: [String: MemberObservation] = [:]
         var leader = LeaderChange(time: 0, member: "", term: 0)
+        /// The last that named somebody.
+        var lastLed: LeaderChange?
         var delays = DelayLog()
         var tasks: [Task<Void, Never>] = []
     }
@@ -152,7 +154,7 @@ package final class Observer: Sendable {
             state.observations[observation.member] = observation
             var leader = Self.leader(
                 among: Array(state.observations.values),
-                before: state.leader
+                before: state.lastLed
             )
             // Terms only grow; members that fell silent take none back.
             leader.term = max(leader.term, state.leader.term)
@@ -160,6 +162,7 @@ package final class Observer: Sendable {
                 return nil
             }
             state.leader = leader
+            if !leader.member.isEmpty { state.lastLed = leader }
             return leader
         }
         if let change { self.broadcast.send(change) }
