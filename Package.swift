@@ -149,6 +149,10 @@ let package = Package(
         // Edges: the only targets that touch the operating system or the network.
         edge("Platform", ["Basics", "CCrypt", "CGcrypt", "CPlatform", "CSystemd"]),
         edge("Backends", ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage"]),
+        edge(
+            "DataDirectories",
+            ["Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform", "ReplicaCore", "Storage"]
+        ),
         edge("TLS", ["COpenSSL"] + nio),
         edge("Listening", ["Basics", nioHTTP] + nio),
         edge("PeerTransport", ["Basics", "Listening", "Raft", "TLS", nioHTTP] + nio),
@@ -163,7 +167,8 @@ let package = Package(
         edge(
             "EtcdServer",
             [
-                "Access", "Backends", "Basics", "COpenSSL", "CResolver", "EtcdAPI", "EtcdClient",
+                "Access", "Backends", "Basics", "COpenSSL", "CResolver", "DataDirectories",
+                "EtcdAPI", "EtcdClient",
                 "GRPCTransport", "Listening", "MVCC", "PeerTransport", "Platform", "Raft",
                 "ReplicaCore", "Storage", "TLS", nioHTTP, yams,
             ] + nio
@@ -235,8 +240,9 @@ let package = Package(
         .executableTarget(
             name: "tern-fuzz",
             dependencies: [
-                "Backends", "Basics", "Bolt", "CheckerSupport", "Checkers", "Clusters", "EtcdAPI",
-                "EtcdAPISupport", "EtcdClient", "EtcdServer", "Faults", "GRPCTransport",
+                "Backends", "Basics", "Bolt", "CheckerSupport", "Checkers", "Clusters",
+                "DataDirectories", "EtcdAPI", "EtcdAPISupport", "EtcdClient", "EtcdServer",
+                "Faults", "GRPCTransport",
                 "Histories", "Lab", "MVCC", "MVCCSupport", "PeerTransport", "Platform", "Raft",
                 "ReplicaCore", "Reports", "Simulator", "Storage", "TestSupport", "Verdicts",
             ] + nio,
@@ -309,8 +315,8 @@ let package = Package(
         tests(
             "EtcdServerTests",
             [
-                "Backends", "Basics", "EtcdAPI", "EtcdClient", "EtcdServer", "GRPCTransport",
-                "Platform", "Raft", "ReplicaCore", "Storage", "TLS",
+                "Backends", "Basics", "DataDirectories", "EtcdAPI", "EtcdClient", "EtcdServer",
+                "GRPCTransport", "Platform", "Raft", "ReplicaCore", "Storage", "TLS",
             ] + nio
         ),
         tests("ClustersTests", ["Basics", "Clusters", "Platform"]),

@@ -1,6 +1,7 @@
 import Backends
 import Basics
 import Bolt
+import DataDirectories
 import EtcdAPI
 import EtcdAPISupport
 import Foundation
@@ -19,6 +20,7 @@ extension Ear {
             let path = "\(directory.path)/received"
             let bytes = random.chance(0.3) ? random.damaged(Self.file(&random)) : Self.file(&random)
             try Data(bytes).write(to: URL(fileURLWithPath: path))
+            Self.examine(path, &random)
             let own = "\(directory.path)/db"
             let options = LMDBOptions(quotaBytes: 1 << 20)
             let database = try LMDBDatabase.open(own, options)
@@ -45,6 +47,7 @@ extension Ear {
         let whole = Array(try Data(contentsOf: url))
         return { random in
             try Data(random.damagedInPlace(whole)).write(to: url)
+            Self.examine(url.path, &random)
             do {
                 let database = try LMDBDatabase.open(url.path, options)
                 let store = try LMDBBackend(database)
@@ -57,6 +60,19 @@ extension Ear {
             _ = try LMDBDatabase.open(url.path, options)
             withExtendedLifetime(directory) {}
         }
+    }
+
+    /// Does to a file what `ternctl util` does.
+    private static func examine(_ path: String, _ random: inout SeededRandom) {
+        _ = try? Backup(path).status()
+        _ = try? Backup(path).hashKeys(at: random.chance(0.5) ? 0 : random.int64())
+        var restore = Restore()
+        restore.dataDirectory = "\(path).restored"
+        restore.checksHash = false
+        restore.revisionBump = random.chance(0.5) ? 0 : random.uint64()
+        guard random.chance(0.1), (try? restore.run(from: path)) != nil else { return }
+        _ = try? Migration(dataDirectory: restore.dataDirectory).toTernd()
+        try? FileManager.default.removeItem(atPath: restore.dataDirectory)
     }
 
     /// Writes a database that has been in use: with free pages, large values and two levels of branches.

@@ -51,8 +51,7 @@ struct DatabaseFile {
                 throw LMDBError(
                     .foreignDatabase,
                     operation,
-                    "the file is etcd's own database; use another data directory, or let this"
-                        + " member join as a new one and take its data from the others"
+                    "the file is etcd's own database; `ternctl util migrate --to ternd` converts it"
                 )
             }
         }

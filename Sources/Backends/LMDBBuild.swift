@@ -55,6 +55,17 @@ public final class LMDBBuild: @unchecked Sendable {
         self.isFinished = true
     }
 
+    /// Commits what a backend over this build has changed.
+    package func amend(_ batch: SealedBatch) throws(LMDBError) {
+        precondition(self.isFinished, "a build is amended after it was finished")
+        try self.open.commit(batch.rows, path: self.file.path)
+    }
+
+    /// Takes the place of a file that is no open database, durably.
+    package func install(at path: String) throws(LMDBError) {
+        _ = try self.replace(DatabaseFile(path: path))
+    }
+
     func rowsForReading() throws(LMDBError) -> ReadTransaction {
         precondition(self.isFinished, "a build is read after it was finished")
         return try ReadTransaction(self.open)

@@ -59,9 +59,23 @@ public final class LMDBDatabase: Sendable {
             try build.finish()
             return LMDBDatabase(file, options, try build.replace(file))
         }
+        return try Self.open(inspected: path, options)
+    }
+
+    /// Opens a database that is there, and leaves alone what stands beside it: that may be the work of
+    /// a member that runs.
+    package static func open(
+        inspected path: String,
+        _ options: LMDBOptions = LMDBOptions()
+    ) throws(LMDBError) -> LMDBDatabase {
         let environment = try LMDBEnvironment(path, mapBytes: options.mapBytes)
         try Self.checkFormat(environment, path)
-        return LMDBDatabase(file, options, environment)
+        return LMDBDatabase(DatabaseFile(path: path), options, environment)
+    }
+
+    /// Removes the files that were being built beside `path` when a process stopped.
+    package static func removeLeftovers(beside path: String) {
+        DatabaseFile(path: path).removeLeftovers()
     }
 
     private static func checkFormat(

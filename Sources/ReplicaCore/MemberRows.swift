@@ -10,6 +10,7 @@ public enum MemberRows {
     private static var consistentIndexKey: [UInt8] { Array("consistent_index".utf8) }
     private static var termKey: [UInt8] { Array("term".utf8) }
     private static var confStateKey: [UInt8] { Array("confState".utf8) }
+    private static var storageVersionKey: [UInt8] { Array("storageVersion".utf8) }
 
     /// The last entry whose effects are in the rows; 0 in a new database.
     public static func consistentIndex<Store: Backend>(_ store: borrowing Store) -> UInt64 {
@@ -51,6 +52,32 @@ public enum MemberRows {
         json.bool(state.autoLeave)
         json.close("}")
         store.put(.meta, Self.confStateKey.span, json.bytes.span)
+    }
+
+    /// Which form etcd says that its file has; before 3.6 it says nothing.
+    package static func storageVersion<Store: Backend>(_ store: borrowing Store) -> ClusterVersion?
+    {
+        var text: [UInt8] = []
+        _ = store.read(.meta, Self.storageVersionKey.span) { text = ClusterRows.copy($0) }
+        return ClusterVersion(String(decoding: text, as: UTF8.self))
+    }
+
+    /// Has etcd's file say that it is of this version, by the rows that versions are told apart by.
+    package static func write<Store: Backend>(
+        storage version: ClusterVersion,
+        to store: inout Store
+    ) {
+        guard version < ClusterVersion(major: 3, minor: 6) else {
+            let text = Array(version.description.utf8)
+            store.put(.meta, Self.storageVersionKey.span, text.span)
+            return
+        }
+        store.delete(.meta, Self.storageVersionKey.span)
+        guard version < ClusterVersion(major: 3, minor: 5) else { return }
+        // etcd 3.4 would never change them, and a later one would believe them.
+        store.delete(.meta, Self.termKey.span)
+        store.delete(.meta, Self.confStateKey.span)
+        ClusterRows.delete(ofCluster: ClusterRows.downgrade, from: &store)
     }
 
     private static func number<Store: Backend>(

@@ -1,4 +1,5 @@
 import Basics
+import DataDirectories
 import EtcdServer
 import Testing
 

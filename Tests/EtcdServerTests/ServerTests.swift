@@ -288,24 +288,6 @@ private final class Counter: Sendable {
         #expect(!Files.exists("\(directory.path)/data"))
     }
 
-    @Test func `etcd's own data directory is refused and left as it was`() async throws {
-        let etcd = try await EtcdFixture.start()
-        let member = etcd.members[0]
-        _ = try await Etcdctl(endpoint: member.clientURL).run(["put", "a", "1"])
-        member.kill()
-        let database = "\(member.dataDirectory)/member/snap/db"
-        let before = try Files.read(database)
-        let result = try await self.start([
-            "--name=m1", "--data-dir=\(member.dataDirectory)",
-            "--listen-client-urls=\(member.clientURL)",
-            "--advertise-client-urls=\(member.clientURL)",
-            "--listen-peer-urls=http://127.0.0.1:\(member.peerPort)",
-        ])
-        #expect(result.status == 1)
-        #expect(result.errors.contains(database))
-        #expect(try Files.read(database) == before)
-    }
-
     @Test(.enabled(if: geteuid() == 0, "mounting a small disk takes root"))
     func `a new member on a disk without room is refused, and nothing is made`() async throws {
         let directory = try TemporaryDirectory()

@@ -1,4 +1,5 @@
 import Basics
+import DataDirectories
 
 /// Works out which URLs others are given for this member.
 struct Advertising {

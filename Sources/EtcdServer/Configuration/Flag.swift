@@ -1,4 +1,5 @@
 import Basics
+import DataDirectories
 
 /// One command-line flag: its name, what it takes, its default, and what becomes of it here.
 ///

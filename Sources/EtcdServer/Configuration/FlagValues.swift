@@ -1,4 +1,5 @@
 import Basics
+import DataDirectories
 
 /// The flags as they were given, each value still text; what was not given has its default.
 struct FlagValues: Sendable {

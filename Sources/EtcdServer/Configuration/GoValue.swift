@@ -1,4 +1,5 @@
 import Basics
+import DataDirectories
 
 /// Values as Go's flag package reads them, with its words for what it refuses.
 enum GoValue {
@@ -53,20 +54,7 @@ enum GoValue {
     }
 
     /// A text in double quotes, as Go's %q writes it for what occurs in messages.
-    static func quoted(_ text: String) -> String {
-        var quoted = "\""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "\"": quoted += "\\\""
-            case "\\": quoted += "\\\\"
-            case "\n": quoted += "\\n"
-            case "\t": quoted += "\\t"
-            case "\u{A0}": quoted += "\\u00a0"
-            default: quoted.unicodeScalars.append(scalar)
-            }
-        }
-        return quoted + "\""
-    }
+    static func quoted(_ text: String) -> String { text.quotedAsInGo }
 }
 
 /// The parts of a Go integer literal, however large.

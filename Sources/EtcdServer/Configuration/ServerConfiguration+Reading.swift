@@ -1,4 +1,5 @@
 import Basics
+import DataDirectories
 import Platform
 
 extension ServerConfiguration {

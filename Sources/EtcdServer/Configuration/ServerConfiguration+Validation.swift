@@ -1,4 +1,5 @@
 import Basics
+import DataDirectories
 import NIOCore
 
 extension ServerConfiguration {
@@ -62,34 +63,9 @@ extension ServerConfiguration {
     ///
     /// A restart does not look at these settings.
     package func checkInitialCluster() throws(ProgramError) {
-        guard let own = self.initialCluster.member(self.name) else {
-            throw ProgramError(
-                "couldn't find local name \(GoValue.quoted(self.name)) in the initial cluster "
-                    + "configuration"
-            )
+        do { try self.initialCluster.check(self.name, advertising: self.advertisePeerURLs) } catch {
+            throw ProgramError(error.description)
         }
-        guard !self.initialCluster.hasDuplicateURLs else {
-            throw ProgramError("initial cluster \(self.initialCluster.text) has duplicated url")
-        }
-        let listed = own.peerURLs.map(\.text)
-        let advertised = self.advertisePeerURLs.map(\.text)
-        let resolvedListed = own.peerURLs.map(\.resolved).sorted()
-        let resolvedAdvertised = self.advertisePeerURLs.map(\.resolved).sorted()
-        if resolvedListed == resolvedAdvertised { return }
-        let unadvertised = listed.filter { !advertised.contains($0) }
-        if !unadvertised.isEmpty {
-            let missing = unadvertised.map { "\(self.name)=\($0)" }.joined(separator: ",")
-            throw ProgramError(
-                "--initial-cluster has \(missing) but missing from "
-                    + "--initial-advertise-peer-urls=\(advertised.joined(separator: ","))"
-            )
-        }
-        let unlisted = advertised.filter { !listed.contains($0) }.joined(separator: ",")
-        let wanted = InitialCluster([.init(name: self.name, peerURLs: self.advertisePeerURLs)])
-        throw ProgramError(
-            "--initial-advertise-peer-urls has \(unlisted) but missing from "
-                + "--initial-cluster=\(wanted.text)"
-        )
     }
 }
 
@@ -97,15 +73,5 @@ extension MemberURL {
     /// Whether the host is an IP address rather than a name.
     var isAddress: Bool {
         (try? SocketAddress(ipAddress: self.host, port: self.port)) != nil
-    }
-
-    /// The URL with its host's address for its name, for comparing; as written if it has none.
-    var resolved: String {
-        if self.isUnix || self.isAddress { return self.text }
-        guard
-            let address = try? SocketAddress.makeAddressResolvingHost(self.host, port: self.port),
-            let ip = address.ipAddress
-        else { return self.text }
-        return MemberURL(self.scheme, ip, self.port).text
     }
 }

@@ -1,4 +1,5 @@
 package import Basics
+package import DataDirectories
 import TLS
 
 package struct ServerConfiguration: Sendable {

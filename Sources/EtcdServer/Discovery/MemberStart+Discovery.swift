@@ -1,3 +1,4 @@
+import DataDirectories
 import NIOCore
 import PeerTransport
 

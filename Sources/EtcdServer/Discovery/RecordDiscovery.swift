@@ -1,5 +1,6 @@
 import Basics
 import CResolver
+import DataDirectories
 import Platform
 
 /// The initial cluster as the SRV records of a domain have it: a member for each.

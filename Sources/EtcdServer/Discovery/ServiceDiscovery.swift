@@ -1,3 +1,4 @@
+import DataDirectories
 import ReplicaCore
 
 /// The keys in another cluster under which the members of a new one register.

@@ -1,5 +1,6 @@
 import Backends
 import Basics
+import DataDirectories
 import EtcdAPI
 import NIOCore
 import PeerTransport
@@ -43,11 +44,13 @@ struct MemberStart {
         let data = self.configuration.dataDirectory
         let wal = self.configuration.walDirectory
         let free = try MemberDirectory.freeBytes(dataDirectory: data, walDirectory: wal)
-        try LMDBDatabase.inspect("\(data)/member/snap/db")
+        let keeper = try Keeper(ofDatabase: "\(data)/member/snap/db")
         if try MemberDirectory.holdsMember(dataDirectory: data, walDirectory: wal) {
             self.logger.info("server has already been initialized", .text("data-dir", data))
             if let warning = FreeSpace.warning(bytes: free, data) { self.logger.warn(warning) }
-            return try self.restart()
+            let directory = try self.openDirectory()
+            if keeper == .etcd { try self.takeOver(directory) }
+            return try self.restart(directory)
         }
         try self.checkNoDatabaseIsLeft()
         try FreeSpace.check(bytes: free, data)
@@ -77,20 +80,11 @@ struct MemberStart {
     }
 
     private func foundedCluster() throws -> (WALMetadata, NewCluster) {
-        let token = self.configuration.clusterToken
-        var members = self.configuration.initialCluster.unidentified
-        for place in members.indices {
-            let urls = members[place].peerURLs
-            members[place].id = Identity.foundingMember(peerURLs: urls, token: token)
-        }
-        guard let own = members.first(where: { $0.name == self.configuration.name }) else {
-            preconditionFailure("the initial cluster was checked for this member")
-        }
-        let clusterID = Identity.cluster(members.map(\.id))
-        return (
-            WALMetadata(nodeID: own.id, clusterID: clusterID),
-            try NewCluster(members: members)
+        let (metadata, members) = self.configuration.initialCluster.identified(
+            self.configuration.name,
+            token: self.configuration.clusterToken
         )
+        return (metadata, try NewCluster(members: members))
     }
 
     // An existing cluster.
@@ -128,8 +122,18 @@ struct MemberStart {
 
     // A member that ran before.
 
-    private func restart() throws -> MemberParts {
-        let directory = try self.openDirectory()
+    private func takeOver(_ directory: MemberDirectory) throws {
+        let data = LogField.text("data-dir", self.configuration.dataDirectory)
+        self.logger.info("taking over the data directory of etcd", data)
+        let index = try Migration(directory).toTernd(
+            self.configuration.databaseOptions,
+            learnersMax: self.configuration.learnersMax,
+            program: self.configuration.compatibility.serverVersion
+        )
+        self.logger.info("took over the data directory", data, .number("applied-index", index))
+    }
+
+    private func restart(_ directory: MemberDirectory) throws -> MemberParts {
         let disk = FileDisk(directory)
         guard let recovered = try Recovery.open(disk) else {
             throw ProgramError("\(directory.path) holds no log that can be read")
@@ -266,7 +270,8 @@ struct MemberStart {
         throw ProgramError(
             "there is no log in \(self.configuration.walDirectory ?? "\(data)/member/wal") beside the"
                 + " database \(path): it was lost, or --wal-dir names another place; put it back, or"
-                + " \(StopReason.replacement)"
+                + " \(StopReason.replacement); if no member is left, `ternctl snapshot restore"
+                + " --skip-hash-check` makes a new cluster of that file"
         )
     }
 

@@ -1,4 +1,5 @@
 import Basics
+import DataDirectories
 import Listening
 import NIOCore
 import NIOHTTP1

@@ -53,7 +53,7 @@ public enum RevisionKey {
     }
 
     /// Decodes what may be no key of a revision; nil then.
-    static func parse(_ bytes: Span<UInt8>) -> (revision: Revision, isDeletion: Bool)? {
+    package static func parse(_ bytes: Span<UInt8>) -> (revision: Revision, isDeletion: Bool)? {
         guard bytes.count == Self.length || bytes.count == Self.length + 1,
             bytes[8] == Self.separator,
             bytes.count == Self.length || bytes[Self.length] == Self.deletion

@@ -35,6 +35,10 @@ enum ClusterRows {
         store.put(.cluster, Self.downgrade.span, downgrade.encodeJSON().span)
     }
 
+    static func delete<Store: Backend>(ofCluster key: [UInt8], from store: inout Store) {
+        store.delete(.cluster, key.span)
+    }
+
     static func write<Store: Backend>(_ alarm: ClusterAlarm, to store: inout Store) {
         store.put(.alarm, alarm.message.encode().span, [UInt8]().span)
     }

@@ -1,15 +1,13 @@
-import Basics
-import EtcdAPI
 import Platform
 import ReplicaCore
 
 /// Ids of clusters and members: SHA-1 over what `ClusterIdentity` says, as in etcd.
-enum Identity {
-    static func foundingMember(peerURLs: [String], token: String) -> UInt64 {
+package enum Identity {
+    package static func foundingMember(peerURLs: [String], token: String) -> UInt64 {
         self.id(ClusterIdentity.memberInput(peerURLs: peerURLs, token: token))
     }
 
-    static func addedMember(_ peerURLs: [String]) -> UInt64 {
+    package static func addedMember(_ peerURLs: [String]) -> UInt64 {
         // URLs that will not do are refused by the core, whatever id they would have had.
         let peerURLs = (try? PeerURLs.check(peerURLs)) ?? peerURLs
         let seconds = Int64(MonotonicClock.wallSeconds())
@@ -22,11 +20,5 @@ enum Identity {
 
     private static func id(_ input: [UInt8]) -> UInt64 {
         ClusterIdentity.id(digest: Digest.of(input, .sha1))
-    }
-}
-
-extension Member {
-    func addMember(_ request: MemberAddRequest, _ call: Call) {
-        self.ask(.memberAdd(request, id: Identity.addedMember(request.peerURLs)), for: call)
     }
 }

@@ -1,0 +1,105 @@
+import Backends
+import Basics
+import Bolt
+import EtcdAPI
+import MVCC
+import Platform
+
+/// A file that `snapshot save` wrote, or the database of a member of either store that does not run.
+package struct Backup {
+    /// What `snapshot status` tells, counted as etcd 3.5 does.
+    package struct Status: Hashable, Sendable {
+        /// The CRC-32C of all buckets' names and rows.
+        package var hash: UInt32 = 0
+        /// That of the last row of a key.
+        package var revision: Int64 = 0
+        /// How many rows all buckets have.
+        package var rows = 0
+        package var bytes = 0
+    }
+
+    package struct KeysHash: Hashable, Sendable {
+        package let hash: UInt32
+        package let revision: Int64
+        package let compactRevision: Int64
+    }
+
+    let rows: DatabaseRows
+
+    package init(_ path: String) throws {
+        self.rows = try DatabaseRows(path)
+    }
+
+    /// Whether the file ends in the SHA-256 of what is before, as a saved one does and a copied one not.
+    var hasHash: Bool { BoltFile.endsInHash(fileBytes: Files.size(self.rows.path) ?? 0) }
+
+    /// Reads all of the file in constant memory.
+    ///
+    /// - Throws: When it is damaged, or has a hash that is not its own.
+    package func status() throws -> Status {
+        if self.hasHash { try self.checkHash() }
+        var status = Status(bytes: self.rows.bytes)
+        for name in self.rows.names {
+            status.hash = CRC32C.update(status.hash, name)
+            let holdsKeys = name == Bucket.key.bytes
+            try self.rows.walk(name) { key, value in
+                status.hash = CRC32C.update(CRC32C.update(status.hash, key), value)
+                status.rows += 1
+                guard holdsKeys else { return }
+                guard let revision = RevisionKey.parse(key)?.revision else {
+                    throw DataError("\(self.rows.path) is damaged: the key of a row is no revision")
+                }
+                status.revision = revision.main
+            }
+        }
+        return status
+    }
+
+    /// What a member with these rows answers to HashKV; 0 stands for the current revision.
+    ///
+    /// It takes the memory of that member's index.
+    package func hashKeys(at revision: Int64) throws -> KeysHash {
+        let found = Result { try Keyspace(checking: self.rows).hash(revision) }
+        // Rows that end early may have been the reason of any other failure.
+        try self.rows.confirm()
+        switch found {
+        case .success(let found):
+            return KeysHash(
+                hash: found.hash,
+                revision: found.revision,
+                compactRevision: found.compactRevision
+            )
+        case .failure(let error as EtcdError):
+            throw DataError(error.message.replacing("etcdserver: ", with: ""))
+        case .failure(let error): throw DataError("\(self.rows.path) is damaged: \(error)")
+        }
+    }
+
+    func checkHash(progress: ProgressReport = { _ in }) throws {
+        let path = self.rows.path
+        let digest = Digest(.sha256)
+        var chunk = [UInt8](repeating: 0, count: DatabaseRows.chunkBytes)
+        do {
+            let file = try DatabaseFileSource(path)
+            let end = BoltFile.databaseBytes(fileBytes: file.size)
+            for offset in stride(from: 0, to: end, by: chunk.count) {
+                let count = min(chunk.count, end - offset)
+                try file.read(at: offset, into: &chunk, 0..<count)
+                chunk[..<count].withUnsafeBytes { digest.update($0) }
+                try progress(Double(offset + count) / Double(end))
+            }
+            try file.read(at: end, into: &chunk, 0..<BoltFile.hashBytes)
+        } catch let error as BoltError {
+            throw DataError("\(path): \(error)")
+        }
+        let (expected, found) = (Array(chunk[..<BoltFile.hashBytes]), digest.finish())
+        guard expected != found else { return }
+        let hex = { (bytes: [UInt8]) in
+            bytes.map { String(256 + Int($0), radix: 16).dropFirst() }.joined()
+        }
+        throw DataError(
+            "expected sha256 \(hex(expected)), got \(hex(found)): \(path) was altered since it was"
+                + " saved; take another backup"
+        )
+    }
+}

@@ -1,0 +1,176 @@
+package import Backends
+import MVCC
+import Platform
+package import ReplicaCore
+import Storage
+
+/// Moves the directory of a member that does not run from one store to the other.
+///
+/// Log and snapshot files are the same for both and stay; so does every entry that only the log has. The
+/// database is written anew beside the old one, which is not touched, and takes its name by one rename
+/// when it is durable. A crash at any point leaves a whole directory of the one store or of the other.
+package struct Migration {
+    private let directory: MemberDirectory
+    private let disk: FileDisk
+
+    package init(_ directory: MemberDirectory) {
+        self.directory = directory
+        self.disk = FileDisk(directory)
+    }
+
+    /// Opens a data directory, in which nothing is made.
+    package init(dataDirectory: String, walDirectory: String? = nil) throws {
+        let path = "\(dataDirectory)/member/snap/db"
+        guard Files.exists(path) else { throw DataError("stat \(path): no such file or directory") }
+        guard
+            try MemberDirectory.holdsMember(
+                dataDirectory: dataDirectory,
+                walDirectory: walDirectory
+            )
+        else {
+            let place = walDirectory ?? "\(dataDirectory)/member/wal"
+            throw DataError("there is no log in \(place); --wal-dir names where the member has it")
+        }
+        self.init(try MemberDirectory(dataDirectory: dataDirectory, walDirectory: walDirectory))
+    }
+
+    package var keeper: Keeper {
+        get throws { try Keeper(ofDatabase: self.directory.databasePath) }
+    }
+
+    /// Makes etcd's directory `ternd`'s.
+    ///
+    /// - Parameters:
+    ///   - options: Of the new database.
+    ///   - learnersMax: How many learners the cluster takes.
+    ///   - program: The version that is to run there, which is refused if the cluster has left it behind.
+    /// - Returns: The last entry that the database has applied.
+    /// - Throws: When etcd runs there, its files are damaged, or there is no room for a second database.
+    @discardableResult
+    package func toTernd(
+        _ options: LMDBOptions = LMDBOptions(),
+        learnersMax: Int = 1,
+        program: String? = nil
+    ) throws -> UInt64 {
+        let path = self.directory.databasePath
+        let own = try DatabaseRows(path, isShared: false)
+        defer { self.directory.returnToOwner(); withExtendedLifetime(own) {} }
+        let build: LMDBBuild
+        let index: UInt64
+        let received: StoredFile?
+        do {
+            let recovered = try self.recover()
+            let log = ReplicaLog(recovered)
+            received = log.receivedDatabase
+            var rows = try self.newest(own, log)
+            index = MemberRows.consistentIndex(rows)
+            try log.adopt(&rows, learnersMax: learnersMax)
+            if let program { try ClusterModel(rows: rows).check(program: program) }
+            LMDBDatabase.removeLeftovers(beside: path)
+            build = try rows.build(beside: path, options)
+            if recovered.wasTorn { try self.mend(recovered) }
+        } catch {
+            throw DataError("\(error); \(self.directory.path) is still etcd's")
+        }
+        try build.install(at: path)
+        if let received { try self.disk.perform([.remove(received), .syncDirectory(.snap)]) }
+        return index
+    }
+
+    /// Makes the directory etcd's, or changes what one of etcd's says of its form.
+    ///
+    /// - Parameters:
+    ///   - target: The version that is to run there; without one, that which the cluster behaves as.
+    ///   - isForced: Whether a version that would refuse the directory is written all the same.
+    /// - Returns: The oldest version of etcd that the directory is for.
+    /// - Throws: When a member runs there, its files are damaged, or that version would refuse them.
+    @discardableResult
+    package func toEtcd(_ target: ClusterVersion?, isForced: Bool = false) throws -> ClusterVersion
+    {
+        var rows = try DatabaseRows(self.directory.databasePath, isShared: false)
+        defer { self.directory.returnToOwner() }
+        let recovered = try self.recover()
+        let stored = MemberRows.storageVersion(rows)
+        let versions = [
+            try ReplicaLog(recovered).newestVersion(), try ClusterModel(rows: rows).version,
+        ]
+        let needed = versions.compactMap { $0?.release }.reduce(Self.oldest, max)
+        let version = target ?? needed
+        if !isForced { try Self.check(version, needed) }
+        MemberRows.write(storage: version, to: &rows)
+        guard rows.database != nil else {
+            if MemberRows.storageVersion(rows) != stored { try rows.replaceFile() }
+            return version
+        }
+        // etcd mends less of a torn log, and takes the room for a next segment as it finds it.
+        try self.mend(recovered)
+        try rows.replaceFile()
+        try Files.remove("\(rows.path)-lock")
+        return version
+    }
+
+    private static let oldest = ClusterVersion(major: 3, minor: 4)
+
+    private static func check(_ version: ClusterVersion, _ needed: ClusterVersion) throws {
+        guard version <= ClusterVersion(major: 3, minor: 6) else {
+            throw DataError("cannot create migration plan: version \"\(version)\" is not supported")
+        }
+        guard version < needed else { return }
+        throw DataError(
+            "cannot downgrade storage: the cluster behaves as \(needed), which etcd"
+                + " \(version.major).\(version.minor) refuses; lower that while it runs, by `ternctl"
+                + " downgrade enable \(needed.major).\(max(1, needed.minor) - 1)`, or restore a snapshot"
+        )
+    }
+
+    private func recover() throws -> RecoveredLog {
+        let found: RecoveredLog?
+        do { found = try Recovery.open(PaddedLog(self.disk)) } catch {
+            throw DataError("\(self.directory.path): \(error)")
+        }
+        guard let found else { throw DataError("\(self.directory.path) holds no log") }
+        return found
+    }
+
+    /// Does to the log what any start does; both stores read what comes of it.
+    private func mend(_ recovered: RecoveredLog) throws {
+        if let torn = recovered.tornSegment { try self.disk.keepBroken(torn) }
+        try self.disk.perform(recovered.steps)
+    }
+
+    /// The database that the log goes on from: a received one, if etcd ended before that became its own.
+    private func newest(_ own: DatabaseRows, _ log: ReplicaLog) throws -> DatabaseRows {
+        var rows = own
+        if MemberRows.consistentIndex(own) < log.snapshotIndex, let file = log.receivedDatabase {
+            rows = try DatabaseRows(self.directory.path(of: file))
+        }
+        let index = MemberRows.consistentIndex(rows)
+        try rows.confirm()
+        guard index >= log.snapshotIndex else {
+            throw DataError(
+                "\(rows.path) has applied entry \(index), and the log begins behind entry"
+                    + " \(log.snapshotIndex): put the newer database back, or \(StopReason.replacement)"
+            )
+        }
+        return rows
+    }
+}
+
+extension DatabaseRows {
+    /// Takes the rows of etcd's file, and the changes, into a database that is still to be installed.
+    fileprivate func build(beside database: String, _ options: LMDBOptions) throws -> LMDBBuild {
+        let build = try SnapshotImport.build(from: self.path, beside: database, options)
+        let backend = try LMDBBackend(build)
+        for bucket in Bucket.allCases {
+            for (key, value) in self.changes[bucket.bytes, default: []] {
+                if let value {
+                    backend.put(bucket, key.span, value.span)
+                } else {
+                    backend.delete(bucket, key.span)
+                }
+            }
+        }
+        try build.amend(backend.seal())
+        return build
+    }
+}

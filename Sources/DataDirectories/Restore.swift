@@ -1,0 +1,68 @@
+import Backends
+import Basics
+import MVCC
+import Platform
+import ReplicaCore
+import Storage
+
+/// Makes one member of a new cluster from a backup.
+///
+/// The database is written as etcd's, because both stores start on that.
+package struct Restore {
+    package var name = "default"
+    /// `NAME.etcd` when it is empty.
+    package var dataDirectory = ""
+    /// With the rest when it is empty.
+    package var walDirectory = ""
+    package var initialCluster = "default=http://localhost:2380"
+    package var clusterToken = "etcd-cluster"
+    package var peerURLs = "http://localhost:2380"
+    package var checksHash = true
+    /// By how much the revision is raised, and then called compacted; 0 leaves both.
+    package var revisionBump: UInt64 = 0
+
+    package struct Outcome: Hashable, Sendable {
+        package let dataDirectory: String
+        package let memberID: UInt64
+        package let clusterID: UInt64
+    }
+
+    package init() {}
+
+    /// Writes the member's files in constant memory.
+    ///
+    /// When it throws, nothing of them is left.
+    package func run(from path: String, progress: ProgressReport = { _ in }) throws -> Outcome {
+        let urls = try MemberURL.list(self.peerURLs).get()
+        let cluster = try InitialCluster(parsing: self.initialCluster)
+        try cluster.check(self.name, advertising: urls)
+        let (metadata, members) = cluster.identified(self.name, token: self.clusterToken)
+        let data = self.dataDirectory.isEmpty ? "\(self.name).etcd" : self.dataDirectory
+        let site = try RestoreSite(data, wal: self.walDirectory.isEmpty ? nil : self.walDirectory)
+
+        let backup = try Backup(path)
+        if self.checksHash {
+            guard backup.hasHash else {
+                throw DataError(
+                    "snapshot missing hash but --skip-hash-check=false: \(path) was cut short, or"
+                        + " copied from a data directory"
+                )
+            }
+            try backup.checkHash { try progress($0 / 5) }
+        }
+        var rows = backup.rows
+        if self.revisionBump > 0 { _ = try RevisionBump.apply(self.revisionBump, to: &rows) }
+        var steps: [DiskStep] = []
+        try ReplicaLog.restore(metadata, members: members, rows: &rows, into: &steps)
+        try site.build { directory in
+            try rows.write(to: directory.databasePath) { try progress((1 + 4 * $0) / 5) }
+            // They end by syncing the directory that the database is in.
+            try FileDisk(directory).perform(steps)
+        }
+        return Outcome(
+            dataDirectory: data,
+            memberID: metadata.nodeID,
+            clusterID: metadata.clusterID
+        )
+    }
+}

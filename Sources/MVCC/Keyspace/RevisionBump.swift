@@ -1,0 +1,33 @@
+/// Raises the revision of a backup, so that clients which saw later ones notice that they lost track.
+package enum RevisionBump {
+    /// Adds an empty row so many revisions ahead and calls that revision compacted, as etcd does.
+    ///
+    /// - Returns: The new revision.
+    /// - Throws: When a row is damaged, or no store counts that far.
+    package static func apply<Store: Backend>(
+        _ amount: UInt64,
+        to store: inout Store
+    ) throws(RowFault) -> Int64 {
+        var latest: Int64 = 0
+        store.scan(.key, from: [UInt8]().span) { key, _ in
+            latest = max(latest, RevisionKey.parse(key)?.revision.main ?? 0)
+            return true
+        }
+        // A compaction may have taken the last row, if that was a deletion.
+        for key in [CompactionRows.scheduledKey, CompactionRows.finishedKey] {
+            _ = store.read(.meta, key.span) {
+                latest = max(latest, (try? CompactionRows.revision($0)) ?? 0)
+            }
+        }
+        // Half of what can be counted is left for the store's life.
+        guard let step = Int64(exactly: amount), step <= StoredRow.revisionMax / 2 - latest else {
+            throw RowFault(
+                "revision \(latest) cannot be raised by \(amount): no store counts so far"
+            )
+        }
+        let key = RevisionKey.encode(Revision(latest + step))
+        store.put(.key, key.span, [UInt8]().span)
+        store.put(.meta, CompactionRows.scheduledKey.span, key.span)
+        return latest + step
+    }
+}
