@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=cluster.schema.json
 #
 # Five etcd members on this machine: two may fail, and a majority can be split in interesting ways.
-#     tern up clusters/five.yaml
+#     tern up five
 apiVersion: tern/v1
 kind: Cluster
 name: five

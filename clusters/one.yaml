@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=cluster.schema.json
 #
 # A single etcd member on this machine: the smallest thing that answers.
-#     tern up clusters/one.yaml
+#     tern up one
 apiVersion: tern/v1
 kind: Cluster
 name: one

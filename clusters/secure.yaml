@@ -2,7 +2,7 @@
 #
 # Three members on this machine that speak mutual TLS and let in none but users. The lab makes the
 # certificates and root's password, and keeps them in tern-secrets in the cluster's directory.
-#     tern up clusters/secure.yaml
+#     tern up secure
 #     tern run demo --cluster secure
 apiVersion: tern/v1
 kind: Cluster

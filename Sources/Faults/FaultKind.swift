@@ -30,6 +30,9 @@ public enum FaultKind: String, CaseIterable, Hashable, Sendable, Codable {
             .joined(separator: " ")
     }
 
+    /// The words of a command that does it.
+    public var example: String { "\(self.rawValue) \(self.definition.example)" }
+
     public var summary: String { self.definition.summary }
 
     /// What else to know before it is used; empty where the summary says it all.
@@ -50,6 +53,8 @@ struct FaultDefinition: Sendable {
 
     /// How its arguments are written.
     let arguments: String
+    /// What follows its verb in the example of its help.
+    let example: String
     let summary: String
     let details: String
     /// Makes the fault of the words after its verb; what is left over is one word too many.
@@ -59,12 +64,14 @@ struct FaultDefinition: Sendable {
 
     init(
         arguments: String,
+        example: String,
         summary: String,
         details: String = "",
         read: @escaping Reading,
         draw: @escaping Drawing
     ) {
         self.arguments = arguments
+        self.example = example
         self.summary = summary
         self.details = details
         self.read = read

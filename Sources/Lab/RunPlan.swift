@@ -69,8 +69,14 @@ package struct RunPlan: Sendable {
             duration: options.duration
         )
         experiment.clusterFile = try options.cluster.map(Self.clusterFile) ?? experiment.clusterFile
-        experiment.store = options.store ?? experiment.store
         let written = try ClusterSpec.load(experiment.clusterFile)
+        var options = options
+        // As if it had been told, so that the run is repeated on this store where etcd is, too.
+        let atHand = written.onStoreAtHand().store.kind
+        if options.store == nil, experiment.store == nil, atHand != written.store.kind {
+            options.store = atHand
+        }
+        experiment.store = options.store ?? experiment.store
         // A history begins with an empty store, and what lies where the file says is somebody's data.
         let spec = (experiment.store.map { written.running($0) } ?? written).withoutData()
         // Below 2^53, so that every JSON reader keeps it exactly.

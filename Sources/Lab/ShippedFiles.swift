@@ -2,17 +2,18 @@ import Platform
 
 /// The clusters and experiments that are found by name.
 package enum ShippedFiles {
-    /// The directory of such files, relative to the working directory or a checkout.
+    /// The directory of such files, in the working directory, a checkout or `share/tern`.
     package static let directory = "clusters"
 
     /// Where named files may stand, the nearest first: in the working directory, and in the checkout
-    /// that this program was built in.
+    /// that this program was built in or the tree that it was installed with.
     ///
-    /// - Parameter executable: The program; this process's own file unless told.
+    /// - Parameter executable: The program; this process's own file, behind all links, unless told.
     /// - Returns: Paths that need not exist.
     package static func directories(executable: String? = nil) -> [String] {
         let program = executable ?? (try? Executables.current()) ?? ""
-        return [Self.directory] + [Self.checkout(of: program)].compactMap(\.self)
+        let shipped = [Self.checkout(of: program), Self.installed(with: program)]
+        return [Self.directory] + shipped.compactMap(\.self)
     }
 
     /// The file `name` means in `subdirectory` of those directories; nil when there is none.
@@ -34,6 +35,13 @@ package enum ShippedFiles {
             (try? Files.list("\(directory)/\(subdirectory)")) ?? []
         }
         return Set(files.filter { $0.hasSuffix(".yaml") }.map { String($0.dropLast(5)) }).sorted()
+    }
+
+    /// The directory of a program in PREFIX/bin, whether that is /usr or an unpacked archive.
+    private static func installed(with program: String) -> String? {
+        let prefix = program.split(separator: "/", omittingEmptySubsequences: false).dropLast(2)
+        let path = "\(prefix.joined(separator: "/"))/share/tern/\(Self.directory)"
+        return Files.isDirectory(path) ? path : nil
     }
 
     /// The directory beside the build directory that a program stands in.

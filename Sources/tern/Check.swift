@@ -12,16 +12,19 @@ struct CheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
         abstract: "Judges a recorded run or history again and says what it found.",
+        usage:
+            "tern check <file> [<options>]\ntern check kubernetes --endpoint <endpoint> [<options>]",
         discussion: """
             A run that tern recorded is held to what it promised, any other history to whatever it \
-            can show: linearizability, and the promises of watches and leases. Ends with 0 when that \
-            was kept, 1 when not, 2 when it cannot be told or nothing was answered, 64 when the file \
-            cannot be read as a history.
+            can show: linearizability, the promises of watches and leases, and the rights of users. \
+            Ends with 0 when that was kept, 1 when not, 2 when it cannot be told or nothing was \
+            answered, 64 when the file cannot be read as a history.
 
             tern check kubernetes --endpoint HOST:PORT puts a running store through the calls that \
             kube-apiserver makes instead, below a prefix of its own. Ends with 0 when all of that \
             holds, 1 when not, 3 when nobody answers.
-            """
+            """,
+        example: "tern check .tern/runs/latest"
     )
 
     enum Format: String, ExpressibleByArgument, CaseIterable {

@@ -6,7 +6,8 @@ struct DoctorCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "doctor",
         abstract: "Checks what the lab needs on this machine, and says what to do about the rest.",
-        discussion: "Exits with 3 when something fails that nothing works without."
+        discussion: "Exits with 3 when something fails that nothing works without.",
+        example: "tern doctor"
     )
 
     @OptionGroup var options: OutputOptions

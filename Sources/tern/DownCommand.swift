@@ -5,7 +5,8 @@ struct DownCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "down",
         abstract: "Ends a cluster and says what it removed; also after a crash.",
-        discussion: "Data and logs stay, for the next tern up, unless --volumes is given."
+        discussion: "Data and logs stay, for the next tern up, unless --volumes is given.",
+        example: "tern down five --volumes"
     )
 
     @OptionGroup var cluster: ClusterArgument

@@ -9,8 +9,9 @@ struct FaultCommand<Verb: FaultVerb>: AsyncParsableCommand {
         CommandConfiguration(
             commandName: Verb.kind.rawValue,
             abstract: Verb.kind.summary,
-            usage: "tern \(Verb.kind.usage) [--for <time>] [--cluster <cluster>] [<options>]",
-            discussion: Verb.kind.details
+            usage: "tern \(Verb.kind.usage) [--for <time>] [<options>]",
+            discussion: Verb.kind.details,
+            example: "tern \(Verb.kind.example)"
         )
     }
 

@@ -6,7 +6,8 @@ import Lab
 struct HealCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "heal",
-        abstract: "Ends faults, and returns when it is known whether they are gone."
+        abstract: "Ends faults, and returns when it is known whether they are gone.",
+        example: "tern heal --all"
     )
 
     @Argument(help: "The faults' numbers; may be omitted while only one is active.")

@@ -4,7 +4,9 @@ import Lab
 struct LogsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "logs",
-        abstract: "Prints what members wrote, merged in the order of time."
+        abstract: "Prints what members wrote, merged in the order of time.",
+        usage: "tern logs [<members> ...] [<options>]",
+        example: "tern logs --follow @leader"
     )
 
     @Argument(help: "The members' names, or roles such as @leader; all of them when omitted.")

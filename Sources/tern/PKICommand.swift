@@ -7,6 +7,7 @@ struct PKICommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "pki",
         abstract: "Makes, renews and examines certificates, under kubeadm's names.",
+        example: "tern pki init --name n1 --host 10.0.0.1",
         subcommands: [Init.self, Issue.self, Rotate.self, Inspect.self, Explain.self]
     )
 
@@ -22,7 +23,9 @@ struct PKICommand: ParsableCommand {
 
     struct Init: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Makes what is missing of an authority and one member's certificates."
+            abstract: "Makes what is missing of an authority and one member's certificates.",
+            usage: "tern pki init [<options>]",
+            example: "tern pki init --name n1 --host 10.0.0.1"
         )
 
         @Option(help: "The member's name, which is its certificates' common name.")
@@ -41,7 +44,11 @@ struct PKICommand: ParsableCommand {
     }
 
     struct Issue: ParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Makes one more certificate.")
+        static let configuration = CommandConfiguration(
+            abstract: "Makes one more certificate.",
+            usage: "tern pki issue <name> [<options>]",
+            example: "tern pki issue alice --days 30"
+        )
 
         @Argument(help: "The name of its files, and its common name.")
         var name: String
@@ -63,7 +70,8 @@ struct PKICommand: ParsableCommand {
 
     struct Rotate: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Renews certificates; their keys and names stay."
+            abstract: "Renews certificates; their keys and names stay.",
+            example: "tern pki rotate --days 90"
         )
 
         @Argument(help: "Which; without any, those that init makes.")
@@ -79,7 +87,8 @@ struct PKICommand: ParsableCommand {
     struct Inspect: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Says of certificates whom they are for, and until when.",
-            discussion: "Exits with 1 when one has expired or is not yet valid."
+            discussion: "Exits with 1 when one has expired or is not yet valid.",
+            example: "tern pki inspect pki/etcd/server.crt"
         )
 
         @Argument(help: "Files in PEM.", completion: .file())
@@ -97,7 +106,9 @@ struct PKICommand: ParsableCommand {
     struct Explain: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Shakes hands with a port, and says which certificate breaks which rule.",
-            discussion: "Exits with 1 when the handshake fails."
+            usage: "tern pki explain <endpoint> [<options>]",
+            discussion: "Exits with 1 when the handshake fails.",
+            example: "tern pki explain https://127.0.0.1:2379 --cacert pki/etcd/ca.crt"
         )
 
         @Argument(help: "https://HOST:PORT, of clients, peers or metrics.")

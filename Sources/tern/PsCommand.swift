@@ -4,7 +4,8 @@ import Lab
 struct PsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "ps",
-        abstract: "Lists clusters, also those of runs, their supervisors and members' processes."
+        abstract: "Lists clusters, also those of runs, their supervisors and members' processes.",
+        example: "tern ps five"
     )
 
     @Argument(help: "The cluster's name; all of them when omitted.")

@@ -8,12 +8,14 @@ struct ReportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "report",
         abstract: "Tells a recorded run again: as one offline page, or for programs.",
+        usage: "tern report [<directory>] [<options>]",
         discussion: """
             The page goes to report.html in the run's directory, whose other reports are written \
             with it; every other form goes to the standard output, and all go where --out says. The \
             run is judged again, and it ends as the run did: with 0 when it holds, 1 when it was \
             violated, 2 when it does not tell.
-            """
+            """,
+        example: "tern report latest --format md"
     )
 
     @Argument(help: "The run: its directory, its identifier, or latest.")

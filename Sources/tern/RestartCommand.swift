@@ -4,7 +4,8 @@ import Lab
 struct RestartCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "restart",
-        abstract: "Stops members and starts them again, each when the one before it serves."
+        abstract: "Stops members and starts them again, each when the one before it serves.",
+        example: "tern restart @all"
     )
 
     @Argument(help: "The members' names, or roles such as @leader or @all.")

@@ -11,14 +11,16 @@ struct RunCommand: AsyncParsableCommand {
         commandName: "run",
         abstract:
             "Runs an experiment: starts its cluster, breaks it, and says whether it kept its word.",
+        usage: "tern run <experiment> [<options>]",
         discussion: """
             Ends with 0 when every expectation held, 1 when one was violated, 2 when the run does not \
             tell, 3 when the lab failed, 130 when it was interrupted.
-            """
+            """,
+        example: "tern run demo --cluster five --seed 7"
     )
 
     @Argument(
-        help: "An experiment file, or the name of one in clusters/experiments.",
+        help: "An experiment file, or the name of a shipped one, such as demo.",
         completion: .file(extensions: ["yaml"])
     )
     var experiment: String

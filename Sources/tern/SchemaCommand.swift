@@ -8,7 +8,8 @@ struct SchemaCommand: ParsableCommand {
         commandName: "schema",
         abstract: "Prints the JSON schema of a kind of file, for editors.",
         discussion:
-            "Editors find it through the first line of a file: # yaml-language-server: $schema=…"
+            "Editors find it through the first line of a file: # yaml-language-server: $schema=…",
+        example: "tern schema experiment > experiment.schema.json"
     )
 
     enum Kind: String, ExpressibleByArgument, CaseIterable {

@@ -15,6 +15,7 @@ struct SimCommand: AsyncParsableCommand {
             held, 1 when one was broken, 2 when the run of a single seed does not tell, 64 for a \
             command line that makes no sense.
             """,
+        example: "tern sim --seeds 100 --jobs 2",
         subcommands: [SimShrinkCommand.self]
     )
 

@@ -6,10 +6,12 @@ struct SimShrinkCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "shrink",
         abstract: "Leaves out of a failing run what it fails without.",
+        usage: "tern sim shrink --seed <seed> [<options of tern sim>] [--runs <runs>]",
         discussion: """
             Takes away seconds, operations, faults, chores, members and clients as long as the same \
             property breaks. Ends with 0 when it did, 1 when the seed does not fail.
-            """
+            """,
+        example: "tern sim shrink --seed 500998"
     )
 
     // The seed and what is fixed of its run are options of the command above, which reads them first.

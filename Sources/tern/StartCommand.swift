@@ -4,7 +4,8 @@ import Lab
 struct StartCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "start",
-        abstract: "Starts members that are down, and returns when they serve."
+        abstract: "Starts members that are down, and returns when they serve.",
+        example: "tern start n2"
     )
 
     @Argument(help: "The members' names, or @all for everybody who is down.")

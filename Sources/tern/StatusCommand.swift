@@ -4,7 +4,8 @@ import Lab
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Shows who leads, how far each member is, and which faults are in force."
+        abstract: "Shows who leads, how far each member is, and which faults are in force.",
+        example: "tern status five --verbose"
     )
 
     @Flag(

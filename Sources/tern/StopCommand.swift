@@ -8,7 +8,8 @@ struct StopCommand: AsyncParsableCommand {
         discussion: """
             They are down until tern start: this is no fault that tern heal would undo. One that ends by \
             itself is tern kill --signal TERM --for 10s.
-            """
+            """,
+        example: "tern stop n2"
     )
 
     @Argument(help: "The members' names, or roles such as @leader or @followers.")

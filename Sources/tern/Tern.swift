@@ -11,6 +11,7 @@ struct Tern: AsyncParsableCommand {
         commandName: "tern",
         abstract:
             "Starts etcd-compatible clusters, breaks them, and says whether they kept their word.",
+        example: "tern run demo",
         version: LabVersion.number,
         subcommands: Self.withFaults([
             CheckCommand.self,

@@ -1,11 +1,13 @@
 import ArgumentParser
 import Basics
 import Clusters
+import Lab
 
 struct UnitsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "units",
         abstract: "Renders systemd units from a cluster file.",
+        example: "tern units render three",
         subcommands: [Render.self]
     )
 
@@ -13,11 +15,13 @@ struct UnitsCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "render",
             abstract: "Renders a service per member, a target and a slice.",
-            discussion: "Without --out the units are printed one after the other."
+            usage: "tern units render <file> [<options>]",
+            discussion: "Without --out the units are printed one after the other.",
+            example: "tern units render my-cluster.yaml --out /etc/systemd/system"
         )
 
         @Argument(
-            help: "The cluster file, or the name of a cluster that was up.",
+            help: "A cluster file, or the name of a cluster that was up or is shipped.",
             completion: .file(extensions: ["yaml", "yml", "json"])
         )
         var file: String
@@ -34,7 +38,11 @@ struct UnitsCommand: ParsableCommand {
         @OptionGroup var options: OutputOptions
 
         func run() throws {
-            let preview = try ClusterPreview(file: self.file, links: self.links)
+            let preview = try ClusterPreview(
+                file: self.file,
+                shipped: ShippedFiles.file(self.file),
+                links: self.links
+            )
             preview.notes.forEach(note)
             let units = try preview.units(ofMember: self.member)
             try preview.secureUnits(areWritten: self.out != nil).forEach(note)

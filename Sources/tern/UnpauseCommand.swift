@@ -7,7 +7,8 @@ import Lab
 struct UnpauseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "unpause",
-        abstract: "Lets frozen members run on."
+        abstract: "Lets frozen members run on.",
+        example: "tern unpause @all"
     )
 
     @Argument(help: "The members' names, or @all for everybody who is frozen.")

@@ -6,11 +6,13 @@ struct UpCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "up",
         abstract: "Starts a cluster and returns when it serves through every member.",
+        usage: "tern up [<file>] [<options>]",
         discussion: """
             Without FILE it starts clusters/three.yaml, or three members when there is no such file. \
             A supervisor stays behind and keeps the cluster; tern down ends it. Doing it again changes \
             nothing but starts members that are down.
-            """
+            """,
+        example: "tern up five --store tern"
     )
 
     @Argument(

@@ -54,8 +54,9 @@ import Testing
         let cases: [(String?, [String: String], String)] = [
             (
                 nil, cache,
-                "finding etcd: it is neither in PATH nor at /nowhere/tern/etcd/usr/bin/etcd; run"
-                    + " scripts/prepare, set $TERN_ETCD, or name it as store.binary"
+                "finding etcd: it is neither in PATH nor at /nowhere/tern/etcd/usr/bin/etcd; put"
+                    + " Debian's there (apt download etcd-server && mkdir -p '/nowhere/tern/etcd' &&"
+                    + " dpkg -x etcd-server_*.deb '/nowhere/tern/etcd'), set $TERN_ETCD, or name it as store.binary"
             ),
             (
                 nil, ["TERN_ETCD": "/nowhere/x"],
@@ -112,7 +113,7 @@ import Testing
             try StoreBinary.find(.tern, asWritten: nil, in: search)
         }
         #expect(
-            none?.description == "finding ternd: it is not in PATH; run scripts/build, set"
+            none?.description == "finding ternd: it is not in PATH; put it beside tern, set"
                 + " $TERN_TERND, or name it as store.binary"
         )
     }

@@ -84,7 +84,7 @@ import Testing
         try Files.makeDirectories("\(checkout.path)/clusters")
         let both = ["clusters", "\(checkout.path)/clusters"]
         #expect(ShippedFiles.directories(executable: program) == both)
-        #expect(ShippedFiles.directories(executable: "/usr/bin/tern") == ["clusters"])
+        #expect(ShippedFiles.directories(executable: "/nowhere/bin/tern") == ["clusters"])
     }
 
     @Test func `a place that takes no runs is answered with the way out`() throws {

@@ -12,8 +12,8 @@ import Testing
         (["run", "demo", "--sede", "1"], "Did you mean '--seed'?"),
         (
             ["run"],
-            "Missing expected argument '<experiment>': An experiment file, or the name of one in"
-                + " clusters/experiments; see tern run --help"
+            "Missing expected argument '<experiment>': An experiment file, or the name of a"
+                + " shipped one, such as demo; see tern run --help"
         ),
         (
             ["run", "demo", "--seed", "x"],

@@ -73,7 +73,11 @@ package enum ClusterDescription {
                 .choice(InitialState.allCases.map(\.rawValue)),
                 "Whether the members found a new cluster or join an existing one. Default: new."
             ),
-            YAMLField("store", .object(Self.store), "What the members run. Default: etcd."),
+            YAMLField(
+                "store",
+                .object(Self.store),
+                "What the members run. Default: etcd, or ternd on a machine without etcd."
+            ),
             YAMLField(
                 "members",
                 .either([.integer(1...99), .list(.object(Self.member), count: 1...99)]),
@@ -137,14 +141,14 @@ package enum ClusterDescription {
             YAMLField(
                 "kind",
                 .choice(StoreKind.allCases.map(\.rawValue)),
-                "The kind of store. Default: etcd."
+                "The kind of store. Default: etcd, or tern on a machine without etcd."
             ),
             YAMLField(
                 "binary",
                 .text(Self.pathForm),
                 "The executable: a name to look up in PATH, or a path, relative to this file."
-                    + " Default: $TERN_ETCD, etcd in PATH, or the copy that scripts/prepare"
-                    + " unpacked."
+                    + " Default: $TERN_ETCD, etcd in PATH, or tern/etcd/usr/bin/etcd under"
+                    + " $XDG_CACHE_HOME or ~/.cache."
             ),
             YAMLField(
                 "version",

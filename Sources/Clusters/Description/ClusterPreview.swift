@@ -11,7 +11,9 @@ package struct ClusterPreview: Sendable {
     private let file: String
 
     /// Reads and resolves the file, or takes a cluster by the name under which it was last up.
-    package init(file: String, links: LinkMode? = nil) throws {
+    ///
+    /// `shipped` is the file that the word means when it is neither.
+    package init(file: String, shipped: String? = nil, links: LinkMode? = nil) throws {
         if links == nil, !file.contains("/"), !Files.isFile(file),
             let known = try ResolvedCluster.recorded(
                 in: ClusterSpec.defaultStateDirectory(of: file)
@@ -22,6 +24,7 @@ package struct ClusterPreview: Sendable {
             self.file = file
             return
         }
+        let file = file.contains("/") || Files.isFile(file) ? file : shipped ?? file
         if !file.contains("/"), !file.contains("."), !Files.exists(file) {
             throw YAMLError([
                 YAMLProblem(
@@ -38,7 +41,7 @@ package struct ClusterPreview: Sendable {
         if PortPlan.needsReservation(spec, options, links: spec.effectiveLinks(options)) {
             notes.append("note: tern up chooses the ports that the file leaves open when it starts")
         }
-        self.cluster = try spec.resolve(options)
+        self.cluster = try spec.onStoreAtHand(options).resolve(options)
         if let taken = self.cluster.takenPorts() {
             notes.append("note: \(taken), so tern up would refuse unless that is this cluster")
         }

@@ -157,16 +157,11 @@ extension ClusterSpec {
         guard isLocal else {
             return (self.store.binary ?? "/usr/bin/\(name)", self.store.version, false)
         }
-        let search = StoreBinary.SearchPath(
-            environment: options.environment,
-            directory: self.directory,
-            programs: StoreBinary.SearchPath.ownDirectory
-        )
         do {
             let found = try StoreBinary.find(
                 self.store.kind,
                 asWritten: self.store.binary,
-                in: search
+                in: self.search(options)
             )
             try self.checkVersion(of: found)
             return (found.path, found.version, true)
@@ -178,6 +173,25 @@ extension ClusterSpec {
             guard self.store.binary != nil else { throw error }
             throw YAMLError([self.problem("store.binary", error.description)])
         }
+    }
+
+    private func search(_ options: ResolutionOptions) -> StoreBinary.SearchPath {
+        StoreBinary.SearchPath(
+            environment: options.environment,
+            directory: self.directory,
+            programs: StoreBinary.SearchPath.ownDirectory
+        )
+    }
+
+    /// The same cluster on ternd, where the file leaves the store open and this machine has no etcd.
+    ///
+    /// A cluster that has run on etcd, or that has members elsewhere, stays etcd's.
+    package func onStoreAtHand(_ options: ResolutionOptions = ResolutionOptions()) -> ClusterSpec {
+        let isOpen =
+            self.positions["store.kind"] == nil && self.store.binary == nil
+            && self.store.version == nil && options.previous?.storeKind != .etcd
+            && self.members.allSatisfy { self.isLocal($0, options) }
+        return isOpen && self.search(options).hasOnlyOwnStore ? self.running(.tern) : self
     }
 
     /// The same cluster on a store of another kind, whose binary and version the file cannot know.

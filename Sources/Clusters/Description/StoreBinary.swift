@@ -30,6 +30,20 @@ package struct StoreBinary: Sendable, Hashable {
         }
 
         fileprivate var path: String { self.environment["PATH"] ?? "" }
+
+        /// Where Debian's packages of etcd may have been unpacked.
+        fileprivate var etcdCache: String {
+            let home = self.told("HOME") ?? "/root"
+            return "\(self.told("XDG_CACHE_HOME") ?? "\(home)/.cache")/tern/etcd"
+        }
+
+        /// Whether ternd is here, and no etcd is here or asked for.
+        var hasOnlyOwnStore: Bool {
+            func has(_ kind: StoreKind) -> Bool {
+                (try? StoreBinary.locate(kind, asWritten: nil, in: self)) != nil
+            }
+            return self.told(StoreBinary.variable(.etcd)) == nil && !has(.etcd) && has(.tern)
+        }
     }
 
     /// Finds the executable and asks its version; throws a sentence that says what to do.
@@ -64,7 +78,7 @@ package struct StoreBinary: Sendable, Hashable {
     /// Finds the executable without running it.
     ///
     /// What the file says wins, then `$TERN_ETCD` (or `$TERN_TERND`). Then etcd is looked for in PATH
-    /// and where scripts/prepare unpacked it, ternd beside this program and in PATH.
+    /// and in the user's cache, ternd beside this program and in PATH.
     package static func locate(
         _ kind: StoreKind,
         asWritten written: String?,
@@ -89,10 +103,15 @@ package struct StoreBinary: Sendable, Hashable {
             return Self.absolute(found)
         }
         let place = candidates.first { $0.contains("/") }.map { "neither in PATH nor at \($0)" }
-        let advice = kind == .etcd ? "scripts/prepare" : "scripts/build"
+        // Unpacked, because Debian's package starts a service on 2379 when it is installed.
+        let cache = search.etcdCache
+        let advice =
+            kind == .etcd
+            ? "put Debian's there (apt download etcd-server && mkdir -p '\(cache)' && dpkg -x"
+                + " etcd-server_*.deb '\(cache)')" : "put it beside tern"
         throw ClustersError(
             "finding \(name)",
-            "it is \(place ?? "not in PATH"); run \(advice), set $\(variable), or name it as"
+            "it is \(place ?? "not in PATH"); \(advice), set $\(variable), or name it as"
                 + " store.binary"
         )
     }
@@ -104,9 +123,7 @@ package struct StoreBinary: Sendable, Hashable {
     ) -> [String] {
         switch kind {
         case .etcd:
-            let home = search.told("HOME") ?? "/root"
-            let cache = search.told("XDG_CACHE_HOME") ?? "\(home)/.cache"
-            return [name, "\(cache)/tern/etcd/usr/bin/\(name)"]
+            return [name, "\(search.etcdCache)/usr/bin/\(name)"]
         case .tern:
             return [search.programs.map { "\($0)/\(name)" }, name].compactMap(\.self)
         }

@@ -84,8 +84,7 @@ package struct DoctorVerdict: ExitCoded {
 }
 
 extension Doctor {
-    /// Whether a store can be run; only cluster files without a `store` need etcd, and only
-    /// `--store tern` and `kind: tern` need ternd.
+    /// Whether a store can be run; the lab needs one of the two, and etcd if `$TERN_ETCD` names one.
     private static func store(_ kind: StoreKind, _ environment: [String: String]) -> Finding {
         let name = kind == .etcd ? "etcd" : "ternd"
         let search = StoreBinary.SearchPath(
@@ -101,7 +100,7 @@ extension Doctor {
             let parts = error.reason.split(separator: "; ", maxSplits: 1).map(String.init)
             return Finding(
                 name,
-                kind == .etcd ? .fail : .warn,
+                kind == .etcd && !search.hasOnlyOwnStore ? .fail : .warn,
                 parts.first ?? error.reason,
                 advice: parts.dropFirst().first ?? ""
             )

@@ -14,18 +14,31 @@ enum HelpText {
             Show what every flag does.
 
           ternd --config-file <path>
-            Start a server from a file, which replaces flags and environment variables.
+            Start a server from a file, which replaces flags and variables.
         """
 
     static var help: String {
-        var text = self.usage + "\n"
+        var text = self.usage + "\n\nExample:\n  ternd --name n1 --data-dir /var/lib/tern/n1\n"
         for section in FlagTable.sections {
             text += "\n\(section.title):\n"
             for flag in section.flags {
-                text += "  --\(flag.name) '\(flag.initial)'\n    \(flag.help)\(self.note(flag))\n"
+                text += self.folded("--\(flag.name) '\(flag.initial)'", first: 2, others: 6)
+                text += self.folded(flag.help + self.note(flag), first: 4, others: 4)
             }
         }
         return text
+    }
+
+    /// Lines of at most 80 columns, indented by so many spaces.
+    private static func folded(_ text: String, first: Int, others: Int) -> String {
+        var lines = [String(repeating: " ", count: first - 1)]
+        for word in text.split(separator: " ") {
+            if lines[lines.count - 1].count + 1 + word.count > 80 {
+                lines.append(String(repeating: " ", count: others - 1))
+            }
+            lines[lines.count - 1] += " \(word)"
+        }
+        return lines.joined(separator: "\n") + "\n"
     }
 
     private static func note(_ flag: Flag) -> String {

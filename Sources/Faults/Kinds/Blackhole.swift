@@ -8,6 +8,7 @@ extension Fault {
 extension FaultDefinition {
     static let blackhole = FaultDefinition(
         arguments: "TARGET...",
+        example: "n1 --for 10s",
         summary: "Swallows everything members send and receive, clients included.",
         details: """
             Nothing is refused and nothing answers, as with a machine that lost its network. When it heals, \

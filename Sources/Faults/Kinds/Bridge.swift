@@ -8,6 +8,7 @@ extension Fault {
 extension FaultDefinition {
     static let bridge = FaultDefinition(
         arguments: "TARGET...",
+        example: "n3 --for 10s",
         summary: "Cuts the others into two halves that only these members still reach."
     ) { words throws(FaultSyntaxError) in
         Fault(.bridge, .links(.hold, .bridge(try words.targets())))

@@ -7,6 +7,7 @@ extension Fault {
 extension FaultDefinition {
     static let cut = FaultDefinition(
         arguments: "A B [--one-way]",
+        example: "n1 n2 --one-way --for 10s",
         summary: "Stops every byte between two ends.",
         details: """
             Bytes are held, not lost: they are delivered when the cut heals. Connections whose sender gave \

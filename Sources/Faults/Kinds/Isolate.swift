@@ -8,6 +8,7 @@ extension Fault {
 extension FaultDefinition {
     static let isolate = FaultDefinition(
         arguments: "TARGET...",
+        example: "@leader --for 5s",
         summary: "Cuts members from all others; clients still reach them."
     ) { words throws(FaultSyntaxError) in
         Fault(.isolate, .links(.hold, .around(try words.targets(), withClients: false)))

@@ -8,6 +8,7 @@ extension Fault {
 extension FaultDefinition {
     static let kill = FaultDefinition(
         arguments: "TARGET... [--signal NAME]",
+        example: "@leader --for 5s",
         summary: "Sends members' processes a signal, SIGKILL unless told otherwise.",
         details: """
             With --for they stay down for that time; without it, until tern heal or tern start, unless their \

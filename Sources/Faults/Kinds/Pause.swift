@@ -7,6 +7,7 @@ extension Fault {
 extension FaultDefinition {
     static let pause = FaultDefinition(
         arguments: "TARGET...",
+        example: "@leader --for 2s",
         summary: "Freezes members' processes without ending them."
     ) { words throws(FaultSyntaxError) in
         Fault(.pause, .processes(.freeze, try words.targets()))

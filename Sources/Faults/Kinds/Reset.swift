@@ -8,6 +8,7 @@ extension Fault {
 extension FaultDefinition {
     static let reset = FaultDefinition(
         arguments: "A B",
+        example: "n1 n2",
         summary: "Resets the open connections between two ends, once."
     ) { words throws(FaultSyntaxError) in
         let (one, other) = try words.pair()

@@ -7,6 +7,7 @@ extension Fault {
 extension FaultDefinition {
     static let restart = FaultDefinition(
         arguments: "TARGET...",
+        example: "@all",
         summary: "Stops members and starts them again."
     ) { words throws(FaultSyntaxError) in
         Fault(.restart, .processes(.restart, try words.targets()))

@@ -6,6 +6,7 @@ extension Fault {
 extension FaultDefinition {
     static let ring = FaultDefinition(
         arguments: "",
+        example: "--for 10s",
         summary: "Leaves every member a majority that it reaches, no two the same one."
     ) { _ in
         .ring

@@ -17,6 +17,7 @@ extension Fault {
 extension FaultDefinition {
     static let slow = FaultDefinition(
         arguments: "A B LATENCY[±JITTER]",
+        example: "n1 n2 80ms+-20ms --for 30s",
         summary: "Delays every byte between two ends, both ways.",
         details:
             "The latency is that of each way, with its jitter if any: 80ms, 80ms±20ms or 80ms+-20ms."

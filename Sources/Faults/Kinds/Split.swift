@@ -10,6 +10,7 @@ extension Fault {
 extension FaultDefinition {
     static let split = FaultDefinition(
         arguments: "A,B/C",
+        example: "n1,n2/n3 --for 10s",
         summary: "Cuts groups of members from each other.",
         details: "Members that nobody names form one more group."
     ) { words throws(FaultSyntaxError) in

@@ -8,6 +8,7 @@ extension Fault {
 extension FaultDefinition {
     static let stop = FaultDefinition(
         arguments: "TARGET...",
+        example: "n2",
         summary: "Stops members in an orderly way."
     ) { words throws(FaultSyntaxError) in
         Fault(.stop, .processes(.stop, try words.targets()))

@@ -13,6 +13,7 @@ extension Fault {
 extension FaultDefinition {
     static let throttle = FaultDefinition(
         arguments: "A B RATE",
+        example: "n1 n2 1mbit --for 30s",
         summary: "Limits the rate between two ends, each way.",
         details: "The rate is such as 1mbit or 64kB/s."
     ) { words throws(FaultSyntaxError) in

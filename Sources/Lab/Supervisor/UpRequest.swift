@@ -39,7 +39,13 @@ package struct UpRequest: Sendable {
         catalog: ClusterCatalog
     ) throws {
         try self.init(word, nodes, name, catalog)
-        guard let store else { return }
+        guard let store else {
+            guard case .spec(let spec) = self.definition else { return }
+            // A record that cannot be read is told of when the cluster is started.
+            let previous = try? self.directory(in: catalog).cluster()
+            self.definition = .spec(spec.onStoreAtHand(ResolutionOptions(previous: previous)))
+            return
+        }
         guard case .spec(let spec) = self.definition else {
             throw ControlError(
                 "cluster \(self.source) keeps the store it has; give --store with its file",

@@ -1,0 +1,28 @@
+import TestSupport
+import Testing
+
+@Suite struct `the help` {
+    @Test func `of every command of tern fits 80 columns and has an example of it`() async throws {
+        var (waiting, seen) = ([[String]()], [[String]]())
+        while let words = waiting.popLast() {
+            let help = try await BuiltTool.tern(words + ["--help"], environment: [:]).output
+            self.expectFit(help, of: (["tern"] + words).joined(separator: " "))
+            seen.append(words)
+            let listed = help.split(separator: "SUBCOMMANDS:").dropFirst().joined()
+            waiting += listed.matches(of: /\n  ([a-z-]+)\s/).map { words + [String($0.1)] }
+        }
+        #expect(seen.contains(["slow"]) && seen.contains(["pki", "explain"]), "\(seen)")
+    }
+
+    @Test func `of ternd fits 80 columns and has an example`() async throws {
+        let help = try await BuiltTool.run(BuiltTool.path("ternd"), ["--help"]).output
+        self.expectFit(help, of: "ternd")
+    }
+
+    private func expectFit(_ help: String, of command: String) {
+        #expect(help.split(separator: "\n").filter { $0.count > 80 } == [], "\(command)")
+        let examples = help.matches(of: /\nExample:\n  (.*)\n\n/).map { "\($0.1) " }
+        #expect(examples.count == 1, "\(command)")
+        #expect(examples.allSatisfy { $0.hasPrefix("\(command) ") }, "\(command): \(examples)")
+    }
+}

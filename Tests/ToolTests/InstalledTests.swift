@@ -1,0 +1,75 @@
+import Foundation
+import Platform
+import TestSupport
+import Testing
+
+@Suite struct `tern, installed without a checkout` {
+    /// The tree of an archive, and an empty folder to work in; `tern` is called by a link.
+    private struct Installation {
+        let shell: Shell
+
+        init(in shell: Shell) throws {
+            self.shell = shell
+            let (files, root) = (FileManager.default, shell.scratch.path)
+            for folder in ["opt/bin", "opt/share/tern", "links", "empty"] {
+                try Files.makeDirectories("\(root)/\(folder)")
+            }
+            try files.copyItem(atPath: BuiltTool.path("tern"), toPath: "\(root)/opt/bin/tern")
+            let links = [
+                "opt/bin/ternd": try BuiltTool.path("ternd"),
+                "opt/share/tern/clusters": "\(BuiltTool.repository())/clusters",
+                "links/tern": "../opt/bin/tern",
+            ]
+            for (path, target) in links {
+                try files.createSymbolicLink(atPath: "\(root)/\(path)", withDestinationPath: target)
+            }
+        }
+
+        /// Runs it where no etcd is, unless `more` says where.
+        func tern(_ words: String..., with more: [String: String] = [:]) async throws -> ToolResult
+        {
+            let root = self.shell.scratch.path
+            let bare = ["HOME": root, "PATH": "\(root)/links", "XDG_STATE_HOME": "\(root)/state"]
+            return try await BuiltTool.run(
+                "\(root)/links/tern",
+                words,
+                environment: bare.merging(more) { $1 },
+                directory: "\(root)/empty"
+            )
+        }
+    }
+
+    @Test func `starts a shipped cluster on ternd where no etcd is`() async throws {
+        try await Shell.use { shell in
+            let installed = try Installation(in: shell)
+            let up = try await installed.tern("up", "one")
+            #expect(up.output.contains("1 member of tern"), "\(up.output)\(up.errors)")
+            #expect(try await installed.tern("config", "five").output.contains("name: n5"))
+            let slip = try await installed.tern("run", "dem")
+            #expect(slip.errors.contains("did you mean \"demo\""), "\(slip.errors)")
+            let doctor = try await installed.tern("doctor").output
+            #expect(doctor.contains(/warn +etcd/) && !doctor.contains("scripts/"), "\(doctor)")
+        }
+    }
+
+    @Test func `takes ternd for no etcd that is there or asked for`() async throws {
+        try await Shell.use { shell in
+            let installed = try Installation(in: shell)
+            for words in [["up", "one"], ["run", "demo"]] {
+                let told = try await installed.tern(words[0], words[1], "--store", "etcd")
+                #expect(told.status == 3 && told.errors.contains("apt download"), "\(told.errors)")
+            }
+            let etcd = ["PATH": Files.parent(of: try ToolLookup.etcd())]
+            let cases = [
+                ("", [:], "tern"), ("", etcd, "etcd"), ("", ["TERN_ETCD": "/nowhere"], "etcd"),
+                ("store: {kind: etcd}", [:], "etcd"), ("store: {version: 3.4.23}", [:], "etcd"),
+            ]
+            for (store, more, kind) in cases {
+                let head = "apiVersion: tern/v1\nkind: Cluster\nname: x\nmembers: 1\n"
+                try shell.write(head + store, to: "empty/x.yaml")
+                let shown = try await installed.tern("config", "x.yaml", with: more)
+                #expect(shown.output.contains("kind: \(kind)\n"), "\(store) \(more): \(shown)")
+            }
+        }
+    }
+}
