@@ -58,6 +58,7 @@ let package = Package(
     products: [
         .executable(name: "tern", targets: ["tern"]),
         .executable(name: "ternd", targets: ["ternd"]),
+        .executable(name: "ternctl", targets: ["ternctl"]),
         .library(name: "EtcdClient", targets: ["EtcdClient", "EtcdAPI", "TLS"]),
     ],
     traits: [
@@ -147,7 +148,7 @@ let package = Package(
         ),
 
         // Edges: the only targets that touch the operating system or the network.
-        edge("Platform", ["Basics", "CCrypt", "CGcrypt", "CPlatform", "CSystemd"]),
+        edge("Platform", ["Basics", "CCrypt", "CGcrypt", "CPlatform", "CResolver", "CSystemd"]),
         edge("Backends", ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage"]),
         edge(
             "DataDirectories",
@@ -167,7 +168,7 @@ let package = Package(
         edge(
             "EtcdServer",
             [
-                "Access", "Backends", "Basics", "COpenSSL", "CResolver", "DataDirectories",
+                "Access", "Backends", "Basics", "COpenSSL", "DataDirectories",
                 "EtcdAPI", "EtcdClient",
                 "GRPCTransport", "Listening", "MVCC", "PeerTransport", "Platform", "Raft",
                 "ReplicaCore", "Storage", "TLS", nioHTTP, yams,
@@ -198,6 +199,16 @@ let package = Package(
             name: "ternd",
             dependencies: ["EtcdServer"],
             path: "Sources/ternd",
+            swiftSettings: strict
+        ),
+
+        .executableTarget(
+            name: "ternctl",
+            dependencies: [
+                "Basics", "EtcdAPI", "EtcdClient", "GRPCTransport", "Listening", "PeerTransport",
+                "Platform", "TLS",
+            ] + nio,
+            path: "Sources/ternctl",
             swiftSettings: strict
         ),
 

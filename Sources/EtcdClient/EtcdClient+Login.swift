@@ -4,6 +4,15 @@ import GRPCTransport
 import NIOCore
 
 extension EtcdClient {
+    /// Logs in ahead of the first call, for whoever tells a refused login from a refused call.
+    package func logIn() async throws(EtcdClientError) {
+        let deadline = NIODeadline.now() + TimeAmount(self.options.timeout)
+        _ = try await self.trying(.range, until: deadline) {
+            (slot, deadline) async throws(EtcdClientError) in
+            try await self.pass(for: .range, at: slot, deadline: deadline)
+        }
+    }
+
     /// What a call is to show; logs in at `slot` when the client has credentials and needs a token.
     ///
     /// What it throws is about the call, which was not sent.

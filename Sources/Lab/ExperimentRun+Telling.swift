@@ -1,3 +1,4 @@
+import Basics
 import Clusters
 import Faults
 import Foundation
@@ -23,7 +24,7 @@ extension RunPlan {
             .init("rate", self.experiment.rateText),
             .init("startedAt", self.startedAt),
             .init("command", self.command),
-            .init("lab", LabVersion.text),
+            .init("lab", Release.text),
             self.experiment.held.field,
         ]
     }

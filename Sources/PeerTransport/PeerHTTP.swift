@@ -98,13 +98,30 @@ package enum PeerHTTP {
         }
     }
 
+    /// Sends any request; `ternctl` speaks API v2 by it, whose answers may be a whole tree.
+    package static func send(
+        _ method: String,
+        _ url: MemberURL,
+        path: String,
+        headers: [(name: String, value: String)],
+        body: [UInt8],
+        tls: TLSContext?,
+        timeout: TimeAmount,
+        on loop: any EventLoop
+    ) -> EventLoopFuture<HTTPResponse> {
+        var head = HTTPRequestHead(version: .http1_1, method: .init(rawValue: method), uri: path)
+        for (name, value) in headers { head.headers.add(name: name, value: value) }
+        return self.ask(url, head, body: body, tls, timeout, loop, bodyBytesMax: Int(Int32.max))
+    }
+
     private static func ask(
         _ url: MemberURL,
         _ head: HTTPRequestHead,
         body: [UInt8],
         _ tls: TLSContext?,
         _ timeout: TimeAmount,
-        _ loop: any EventLoop
+        _ loop: any EventLoop,
+        bodyBytesMax: Int = Self.bodyBytesMax
     ) -> EventLoopFuture<HTTPResponse> {
         var head = head
         head.headers.add(name: "Host", value: url.authority)
@@ -113,7 +130,7 @@ package enum PeerHTTP {
         let operation = "\(head.method) \(url)\(head.uri)"
         return loop.flatSubmit {
             let promise = loop.makePromise(of: HTTPResponse.self)
-            let exchange = HTTPExchange(operation: operation, bodyBytesMax: Self.bodyBytesMax)
+            let exchange = HTTPExchange(operation: operation, bodyBytesMax: bodyBytesMax)
             let deadline = NIODeadline.now() + timeout
             PeerChannels.connect(url, tls: tls, timeout: timeout, on: loop, handler: exchange)
                 .assumeIsolated()
@@ -127,7 +144,9 @@ package enum PeerHTTP {
                             exchange.fail("finished")
                         }
                     case .failure(let error):
-                        promise.fail(PeerTransportError(operation: operation, cause: error))
+                        var failure = PeerTransportError(operation: operation, cause: error)
+                        failure.isUnsent = true
+                        promise.fail(failure)
                     }
                 }
             return promise.futureResult

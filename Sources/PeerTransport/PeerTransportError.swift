@@ -7,6 +7,8 @@ package struct PeerTransportError: Error, Sendable, CustomStringConvertible {
     package let reason: String
     /// Whether the other end took the connection and did not answer in time.
     package let isSilence: Bool
+    /// Whether a single request found no connection, and so did nothing.
+    package var isUnsent = false
 
     init(operation: String, reason: String, isSilence: Bool = false) {
         self.operation = operation

@@ -12,12 +12,14 @@ struct Tern: AsyncParsableCommand {
         abstract:
             "Starts etcd-compatible clusters, breaks them, and says whether they kept their word.",
         example: "tern run demo",
-        version: LabVersion.number,
+        version: Release.number,
         subcommands: Self.withFaults([
             CheckCommand.self,
             ConfigCommand.self,
             DoctorCommand.self,
             DownCommand.self,
+            EnvCommand.self,
+            ExecCommand.self,
             HealCommand.self,
             ListCommand.self,
             LogsCommand.self,

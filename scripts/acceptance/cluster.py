@@ -35,10 +35,10 @@ def find(name):
         return os.path.abspath(name)
     if name == "etcd-3.5":
         binary = CACHE / "etcd-3.5/usr/bin/etcd"
-        if not binary.exists() and subprocess.run([ROOT / "scripts/prepare", name]).returncode != 0:
+        if not binary.with_name("etcdctl").exists() and subprocess.run([ROOT / "scripts/prepare", name]).returncode != 0:
             raise AcceptanceError("scripts/prepare etcd-3.5 could not fetch the etcd of Debian 13")
         return str(binary)
-    variable = {"etcd": "TERN_ETCD", "etcdctl": "TERN_ETCDCTL", "ternd": "TERN_TERND"}.get(name)
+    variable = {"etcd": "TERN_ETCD", "etcdctl": "TERN_ETCDCTL", "ternd": "TERN_TERND", "ternctl": "TERN_TERNCTL"}.get(name)
     candidates = [
         os.environ.get(variable or ""),
         str(ROOT / ".build/release" / name) if name.startswith("tern") else None,

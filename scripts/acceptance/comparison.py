@@ -60,11 +60,12 @@ class Record:
 
 @dataclasses.dataclass
 class Side:
-    """One of the two stores."""
+    """One of the two stores, and its client if that is not Debian's etcdctl 3.4."""
 
     name: str
     binary: str
     flags: list
+    client: str = ""
 
 
 class Coverage:
@@ -208,7 +209,7 @@ class Stage:
         added = [] if "--endpoints" in named else [f"--endpoints={endpoints or self.cluster.members[0].endpoint}"]
         if self.tls and not named & {"--cacert", "--cert"}:
             added += self.tls.client_flags()
-        return [self.coverage.etcdctl, *added, *arguments]
+        return [self.side.client or self.coverage.etcdctl, *added, *arguments]
 
     def run(self, arguments, stdin=None, env=None, endpoints=None, timeout=20):
         command = self.command(arguments, endpoints)

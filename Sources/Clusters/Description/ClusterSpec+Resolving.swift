@@ -131,16 +131,7 @@ extension ClusterSpec {
         of name: String,
         environment: [String: String] = Environment.all()
     ) -> String {
-        "\(Self.defaultStateRoot(environment: environment))/\(name)"
-    }
-
-    /// The directory that holds the state of all clusters of this user.
-    package static func defaultStateRoot(
-        environment: [String: String] = Environment.all()
-    ) -> String {
-        let told = environment["XDG_STATE_HOME"].flatMap { $0.hasPrefix("/") ? $0 : nil }
-        let root = told ?? "\(environment["HOME"] ?? "/root")/.local/state"
-        return "\(root)/tern/clusters"
+        "\(LabState.root(environment: environment))/\(name)"
     }
 
     /// The directory of the file, which relative paths in it are relative to.

@@ -109,7 +109,7 @@ extension Doctor {
 
     private static func stateDirectory(_ environment: [String: String]) -> Finding {
         let name = "state directory"
-        let path = ClusterSpec.defaultStateRoot(environment: environment)
+        let path = LabState.root(environment: environment)
         do throws(PlatformError) {
             try Files.makeDirectories(path)
         } catch {

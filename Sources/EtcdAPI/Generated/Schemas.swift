@@ -55,7 +55,7 @@ extension GatewayRoute {
 }
 
 extension MessageSchema {
-    static let rangeRequest: MessageSchema = MessageSchema("RangeRequest", [
+    package static let rangeRequest: MessageSchema = MessageSchema("RangeRequest", [
         FieldSchema(1, "key", "key", .bytes, .one),
         FieldSchema(2, "range_end", "rangeEnd", .bytes, .one),
         FieldSchema(3, "limit", "limit", .int64, .one),
@@ -70,13 +70,13 @@ extension MessageSchema {
         FieldSchema(12, "min_create_revision", "minCreateRevision", .int64, .one),
         FieldSchema(13, "max_create_revision", "maxCreateRevision", .int64, .one),
     ])
-    static let rangeResponse: MessageSchema = MessageSchema("RangeResponse", [
+    package static let rangeResponse: MessageSchema = MessageSchema("RangeResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "kvs", "kvs", .message { MessageSchema.keyValue }, .repeated),
         FieldSchema(3, "more", "more", .bool, .one),
         FieldSchema(4, "count", "count", .int64, .one),
     ])
-    static let putRequest: MessageSchema = MessageSchema("PutRequest", [
+    package static let putRequest: MessageSchema = MessageSchema("PutRequest", [
         FieldSchema(1, "key", "key", .bytes, .one),
         FieldSchema(2, "value", "value", .bytes, .one),
         FieldSchema(3, "lease", "lease", .int64, .one),
@@ -84,43 +84,43 @@ extension MessageSchema {
         FieldSchema(5, "ignore_value", "ignoreValue", .bool, .one),
         FieldSchema(6, "ignore_lease", "ignoreLease", .bool, .one),
     ])
-    static let putResponse: MessageSchema = MessageSchema("PutResponse", [
+    package static let putResponse: MessageSchema = MessageSchema("PutResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "prev_kv", "prevKv", .message { MessageSchema.keyValue }, .one),
     ])
-    static let deleteRangeRequest: MessageSchema = MessageSchema("DeleteRangeRequest", [
+    package static let deleteRangeRequest: MessageSchema = MessageSchema("DeleteRangeRequest", [
         FieldSchema(1, "key", "key", .bytes, .one),
         FieldSchema(2, "range_end", "rangeEnd", .bytes, .one),
         FieldSchema(3, "prev_kv", "prevKv", .bool, .one),
     ])
-    static let deleteRangeResponse: MessageSchema = MessageSchema("DeleteRangeResponse", [
+    package static let deleteRangeResponse: MessageSchema = MessageSchema("DeleteRangeResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "deleted", "deleted", .int64, .one),
         FieldSchema(3, "prev_kvs", "prevKvs", .message { MessageSchema.keyValue }, .repeated),
     ])
-    static let txnRequest: MessageSchema = MessageSchema("TxnRequest", [
+    package static let txnRequest: MessageSchema = MessageSchema("TxnRequest", [
         FieldSchema(1, "compare", "compare", .message { MessageSchema.compare }, .repeated),
         FieldSchema(2, "success", "success", .message { MessageSchema.requestOp }, .repeated),
         FieldSchema(3, "failure", "failure", .message { MessageSchema.requestOp }, .repeated),
     ])
-    static let txnResponse: MessageSchema = MessageSchema("TxnResponse", [
+    package static let txnResponse: MessageSchema = MessageSchema("TxnResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "succeeded", "succeeded", .bool, .one),
         FieldSchema(3, "responses", "responses", .message { MessageSchema.responseOp }, .repeated),
     ])
-    static let compactionRequest: MessageSchema = MessageSchema("CompactionRequest", [
+    package static let compactionRequest: MessageSchema = MessageSchema("CompactionRequest", [
         FieldSchema(1, "revision", "revision", .int64, .one),
         FieldSchema(2, "physical", "physical", .bool, .one),
     ])
-    static let compactionResponse: MessageSchema = MessageSchema("CompactionResponse", [
+    package static let compactionResponse: MessageSchema = MessageSchema("CompactionResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let watchRequest: MessageSchema = MessageSchema("WatchRequest", [
+    package static let watchRequest: MessageSchema = MessageSchema("WatchRequest", [
         FieldSchema(1, "create_request", "createRequest", .message { MessageSchema.watchCreateRequest }, .oneOf),
         FieldSchema(2, "cancel_request", "cancelRequest", .message { MessageSchema.watchCancelRequest }, .oneOf),
         FieldSchema(3, "progress_request", "progressRequest", .message { MessageSchema.watchProgressRequest }, .oneOf),
     ])
-    static let watchResponse: MessageSchema = MessageSchema("WatchResponse", [
+    package static let watchResponse: MessageSchema = MessageSchema("WatchResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "watch_id", "watchId", .int64, .one),
         FieldSchema(3, "created", "created", .bool, .one),
@@ -130,97 +130,97 @@ extension MessageSchema {
         FieldSchema(7, "fragment", "fragment", .bool, .one),
         FieldSchema(11, "events", "events", .message { MessageSchema.event }, .repeated),
     ])
-    static let leaseGrantRequest: MessageSchema = MessageSchema("LeaseGrantRequest", [
+    package static let leaseGrantRequest: MessageSchema = MessageSchema("LeaseGrantRequest", [
         FieldSchema(1, "TTL", "TTL", .int64, .one),
         FieldSchema(2, "ID", "ID", .int64, .one),
     ])
-    static let leaseGrantResponse: MessageSchema = MessageSchema("LeaseGrantResponse", [
+    package static let leaseGrantResponse: MessageSchema = MessageSchema("LeaseGrantResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "ID", "ID", .int64, .one),
         FieldSchema(3, "TTL", "TTL", .int64, .one),
         FieldSchema(4, "error", "error", .string, .one),
     ])
-    static let leaseRevokeRequest: MessageSchema = MessageSchema("LeaseRevokeRequest", [
+    package static let leaseRevokeRequest: MessageSchema = MessageSchema("LeaseRevokeRequest", [
         FieldSchema(1, "ID", "ID", .int64, .one),
     ])
-    static let leaseRevokeResponse: MessageSchema = MessageSchema("LeaseRevokeResponse", [
+    package static let leaseRevokeResponse: MessageSchema = MessageSchema("LeaseRevokeResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let leaseKeepAliveRequest: MessageSchema = MessageSchema("LeaseKeepAliveRequest", [
+    package static let leaseKeepAliveRequest: MessageSchema = MessageSchema("LeaseKeepAliveRequest", [
         FieldSchema(1, "ID", "ID", .int64, .one),
     ])
-    static let leaseKeepAliveResponse: MessageSchema = MessageSchema("LeaseKeepAliveResponse", [
+    package static let leaseKeepAliveResponse: MessageSchema = MessageSchema("LeaseKeepAliveResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "ID", "ID", .int64, .one),
         FieldSchema(3, "TTL", "TTL", .int64, .one),
     ])
-    static let leaseTimeToLiveRequest: MessageSchema = MessageSchema("LeaseTimeToLiveRequest", [
+    package static let leaseTimeToLiveRequest: MessageSchema = MessageSchema("LeaseTimeToLiveRequest", [
         FieldSchema(1, "ID", "ID", .int64, .one),
         FieldSchema(2, "keys", "keys", .bool, .one),
     ])
-    static let leaseTimeToLiveResponse: MessageSchema = MessageSchema("LeaseTimeToLiveResponse", [
+    package static let leaseTimeToLiveResponse: MessageSchema = MessageSchema("LeaseTimeToLiveResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "ID", "ID", .int64, .one),
         FieldSchema(3, "TTL", "TTL", .int64, .one),
         FieldSchema(4, "grantedTTL", "grantedTTL", .int64, .one),
         FieldSchema(5, "keys", "keys", .bytes, .repeated),
     ])
-    static let leaseLeasesRequest: MessageSchema = MessageSchema("LeaseLeasesRequest", [
+    package static let leaseLeasesRequest: MessageSchema = MessageSchema("LeaseLeasesRequest", [
     ])
-    static let leaseLeasesResponse: MessageSchema = MessageSchema("LeaseLeasesResponse", [
+    package static let leaseLeasesResponse: MessageSchema = MessageSchema("LeaseLeasesResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "leases", "leases", .message { MessageSchema.leaseStatus }, .repeated),
     ])
-    static let memberAddRequest: MessageSchema = MessageSchema("MemberAddRequest", [
+    package static let memberAddRequest: MessageSchema = MessageSchema("MemberAddRequest", [
         FieldSchema(1, "peerURLs", "peerURLs", .string, .repeated),
         FieldSchema(2, "isLearner", "isLearner", .bool, .one),
     ])
-    static let memberAddResponse: MessageSchema = MessageSchema("MemberAddResponse", [
+    package static let memberAddResponse: MessageSchema = MessageSchema("MemberAddResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "member", "member", .message { MessageSchema.member }, .one),
         FieldSchema(3, "members", "members", .message { MessageSchema.member }, .repeated),
     ])
-    static let memberRemoveRequest: MessageSchema = MessageSchema("MemberRemoveRequest", [
+    package static let memberRemoveRequest: MessageSchema = MessageSchema("MemberRemoveRequest", [
         FieldSchema(1, "ID", "ID", .uint64, .one),
     ])
-    static let memberRemoveResponse: MessageSchema = MessageSchema("MemberRemoveResponse", [
+    package static let memberRemoveResponse: MessageSchema = MessageSchema("MemberRemoveResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "members", "members", .message { MessageSchema.member }, .repeated),
     ])
-    static let memberUpdateRequest: MessageSchema = MessageSchema("MemberUpdateRequest", [
+    package static let memberUpdateRequest: MessageSchema = MessageSchema("MemberUpdateRequest", [
         FieldSchema(1, "ID", "ID", .uint64, .one),
         FieldSchema(2, "peerURLs", "peerURLs", .string, .repeated),
     ])
-    static let memberUpdateResponse: MessageSchema = MessageSchema("MemberUpdateResponse", [
+    package static let memberUpdateResponse: MessageSchema = MessageSchema("MemberUpdateResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "members", "members", .message { MessageSchema.member }, .repeated),
     ])
-    static let memberListRequest: MessageSchema = MessageSchema("MemberListRequest", [
+    package static let memberListRequest: MessageSchema = MessageSchema("MemberListRequest", [
         FieldSchema(1, "linearizable", "linearizable", .bool, .one),
     ])
-    static let memberListResponse: MessageSchema = MessageSchema("MemberListResponse", [
+    package static let memberListResponse: MessageSchema = MessageSchema("MemberListResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "members", "members", .message { MessageSchema.member }, .repeated),
     ])
-    static let memberPromoteRequest: MessageSchema = MessageSchema("MemberPromoteRequest", [
+    package static let memberPromoteRequest: MessageSchema = MessageSchema("MemberPromoteRequest", [
         FieldSchema(1, "ID", "ID", .uint64, .one),
     ])
-    static let memberPromoteResponse: MessageSchema = MessageSchema("MemberPromoteResponse", [
+    package static let memberPromoteResponse: MessageSchema = MessageSchema("MemberPromoteResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "members", "members", .message { MessageSchema.member }, .repeated),
     ])
-    static let alarmRequest: MessageSchema = MessageSchema("AlarmRequest", [
+    package static let alarmRequest: MessageSchema = MessageSchema("AlarmRequest", [
         FieldSchema(1, "action", "action", .enumeration(["GET", "ACTIVATE", "DEACTIVATE"]), .one),
         FieldSchema(2, "memberID", "memberID", .uint64, .one),
         FieldSchema(3, "alarm", "alarm", .enumeration(["NONE", "NOSPACE", "CORRUPT"]), .one),
     ])
-    static let alarmResponse: MessageSchema = MessageSchema("AlarmResponse", [
+    package static let alarmResponse: MessageSchema = MessageSchema("AlarmResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "alarms", "alarms", .message { MessageSchema.alarmMember }, .repeated),
     ])
-    static let statusRequest: MessageSchema = MessageSchema("StatusRequest", [
+    package static let statusRequest: MessageSchema = MessageSchema("StatusRequest", [
     ])
-    static let statusResponse: MessageSchema = MessageSchema("StatusResponse", [
+    package static let statusResponse: MessageSchema = MessageSchema("StatusResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "version", "version", .string, .one),
         FieldSchema(3, "dbSize", "dbSize", .int64, .one),
@@ -235,213 +235,213 @@ extension MessageSchema {
         FieldSchema(12, "dbSizeQuota", "dbSizeQuota", .int64, .one),
         FieldSchema(13, "downgradeInfo", "downgradeInfo", .message { MessageSchema.downgradeInfo }, .one),
     ])
-    static let defragmentRequest: MessageSchema = MessageSchema("DefragmentRequest", [
+    package static let defragmentRequest: MessageSchema = MessageSchema("DefragmentRequest", [
     ])
-    static let defragmentResponse: MessageSchema = MessageSchema("DefragmentResponse", [
+    package static let defragmentResponse: MessageSchema = MessageSchema("DefragmentResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let hashRequest: MessageSchema = MessageSchema("HashRequest", [
+    package static let hashRequest: MessageSchema = MessageSchema("HashRequest", [
     ])
-    static let hashResponse: MessageSchema = MessageSchema("HashResponse", [
+    package static let hashResponse: MessageSchema = MessageSchema("HashResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "hash", "hash", .uint32, .one),
     ])
-    static let hashKVRequest: MessageSchema = MessageSchema("HashKVRequest", [
+    package static let hashKVRequest: MessageSchema = MessageSchema("HashKVRequest", [
         FieldSchema(1, "revision", "revision", .int64, .one),
     ])
-    static let hashKVResponse: MessageSchema = MessageSchema("HashKVResponse", [
+    package static let hashKVResponse: MessageSchema = MessageSchema("HashKVResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "hash", "hash", .uint32, .one),
         FieldSchema(3, "compact_revision", "compactRevision", .int64, .one),
         FieldSchema(4, "hash_revision", "hashRevision", .int64, .one),
     ])
-    static let snapshotRequest: MessageSchema = MessageSchema("SnapshotRequest", [
+    package static let snapshotRequest: MessageSchema = MessageSchema("SnapshotRequest", [
     ])
-    static let snapshotResponse: MessageSchema = MessageSchema("SnapshotResponse", [
+    package static let snapshotResponse: MessageSchema = MessageSchema("SnapshotResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "remaining_bytes", "remainingBytes", .uint64, .one),
         FieldSchema(3, "blob", "blob", .bytes, .one),
         FieldSchema(4, "version", "version", .string, .one),
     ])
-    static let moveLeaderRequest: MessageSchema = MessageSchema("MoveLeaderRequest", [
+    package static let moveLeaderRequest: MessageSchema = MessageSchema("MoveLeaderRequest", [
         FieldSchema(1, "targetID", "targetID", .uint64, .one),
     ])
-    static let moveLeaderResponse: MessageSchema = MessageSchema("MoveLeaderResponse", [
+    package static let moveLeaderResponse: MessageSchema = MessageSchema("MoveLeaderResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let downgradeRequest: MessageSchema = MessageSchema("DowngradeRequest", [
+    package static let downgradeRequest: MessageSchema = MessageSchema("DowngradeRequest", [
         FieldSchema(1, "action", "action", .enumeration(["VALIDATE", "ENABLE", "CANCEL"]), .one),
         FieldSchema(2, "version", "version", .string, .one),
     ])
-    static let downgradeResponse: MessageSchema = MessageSchema("DowngradeResponse", [
+    package static let downgradeResponse: MessageSchema = MessageSchema("DowngradeResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "version", "version", .string, .one),
     ])
-    static let authEnableRequest: MessageSchema = MessageSchema("AuthEnableRequest", [
+    package static let authEnableRequest: MessageSchema = MessageSchema("AuthEnableRequest", [
     ])
-    static let authEnableResponse: MessageSchema = MessageSchema("AuthEnableResponse", [
+    package static let authEnableResponse: MessageSchema = MessageSchema("AuthEnableResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let authDisableRequest: MessageSchema = MessageSchema("AuthDisableRequest", [
+    package static let authDisableRequest: MessageSchema = MessageSchema("AuthDisableRequest", [
     ])
-    static let authDisableResponse: MessageSchema = MessageSchema("AuthDisableResponse", [
+    package static let authDisableResponse: MessageSchema = MessageSchema("AuthDisableResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let authStatusRequest: MessageSchema = MessageSchema("AuthStatusRequest", [
+    package static let authStatusRequest: MessageSchema = MessageSchema("AuthStatusRequest", [
     ])
-    static let authStatusResponse: MessageSchema = MessageSchema("AuthStatusResponse", [
+    package static let authStatusResponse: MessageSchema = MessageSchema("AuthStatusResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "enabled", "enabled", .bool, .one),
         FieldSchema(3, "authRevision", "authRevision", .uint64, .one),
     ])
-    static let authenticateRequest: MessageSchema = MessageSchema("AuthenticateRequest", [
+    package static let authenticateRequest: MessageSchema = MessageSchema("AuthenticateRequest", [
         FieldSchema(1, "name", "name", .string, .one),
         FieldSchema(2, "password", "password", .string, .one),
     ])
-    static let authenticateResponse: MessageSchema = MessageSchema("AuthenticateResponse", [
+    package static let authenticateResponse: MessageSchema = MessageSchema("AuthenticateResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "token", "token", .string, .one),
     ])
-    static let authUserAddRequest: MessageSchema = MessageSchema("AuthUserAddRequest", [
+    package static let authUserAddRequest: MessageSchema = MessageSchema("AuthUserAddRequest", [
         FieldSchema(1, "name", "name", .string, .one),
         FieldSchema(2, "password", "password", .string, .one),
         FieldSchema(3, "options", "options", .message { MessageSchema.userAddOptions }, .one),
         FieldSchema(4, "hashedPassword", "hashedPassword", .string, .one),
     ])
-    static let authUserAddResponse: MessageSchema = MessageSchema("AuthUserAddResponse", [
+    package static let authUserAddResponse: MessageSchema = MessageSchema("AuthUserAddResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let authUserGetRequest: MessageSchema = MessageSchema("AuthUserGetRequest", [
+    package static let authUserGetRequest: MessageSchema = MessageSchema("AuthUserGetRequest", [
         FieldSchema(1, "name", "name", .string, .one),
     ])
-    static let authUserGetResponse: MessageSchema = MessageSchema("AuthUserGetResponse", [
+    package static let authUserGetResponse: MessageSchema = MessageSchema("AuthUserGetResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "roles", "roles", .string, .repeated),
     ])
-    static let authUserListRequest: MessageSchema = MessageSchema("AuthUserListRequest", [
+    package static let authUserListRequest: MessageSchema = MessageSchema("AuthUserListRequest", [
     ])
-    static let authUserListResponse: MessageSchema = MessageSchema("AuthUserListResponse", [
+    package static let authUserListResponse: MessageSchema = MessageSchema("AuthUserListResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "users", "users", .string, .repeated),
     ])
-    static let authUserDeleteRequest: MessageSchema = MessageSchema("AuthUserDeleteRequest", [
+    package static let authUserDeleteRequest: MessageSchema = MessageSchema("AuthUserDeleteRequest", [
         FieldSchema(1, "name", "name", .string, .one),
     ])
-    static let authUserDeleteResponse: MessageSchema = MessageSchema("AuthUserDeleteResponse", [
+    package static let authUserDeleteResponse: MessageSchema = MessageSchema("AuthUserDeleteResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let authUserChangePasswordRequest: MessageSchema = MessageSchema("AuthUserChangePasswordRequest", [
+    package static let authUserChangePasswordRequest: MessageSchema = MessageSchema("AuthUserChangePasswordRequest", [
         FieldSchema(1, "name", "name", .string, .one),
         FieldSchema(2, "password", "password", .string, .one),
         FieldSchema(3, "hashedPassword", "hashedPassword", .string, .one),
     ])
-    static let authUserChangePasswordResponse: MessageSchema = MessageSchema("AuthUserChangePasswordResponse", [
+    package static let authUserChangePasswordResponse: MessageSchema = MessageSchema("AuthUserChangePasswordResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let authUserGrantRoleRequest: MessageSchema = MessageSchema("AuthUserGrantRoleRequest", [
+    package static let authUserGrantRoleRequest: MessageSchema = MessageSchema("AuthUserGrantRoleRequest", [
         FieldSchema(1, "user", "user", .string, .one),
         FieldSchema(2, "role", "role", .string, .one),
     ])
-    static let authUserGrantRoleResponse: MessageSchema = MessageSchema("AuthUserGrantRoleResponse", [
+    package static let authUserGrantRoleResponse: MessageSchema = MessageSchema("AuthUserGrantRoleResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let authUserRevokeRoleRequest: MessageSchema = MessageSchema("AuthUserRevokeRoleRequest", [
+    package static let authUserRevokeRoleRequest: MessageSchema = MessageSchema("AuthUserRevokeRoleRequest", [
         FieldSchema(1, "name", "name", .string, .one),
         FieldSchema(2, "role", "role", .string, .one),
     ])
-    static let authUserRevokeRoleResponse: MessageSchema = MessageSchema("AuthUserRevokeRoleResponse", [
+    package static let authUserRevokeRoleResponse: MessageSchema = MessageSchema("AuthUserRevokeRoleResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let authRoleAddRequest: MessageSchema = MessageSchema("AuthRoleAddRequest", [
+    package static let authRoleAddRequest: MessageSchema = MessageSchema("AuthRoleAddRequest", [
         FieldSchema(1, "name", "name", .string, .one),
     ])
-    static let authRoleAddResponse: MessageSchema = MessageSchema("AuthRoleAddResponse", [
+    package static let authRoleAddResponse: MessageSchema = MessageSchema("AuthRoleAddResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let authRoleGetRequest: MessageSchema = MessageSchema("AuthRoleGetRequest", [
+    package static let authRoleGetRequest: MessageSchema = MessageSchema("AuthRoleGetRequest", [
         FieldSchema(1, "role", "role", .string, .one),
     ])
-    static let authRoleGetResponse: MessageSchema = MessageSchema("AuthRoleGetResponse", [
+    package static let authRoleGetResponse: MessageSchema = MessageSchema("AuthRoleGetResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "perm", "perm", .message { MessageSchema.permission }, .repeated),
     ])
-    static let authRoleListRequest: MessageSchema = MessageSchema("AuthRoleListRequest", [
+    package static let authRoleListRequest: MessageSchema = MessageSchema("AuthRoleListRequest", [
     ])
-    static let authRoleListResponse: MessageSchema = MessageSchema("AuthRoleListResponse", [
+    package static let authRoleListResponse: MessageSchema = MessageSchema("AuthRoleListResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "roles", "roles", .string, .repeated),
     ])
-    static let authRoleDeleteRequest: MessageSchema = MessageSchema("AuthRoleDeleteRequest", [
+    package static let authRoleDeleteRequest: MessageSchema = MessageSchema("AuthRoleDeleteRequest", [
         FieldSchema(1, "role", "role", .string, .one),
     ])
-    static let authRoleDeleteResponse: MessageSchema = MessageSchema("AuthRoleDeleteResponse", [
+    package static let authRoleDeleteResponse: MessageSchema = MessageSchema("AuthRoleDeleteResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let authRoleGrantPermissionRequest: MessageSchema = MessageSchema("AuthRoleGrantPermissionRequest", [
+    package static let authRoleGrantPermissionRequest: MessageSchema = MessageSchema("AuthRoleGrantPermissionRequest", [
         FieldSchema(1, "name", "name", .string, .one),
         FieldSchema(2, "perm", "perm", .message { MessageSchema.permission }, .one),
     ])
-    static let authRoleGrantPermissionResponse: MessageSchema = MessageSchema("AuthRoleGrantPermissionResponse", [
+    package static let authRoleGrantPermissionResponse: MessageSchema = MessageSchema("AuthRoleGrantPermissionResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let authRoleRevokePermissionRequest: MessageSchema = MessageSchema("AuthRoleRevokePermissionRequest", [
+    package static let authRoleRevokePermissionRequest: MessageSchema = MessageSchema("AuthRoleRevokePermissionRequest", [
         FieldSchema(1, "role", "role", .string, .one),
         FieldSchema(2, "key", "key", .bytes, .one),
         FieldSchema(3, "range_end", "rangeEnd", .bytes, .one),
     ])
-    static let authRoleRevokePermissionResponse: MessageSchema = MessageSchema("AuthRoleRevokePermissionResponse", [
+    package static let authRoleRevokePermissionResponse: MessageSchema = MessageSchema("AuthRoleRevokePermissionResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let lockRequest: MessageSchema = MessageSchema("LockRequest", [
+    package static let lockRequest: MessageSchema = MessageSchema("LockRequest", [
         FieldSchema(1, "name", "name", .bytes, .one),
         FieldSchema(2, "lease", "lease", .int64, .one),
     ])
-    static let lockResponse: MessageSchema = MessageSchema("LockResponse", [
+    package static let lockResponse: MessageSchema = MessageSchema("LockResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "key", "key", .bytes, .one),
     ])
-    static let unlockRequest: MessageSchema = MessageSchema("UnlockRequest", [
+    package static let unlockRequest: MessageSchema = MessageSchema("UnlockRequest", [
         FieldSchema(1, "key", "key", .bytes, .one),
     ])
-    static let unlockResponse: MessageSchema = MessageSchema("UnlockResponse", [
+    package static let unlockResponse: MessageSchema = MessageSchema("UnlockResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let campaignRequest: MessageSchema = MessageSchema("CampaignRequest", [
+    package static let campaignRequest: MessageSchema = MessageSchema("CampaignRequest", [
         FieldSchema(1, "name", "name", .bytes, .one),
         FieldSchema(2, "lease", "lease", .int64, .one),
         FieldSchema(3, "value", "value", .bytes, .one),
     ])
-    static let campaignResponse: MessageSchema = MessageSchema("CampaignResponse", [
+    package static let campaignResponse: MessageSchema = MessageSchema("CampaignResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "leader", "leader", .message { MessageSchema.leaderKey }, .one),
     ])
-    static let proclaimRequest: MessageSchema = MessageSchema("ProclaimRequest", [
+    package static let proclaimRequest: MessageSchema = MessageSchema("ProclaimRequest", [
         FieldSchema(1, "leader", "leader", .message { MessageSchema.leaderKey }, .one),
         FieldSchema(2, "value", "value", .bytes, .one),
     ])
-    static let proclaimResponse: MessageSchema = MessageSchema("ProclaimResponse", [
+    package static let proclaimResponse: MessageSchema = MessageSchema("ProclaimResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let leaderRequest: MessageSchema = MessageSchema("LeaderRequest", [
+    package static let leaderRequest: MessageSchema = MessageSchema("LeaderRequest", [
         FieldSchema(1, "name", "name", .bytes, .one),
     ])
-    static let leaderResponse: MessageSchema = MessageSchema("LeaderResponse", [
+    package static let leaderResponse: MessageSchema = MessageSchema("LeaderResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
         FieldSchema(2, "kv", "kv", .message { MessageSchema.keyValue }, .one),
     ])
-    static let resignRequest: MessageSchema = MessageSchema("ResignRequest", [
+    package static let resignRequest: MessageSchema = MessageSchema("ResignRequest", [
         FieldSchema(1, "leader", "leader", .message { MessageSchema.leaderKey }, .one),
     ])
-    static let resignResponse: MessageSchema = MessageSchema("ResignResponse", [
+    package static let resignResponse: MessageSchema = MessageSchema("ResignResponse", [
         FieldSchema(1, "header", "header", .message { MessageSchema.responseHeader }, .one),
     ])
-    static let responseHeader: MessageSchema = MessageSchema("ResponseHeader", [
+    package static let responseHeader: MessageSchema = MessageSchema("ResponseHeader", [
         FieldSchema(1, "cluster_id", "clusterId", .uint64, .one),
         FieldSchema(2, "member_id", "memberId", .uint64, .one),
         FieldSchema(3, "revision", "revision", .int64, .one),
         FieldSchema(4, "raft_term", "raftTerm", .uint64, .one),
     ])
-    static let keyValue: MessageSchema = MessageSchema("KeyValue", [
+    package static let keyValue: MessageSchema = MessageSchema("KeyValue", [
         FieldSchema(1, "key", "key", .bytes, .one),
         FieldSchema(2, "create_revision", "createRevision", .int64, .one),
         FieldSchema(3, "mod_revision", "modRevision", .int64, .one),
@@ -449,7 +449,7 @@ extension MessageSchema {
         FieldSchema(5, "value", "value", .bytes, .one),
         FieldSchema(6, "lease", "lease", .int64, .one),
     ])
-    static let compare: MessageSchema = MessageSchema("Compare", [
+    package static let compare: MessageSchema = MessageSchema("Compare", [
         FieldSchema(1, "result", "result", .enumeration(["EQUAL", "GREATER", "LESS", "NOT_EQUAL"]), .one),
         FieldSchema(2, "target", "target", .enumeration(["VERSION", "CREATE", "MOD", "VALUE", "LEASE"]), .one),
         FieldSchema(3, "key", "key", .bytes, .one),
@@ -460,19 +460,19 @@ extension MessageSchema {
         FieldSchema(8, "lease", "lease", .int64, .oneOf),
         FieldSchema(64, "range_end", "rangeEnd", .bytes, .one),
     ])
-    static let requestOp: MessageSchema = MessageSchema("RequestOp", [
+    package static let requestOp: MessageSchema = MessageSchema("RequestOp", [
         FieldSchema(1, "request_range", "requestRange", .message { MessageSchema.rangeRequest }, .oneOf),
         FieldSchema(2, "request_put", "requestPut", .message { MessageSchema.putRequest }, .oneOf),
         FieldSchema(3, "request_delete_range", "requestDeleteRange", .message { MessageSchema.deleteRangeRequest }, .oneOf),
         FieldSchema(4, "request_txn", "requestTxn", .message { MessageSchema.txnRequest }, .oneOf),
     ])
-    static let responseOp: MessageSchema = MessageSchema("ResponseOp", [
+    package static let responseOp: MessageSchema = MessageSchema("ResponseOp", [
         FieldSchema(1, "response_range", "responseRange", .message { MessageSchema.rangeResponse }, .oneOf),
         FieldSchema(2, "response_put", "responsePut", .message { MessageSchema.putResponse }, .oneOf),
         FieldSchema(3, "response_delete_range", "responseDeleteRange", .message { MessageSchema.deleteRangeResponse }, .oneOf),
         FieldSchema(4, "response_txn", "responseTxn", .message { MessageSchema.txnResponse }, .oneOf),
     ])
-    static let watchCreateRequest: MessageSchema = MessageSchema("WatchCreateRequest", [
+    package static let watchCreateRequest: MessageSchema = MessageSchema("WatchCreateRequest", [
         FieldSchema(1, "key", "key", .bytes, .one),
         FieldSchema(2, "range_end", "rangeEnd", .bytes, .one),
         FieldSchema(3, "start_revision", "startRevision", .int64, .one),
@@ -482,43 +482,43 @@ extension MessageSchema {
         FieldSchema(7, "watch_id", "watchId", .int64, .one),
         FieldSchema(8, "fragment", "fragment", .bool, .one),
     ])
-    static let watchCancelRequest: MessageSchema = MessageSchema("WatchCancelRequest", [
+    package static let watchCancelRequest: MessageSchema = MessageSchema("WatchCancelRequest", [
         FieldSchema(1, "watch_id", "watchId", .int64, .one),
     ])
-    static let watchProgressRequest: MessageSchema = MessageSchema("WatchProgressRequest", [
+    package static let watchProgressRequest: MessageSchema = MessageSchema("WatchProgressRequest", [
     ])
-    static let event: MessageSchema = MessageSchema("Event", [
+    package static let event: MessageSchema = MessageSchema("Event", [
         FieldSchema(1, "type", "type", .enumeration(["PUT", "DELETE"]), .one),
         FieldSchema(2, "kv", "kv", .message { MessageSchema.keyValue }, .one),
         FieldSchema(3, "prev_kv", "prevKv", .message { MessageSchema.keyValue }, .one),
     ])
-    static let leaseStatus: MessageSchema = MessageSchema("LeaseStatus", [
+    package static let leaseStatus: MessageSchema = MessageSchema("LeaseStatus", [
         FieldSchema(1, "ID", "ID", .int64, .one),
     ])
-    static let member: MessageSchema = MessageSchema("Member", [
+    package static let member: MessageSchema = MessageSchema("Member", [
         FieldSchema(1, "ID", "ID", .uint64, .one),
         FieldSchema(2, "name", "name", .string, .one),
         FieldSchema(3, "peerURLs", "peerURLs", .string, .repeated),
         FieldSchema(4, "clientURLs", "clientURLs", .string, .repeated),
         FieldSchema(5, "isLearner", "isLearner", .bool, .one),
     ])
-    static let alarmMember: MessageSchema = MessageSchema("AlarmMember", [
+    package static let alarmMember: MessageSchema = MessageSchema("AlarmMember", [
         FieldSchema(1, "memberID", "memberID", .uint64, .one),
         FieldSchema(2, "alarm", "alarm", .enumeration(["NONE", "NOSPACE", "CORRUPT"]), .one),
     ])
-    static let downgradeInfo: MessageSchema = MessageSchema("DowngradeInfo", [
+    package static let downgradeInfo: MessageSchema = MessageSchema("DowngradeInfo", [
         FieldSchema(1, "enabled", "enabled", .bool, .one),
         FieldSchema(2, "targetVersion", "targetVersion", .string, .one),
     ])
-    static let userAddOptions: MessageSchema = MessageSchema("UserAddOptions", [
+    package static let userAddOptions: MessageSchema = MessageSchema("UserAddOptions", [
         FieldSchema(1, "no_password", "noPassword", .bool, .one),
     ])
-    static let permission: MessageSchema = MessageSchema("Permission", [
+    package static let permission: MessageSchema = MessageSchema("Permission", [
         FieldSchema(1, "permType", "permType", .enumeration(["READ", "WRITE", "READWRITE"]), .one),
         FieldSchema(2, "key", "key", .bytes, .one),
         FieldSchema(3, "range_end", "rangeEnd", .bytes, .one),
     ])
-    static let leaderKey: MessageSchema = MessageSchema("LeaderKey", [
+    package static let leaderKey: MessageSchema = MessageSchema("LeaderKey", [
         FieldSchema(1, "name", "name", .bytes, .one),
         FieldSchema(2, "key", "key", .bytes, .one),
         FieldSchema(3, "rev", "rev", .int64, .one),

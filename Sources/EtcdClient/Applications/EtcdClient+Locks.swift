@@ -11,7 +11,7 @@ public struct EtcdHold: Hashable, Sendable {
     /// The lease that it ends with; other keys may be written with it.
     public let lease: EtcdLease
 
-    let key: [UInt8]
+    package let key: [UInt8]
 }
 
 extension EtcdClient {

@@ -1,3 +1,5 @@
+import Basics
+
 enum CommandLineRequest {
     /// To serve, with the flags given, and the old ones that were dropped.
     case serve(FlagValues, ignored: [String])

@@ -1,3 +1,5 @@
+import Basics
+
 /// Flags given by `ETCD_*` variables: each counts unless the command line gave the same flag.
 enum EnvironmentFlags {
     struct Remark: Sendable, Equatable {

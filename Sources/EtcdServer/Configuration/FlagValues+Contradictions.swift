@@ -1,3 +1,5 @@
+import Basics
+
 extension FlagValues {
     /// Throws the first thing that cannot be meant: one setting under two names, or a setting that
     /// another one makes impossible.

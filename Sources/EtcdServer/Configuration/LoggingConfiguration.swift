@@ -1,3 +1,5 @@
+import Basics
+
 package struct LoggingConfiguration: Sendable {
     package enum Output: Sendable, Equatable {
         case standardError, standardOutput, journal

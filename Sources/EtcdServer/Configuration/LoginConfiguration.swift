@@ -1,3 +1,4 @@
+import Basics
 import Platform
 
 /// How users log in: `--auth-token`, `--auth-token-ttl` and `--bcrypt-cost`.

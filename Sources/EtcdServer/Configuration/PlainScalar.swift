@@ -1,3 +1,4 @@
+import Basics
 import Yams
 
 /// What a scalar of a configuration file is by YAML 1.1, which etcd reads its file with.

@@ -1,5 +1,4 @@
 import Basics
-import CResolver
 import DataDirectories
 import Platform
 
@@ -14,7 +13,7 @@ struct RecordDiscovery {
     func cluster(domain: String, suffix: String) throws(ProgramError) -> InitialCluster {
         let secure = "_etcd-server-ssl\(suffix)._tcp.\(domain)"
         let plain = "_etcd-server\(suffix)._tcp.\(domain)"
-        let secured = ((try? Self.lookUp(secure)) ?? []).map { MemberURL(.https, $0.host, $0.port) }
+        let secured = (try? ServiceRecords.urls(of: secure, as: .https)) ?? []
         let urls =
             secured.isEmpty ? try Self.lookUp(plain) : secured + ((try? Self.lookUp(plain)) ?? [])
         let service = secured.isEmpty ? plain : "\(secure) with \(plain)"
@@ -61,21 +60,10 @@ struct RecordDiscovery {
     }
 
     private static func lookUp(_ name: String) throws(ProgramError) -> [MemberURL] {
-        var urls: [MemberURL] = []
-        let failure = withUnsafeMutablePointer(to: &urls) { urls in
-            tern_find_services(
-                name,
-                { context, target, port in
-                    guard let context, let target else { return }
-                    let url = MemberURL(.http, String(cString: target), Int(port))
-                    context.assumingMemoryBound(to: [MemberURL].self).pointee.append(url)
-                },
-                urls
-            )
+        do {
+            return try ServiceRecords.urls(of: name, as: .http)
+        } catch {
+            throw ProgramError("error \(error)")
         }
-        guard let failure else { return urls }
-        throw ProgramError(
-            "error querying DNS SRV records for \(name): \(String(cString: failure))"
-        )
     }
 }

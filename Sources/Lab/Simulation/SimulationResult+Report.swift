@@ -1,3 +1,4 @@
+import Basics
 package import Histories
 import Platform
 package import Reports
@@ -47,7 +48,7 @@ extension SimulationResult {
             .init("store", "ternd's own cores"),
             .init("workload", self.options.workload.kind.rawValue),
             .init("command", words.joined(separator: " ")),
-            .init("lab", LabVersion.text),
+            .init("lab", Release.text),
             self.expectations.field,
         ]
         return history

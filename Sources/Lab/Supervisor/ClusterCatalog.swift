@@ -10,7 +10,7 @@ package struct ClusterCatalog: Sendable {
     package let root: String
 
     /// The catalog at `root`, by default the user's own.
-    package init(root: String = ClusterSpec.defaultStateRoot()) {
+    package init(root: String = LabState.root()) {
         self.root = root
     }
 

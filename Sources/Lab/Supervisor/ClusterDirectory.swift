@@ -46,7 +46,7 @@ package struct ClusterDirectory: Hashable, Sendable {
     package var unitsPath: String { "\(self.path)/units" }
     package var logsPath: String { "\(self.path)/logs" }
     package var dataPath: String { "\(self.path)/data" }
-    package var controlPath: String { "\(self.path)/control.sock" }
+    package var controlPath: String { "\(self.path)/\(LabState.controlName)" }
     package var supervisorLogPath: String { "\(self.path)/supervisor.log" }
     var secretsPath: String { "\(self.path)/\(ClusterSecrets.name)" }
     var recordPath: String { "\(self.path)/supervisor.json" }

@@ -24,7 +24,7 @@ package enum ClusterText {
 
             \(TextTable.lay(["MEMBER", "CLIENTS CONNECT TO", "PID", ""], rows))
 
-            use it:   \(Etcdctl.greeting(to: status))
+            use it:   \(ClientSettings(of: status).greeting)
             next:     tern status \(status.name)   or   tern down \(status.name)
             """
     }
@@ -95,7 +95,7 @@ package enum ClusterText {
         let lines = [heading, "", self.memberTable(status.members, isVerbose: isVerbose)] + faults
         // The addresses alone let nobody in.
         let entrance = self.security(status).map {
-            "\nsecurity: \($0)\nuse it:   \(Etcdctl.greeting(to: status))"
+            "\nsecurity: \($0)\nuse it:   \(ClientSettings(of: status).greeting)"
         }
         return (lines + [self.lockout(status), ignored, entrance].compactMap(\.self)).joined(
             separator: "\n"

@@ -1,3 +1,4 @@
+import Basics
 import COpenSSL
 import Platform
 import TLS

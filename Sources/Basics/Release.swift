@@ -1,4 +1,5 @@
-package enum LabVersion {
+/// Which Tern this is, for all its programs.
+package enum Release {
     package static let number = "0.1.0"
     package static let text = "Tern \(Self.number)"
 }

@@ -1,9 +1,6 @@
-import Basics
-import DataDirectories
-
 /// Values as Go's flag package reads them, with its words for what it refuses.
-enum GoValue {
-    static func boolean(_ text: String) -> Bool? {
+package enum GoValue {
+    package static func boolean(_ text: String) -> Bool? {
         switch text {
         case "1", "t", "T", "TRUE", "true", "True": true
         case "0", "f", "F", "FALSE", "false", "False": false
@@ -15,12 +12,15 @@ enum GoValue {
     /// underscores between digits; nil when it is none or too large.
     ///
     /// Only signed kinds take a sign, be it a plus.
-    static func integer<Number: FixedWidthInteger>(_ text: String, as: Number.Type) -> Number? {
+    package static func integer<Number: FixedWidthInteger>(
+        _ text: String,
+        as: Number.Type
+    ) -> Number? {
         guard let literal = Literal(text, isSigned: Number.isSigned) else { return nil }
         return Number(literal.sign + literal.digits, radix: literal.radix)
     }
 
-    static func integerRefusal<Number: FixedWidthInteger>(
+    package static func integerRefusal<Number: FixedWidthInteger>(
         _ text: String,
         as kind: Number.Type
     ) -> String? {
@@ -30,14 +30,14 @@ enum GoValue {
     }
 
     /// A whole number in decimal digits and nothing else, so that "08" is eight (Go's Atoi).
-    static func decimal(_ text: String) -> Int64? {
+    package static func decimal(_ text: String) -> Int64? {
         let digits = text.first == "-" || text.first == "+" ? text.dropFirst() : text[...]
         guard !digits.isEmpty, digits.utf8.allSatisfy(Self.isDigit) else { return nil }
         return Int64(text)
     }
 
     /// Nanoseconds of a Go duration such as "1h2m3.5s"; nil when it is none.
-    static func nanoseconds(_ text: String) -> Int64? {
+    package static func nanoseconds(_ text: String) -> Int64? {
         let isNegative = text.first == "-"
         let rest = isNegative || text.first == "+" ? text.dropFirst() : text[...]
         if rest == "0" { return 0 }
@@ -52,9 +52,6 @@ enum GoValue {
     private static func isDigit(_ byte: UInt8) -> Bool {
         (UInt8(ascii: "0")...UInt8(ascii: "9")) ~= byte
     }
-
-    /// A text in double quotes, as Go's %q writes it for what occurs in messages.
-    static func quoted(_ text: String) -> String { text.quotedAsInGo }
 }
 
 /// The parts of a Go integer literal, however large.

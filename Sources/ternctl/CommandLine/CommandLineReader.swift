@@ -1,0 +1,132 @@
+import Basics
+import Platform
+
+/// Reads a command line as etcdctl does: options anywhere, `--name=value`, `--flag=false`, `-wjson`.
+///
+/// The root's options may also come from `ETCDCTL_NAME`; where both are there, the option counts.
+struct CommandLineReader {
+    private let program: Program
+    private let root: Command
+
+    init(_ program: Program, root: Command) {
+        (self.program, self.root) = (program, root)
+    }
+
+    func read(_ words: [[UInt8]]) throws(Failure) -> Invocation {
+        var invocation = Invocation(program: self.program, path: [self.root])
+        var rest = words[...]
+        while let word = rest.popFirst() {
+            if invocation.separator == nil, word == Array("--".utf8) {
+                invocation.separator = invocation.operands.count
+            } else if invocation.separator == nil, word.count > 1, word[0] == UInt8(ascii: "-") {
+                try self.take(option: word, from: &rest, into: &invocation)
+            } else if invocation.command.commands.isEmpty {
+                try self.take(operand: word, into: &invocation)
+            } else {
+                try self.take(command: word.text, into: &invocation)
+            }
+        }
+        if self.program != .etcdutl, !invocation.isOn(.help) {
+            try self.addVariables(to: &invocation)
+        }
+        return invocation
+    }
+
+    private func take(command word: String, into invocation: inout Invocation) throws(Failure) {
+        if word == "help" { return invocation.values[Option.help.name] = [Array("true".utf8)] }
+        guard let command = invocation.command.command(named: word) else {
+            let group = "\(self.program) \(invocation.name)".trimmed
+            let hint = Suggestion.clause(for: word, in: invocation.command.commands.map(\.name))
+            throw Failure(
+                "unknown command \(GoValue.quoted(word)) for \"\(group)\""
+                    + (hint.isEmpty ? "; \(group) --help lists them" : hint)
+            )
+        }
+        invocation.path.append(command)
+    }
+
+    private func take(operand: [UInt8], into invocation: inout Invocation) throws(Failure) {
+        // Pasted from a page that made one long dash of two, it would be taken for the end of a range.
+        let text = operand.text
+        if invocation.separator == nil, text.first == "–" || text.first == "—" {
+            let name = text.dropFirst().prefix { $0 != "=" }
+            if invocation.options.contains(where: { $0.name == name }) {
+                throw Failure("\(text) begins with a typographic dash; type --\(text.dropFirst())")
+            }
+        }
+        invocation.operands.append(operand)
+    }
+
+    private func take(
+        option word: [UInt8],
+        from rest: inout ArraySlice<[UInt8]>,
+        into invocation: inout Invocation
+    ) throws(Failure) {
+        let isLong = word[1] == UInt8(ascii: "-")
+        var body = word.dropFirst(isLong ? 2 : 1)
+        let options = invocation.options
+        func option(_ name: ArraySlice<UInt8>) -> Option? {
+            options.first { $0.names.contains(Array(name).text) }
+        }
+        let whole = body.prefix { $0 != UInt8(ascii: "=") }
+        repeat {
+            // Tutorials write `-keys-only`; what is no long name is letters, each an option.
+            let name = isLong || option(whole) != nil ? whole : body.prefix(1)
+            guard let option = option(name) else {
+                throw Self.unknown(Array(whole).text, isLong: isLong, among: options)
+            }
+            body = body.dropFirst(name.count)
+            var value = Array("true".utf8)
+            if body.first == UInt8(ascii: "=") {
+                (value, body) = (Array(body.dropFirst()), [])
+            } else if option.kind != .boolean {
+                guard let next = body.isEmpty ? rest.popFirst() : Array(body) else {
+                    throw Failure("flag needs an argument: \(word.text)")
+                }
+                (value, body) = (next, [])
+            }
+            try Self.set(option, to: value, by: "\"\(option.spellings[0])\" flag", in: &invocation)
+        } while !body.isEmpty
+    }
+
+    private static func unknown(_ name: String, isLong: Bool, among options: [Option]) -> Failure {
+        let hint = Suggestion.clause(for: "--\(name)", in: options.map { "--\($0.name)" })
+        if isLong { return Failure("unknown flag: --\(name)\(hint)") }
+        return Failure(
+            "unknown shorthand flag: '\(name.prefix(1))' in -\(name)"
+                + (hint.isEmpty ? "; a key or value with a dash goes behind --" : hint)
+        )
+    }
+
+    private func addVariables(to invocation: inout Invocation) throws(Failure) {
+        for option in self.root.options where !invocation.isGiven(option) {
+            // A user who is named by a flag has nothing to do with the password of another.
+            if option.name == Option.password.name, invocation.text(.user).contains(":") {
+                continue
+            }
+            for name in option.names where name.count > 1 && !invocation.isGiven(option) {
+                let variable = Self.variable(name)
+                guard let value = Environment.get(variable) else { continue }
+                try Self.set(option, to: Array(value.utf8), by: variable, in: &invocation)
+            }
+        }
+    }
+
+    static func variable(_ name: String) -> String {
+        "ETCDCTL_" + name.uppercased().replacing("-", with: "_")
+    }
+
+    private static func set(
+        _ option: Option,
+        to value: [UInt8],
+        by source: String,
+        in invocation: inout Invocation
+    ) throws(Failure) {
+        if let wanted = option.refusal(of: value.text) {
+            throw Failure(
+                "invalid argument \(GoValue.quoted(value)) for \(source): it has to be \(wanted)"
+            )
+        }
+        invocation.values[option.name, default: []].append(value)
+    }
+}

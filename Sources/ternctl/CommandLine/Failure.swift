@@ -1,0 +1,77 @@
+import EtcdClient
+import GRPCTransport
+import Glibc
+
+/// Why a command ends, and with which status.
+struct Failure: Error, CustomStringConvertible {
+    /// etcdctl's statuses of API v3.
+    enum Status: Int32 {
+        case error = 1
+        case badConnection = 2
+        case invalidInput = 3
+        case badFeature = 4
+        case interrupted = 5
+        case inputOutput = 6
+        case usage = 128
+    }
+
+    var status: Int32
+    /// Empty when all has been said.
+    var description: String
+    /// What stands before the sentence.
+    var label = "Error: "
+
+    init(_ sentence: String, _ status: Status = .error) {
+        (self.description, self.status) = (sentence, status.rawValue)
+    }
+
+    /// Any error in the words that scripts know from etcdctl; a `Failure` keeps its status.
+    init(_ error: any Error, _ status: Status = .error) {
+        switch error {
+        case let failure as Failure: self = failure
+        case let error as EtcdClientError: self.init(error.sentence, status)
+        case is CancellationError: self.init("context canceled", status)
+        default: self.init("\(error)", status)
+        }
+    }
+
+    static func usage(_ sentence: String) -> Failure { Failure(sentence, .usage) }
+
+    /// Gives whatever fails in `body` a status, and with `during` etcdctl's words around its sentence.
+    static func with<Value>(
+        _ status: Status = .error,
+        during deed: String? = nil,
+        _ body: () async throws -> Value
+    ) async throws(Failure) -> Value {
+        do {
+            return try await body()
+        } catch {
+            var failure = Failure(error, status)
+            if let deed, !(error is Failure) { failure.description = "\(deed) (\(failure))" }
+            throw failure
+        }
+    }
+
+    func end() -> Never {
+        if !self.description.isEmpty { Console.note(self.label + self.description) }
+        exit(self.status)
+    }
+}
+
+extension EtcdClientError {
+    /// etcd's own words, or those of etcdctl for an answer that never came, with the cause that it hides.
+    fileprivate var sentence: String {
+        let doubt = self.mayHaveHappened ? "; the request may have taken effect" : ""
+        switch (self.origin, self.code) {
+        case (.server, _) where self.etcdError != nil: return self.message
+        case (.client, .cancelled): return "context canceled\(doubt)"
+        case (_, .deadlineExceeded), (.client, .unavailable):
+            let place = self.message.contains(self.endpoint.host) ? "" : "\(self.endpoint): "
+            return "context deadline exceeded: \(place)\(self.message)\(doubt)"
+        default:
+            let code = self.code == .cancelled ? "Canceled" : "\(self.code)"
+            return "rpc error: code = \(code.prefix(1).uppercased())\(code.dropFirst())"
+                + " desc = \(self.message)"
+        }
+    }
+}

@@ -1,0 +1,30 @@
+import Basics
+import EtcdClient
+import Listening
+import NIOCore
+import PeerTransport
+
+extension Connection {
+    /// One request over HTTP/1.1.
+    ///
+    /// - Throws: `PeerTransportError` when no answer came.
+    func send(
+        _ method: String,
+        to endpoint: String,
+        path: String,
+        headers: [(name: String, value: String)] = [],
+        body: [UInt8] = [],
+        timeout: Duration? = nil
+    ) async throws -> HTTPResponse {
+        try await PeerHTTP.send(
+            method,
+            MemberURL(parsing: self.endpoint(endpoint).description),
+            path: path,
+            headers: headers,
+            body: body,
+            tls: self.options.tls,
+            timeout: TimeAmount(timeout ?? self.options.timeout),
+            on: Self.loop
+        ).get()
+    }
+}

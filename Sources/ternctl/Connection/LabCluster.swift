@@ -1,0 +1,41 @@
+import Glibc
+import Platform
+
+/// The cluster that `tern up` has started, for a command line that names no other.
+///
+/// Only the lab knows its ports, certificates and password, so this program starts again under `tern exec`.
+enum LabCluster {
+    /// Returns when there is no such cluster, or it is not meant.
+    static func enter(for invocation: Invocation) throws {
+        let isOffline =
+            invocation.path.contains(where: \.isOffline) || invocation.values["data-dir"] != nil
+        guard invocation.program == .ternctl, !isOffline,
+            !invocation.isGiven(.endpoints), !invocation.isGiven(.discovery),
+            ((try? Files.list(LabState.root())) ?? []).contains(where: self.isUp)
+        else { return }
+        let own = try Executables.current()
+        guard
+            let lab = Executables.find(Files.parent(of: own) + "/tern") ?? Executables.find("tern")
+        else { return }
+        let words = [lab, "exec", "--", own].map { Array($0.utf8) }
+        throw OwnArguments.become(words + OwnArguments.all.dropFirst())
+    }
+
+    /// Whether its supervisor listens: one that was killed leaves its socket behind.
+    private static func isUp(_ name: String) -> Bool {
+        // Through a descriptor, since a socket's path has about a hundred bytes at most.
+        guard let directory = try? Files.openDirectory("\(LabState.root())/\(name)") else {
+            return false
+        }
+        let socket = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue), 0)
+        defer { for descriptor in [directory, socket] { Files.close(descriptor) } }
+        var address = sockaddr_un()
+        address.sun_family = sa_family_t(AF_UNIX)
+        withUnsafeMutableBytes(of: &address.sun_path) {
+            $0.copyBytes(from: "/proc/self/fd/\(directory)/\(LabState.controlName)".utf8)
+        }
+        return withUnsafeBytes(of: address) {
+            connect(socket, $0.bindMemory(to: sockaddr.self).baseAddress, socklen_t($0.count)) == 0
+        }
+    }
+}

@@ -1,0 +1,26 @@
+import Glibc
+import Platform
+
+/// etcdctl and etcdutl in one program: a table of commands, read by `CommandLineReader`.
+@main
+struct Ternctl {
+    static func main() async {
+        // A closed pipe is noticed where it is written to.
+        Signals.ignoreBrokenPipes()
+        let words = OwnArguments.all
+        do {
+            let invocation = try Program(path: words.first?.text ?? "").read(
+                Array(words.dropFirst())
+            )
+            guard let run = invocation.command.run, !invocation.isOn(.help) else {
+                return Console.print(Help(invocation).text)
+            }
+            try LabCluster.enter(for: invocation)
+            try await run(invocation)
+        } catch {
+            Failure(error).end()
+        }
+        // Nothing is left to wait for: connections end with the process.
+        exit(0)
+    }
+}

@@ -1,0 +1,129 @@
+import EtcdAPI
+import EtcdClient
+import Platform
+
+extension Command {
+    private static let ttl = Option(
+        "ttl",
+        .integer,
+        "Seconds that others wait for a holder that died.",
+        standard: "10"
+    )
+    private static let listens = Option(
+        "listen",
+        .boolean,
+        "Print each leader instead.",
+        others: ["l"]
+    )
+
+    static let lock = Command(
+        name: "lock",
+        operands: "NAME [-- COMMAND...]",
+        summary: "Wait for a lock, and hold it",
+        details: """
+            It is held until COMMAND ends, whose status is passed on, or until this is interrupted. \
+            COMMAND finds ETCD_LOCK_KEY and ETCD_LOCK_REV. A lock can be lost while its holder stands \
+            still: what it guards should refuse a lower revision than it has seen.
+            """,
+        example: "lock nightly -- ./backup.sh",
+        options: [ttl]
+    ) { invocation in
+        let complaint = "lock takes a lock name argument and an optional command to execute"
+        let command = Array(try invocation.expect(1...Int.max, complaint).dropFirst())
+        let seconds = invocation.integer(ttl) > 0 ? invocation.integer(ttl) : 60
+        let (client, printer) = try await invocation.connect()
+        try await Hold.take(invocation.operands[0], as: [], for: seconds, at: client) { held in
+            guard !command.isEmpty else { return try await Hold.keep(held, printer) }
+            let variables = [
+                "ETCD_LOCK_KEY": held.kvs[0].key.text,
+                "ETCD_LOCK_REV": "\(held.header?.revision ?? 0)",
+            ]
+            let exit = try await Subprocess.run(command, adding: variables)
+            guard exit != .exited(0) else { return }
+            var failure = Failure("\(exit)")
+            failure.status = if case .exited(let status) = exit { status } else { 255 }
+            throw failure
+        }
+    }
+
+    static let elect = Command(
+        name: "elect",
+        operands: "NAME [PROPOSAL]",
+        summary: "Stand in an election, or follow it",
+        details: "Once elected it prints its key and PROPOSAL, and leads until it is interrupted.",
+        example: "elect scheduler host-a",
+        options: [listens]
+    ) { invocation in
+        try invocation.expect(
+            1...2,
+            "elect takes one election name argument and an optional proposal argument"
+        )
+        let (name, proposal) = (invocation.operands[0], invocation.operands.dropFirst().first)
+        guard invocation.isOn(listens) == (proposal == nil) else {
+            throw Failure.usage(
+                proposal == nil
+                    ? "no proposal argument but -l not set" : "proposal given but -l is set"
+            )
+        }
+        let (client, printer) = try await invocation.connect()
+        guard let proposal else { return try await Hold.observe(name, at: client, printer) }
+        try await Hold.take(name, as: proposal, for: 60, at: client) {
+            try await Hold.keep($0, printer)
+        }
+    }
+}
+
+/// A lock, or the lead of an election.
+private enum Hold {
+    /// Waits for it, and holds it while `body` runs, which is shown its key; a signal gives it up.
+    static func take(
+        _ name: [UInt8],
+        as value: [UInt8],
+        for seconds: Int64,
+        at client: EtcdClient,
+        _ body: @escaping @Sendable (RangeResponse) async throws -> Void
+    ) async throws {
+        do {
+            try await Interruption.cancelling {
+                try await client.withLeadership(of: name, as: value, ttl: .seconds(seconds)) {
+                    hold in
+                    let held = try await client.range(RangeRequest(key: hold.key))
+                    guard !held.kvs.isEmpty else { throw Failure("lock lost on init") }
+                    try await body(held)
+                }
+            }
+        } catch let lost as EtcdLeaseLost {
+            throw Failure("session expired: \(lost)")
+        }
+    }
+
+    static func keep(_ held: RangeResponse, _ printer: Printer) async throws {
+        try printer.show(Get.answer(held))
+        await Interruption.wait()
+    }
+
+    static func observe(_ name: [UInt8], at client: EtcdClient, _ printer: Printer) async throws {
+        Interruption.endWell()
+        var last: KeyValue?
+        // A member that is lost ends the stream; the next one begins with the present leader.
+        repeat {
+            var leaders = try await client.observe(LeaderRequest(name: name)).makeAsyncIterator()
+            while let leader = try await self.next(of: &leaders) {
+                guard let pair = leader.kv, pair != last else { continue }
+                last = pair
+                try printer.show(Get.answer(RangeResponse(header: leader.header, kvs: [pair])))
+            }
+        } while (try? await Task.sleep(for: .milliseconds(100))) != nil
+    }
+
+    private static func next(
+        of leaders: inout ResponseStream<LeaderResponse>.Iterator
+    ) async throws(EtcdClientError) -> LeaderResponse? {
+        do {
+            return try await leaders.next()
+        } catch {
+            guard error.isTransient else { throw error }
+            return nil
+        }
+    }
+}
