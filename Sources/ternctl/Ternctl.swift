@@ -12,10 +12,20 @@ struct Ternctl {
             let invocation = try Program(path: words.first?.text ?? "").read(
                 Array(words.dropFirst())
             )
+            if invocation.api == .v2, invocation.isOn(V2Client.version) {
+                return Console.print(
+                    Program.etcdctl.version(api: "2", calledAs: invocation.program)
+                )
+            }
             guard let run = invocation.command.run, !invocation.isOn(.help) else {
                 return Console.print(Help(invocation).text)
             }
             try LabCluster.enter(for: invocation)
+            if invocation.api == .v2, try API.choice(in: words) == nil {
+                Console.note(
+                    "\(invocation.program): \(invocation.name) uses API v2, whose keys are apart from v3's"
+                )
+            }
             try await run(invocation)
         } catch {
             Failure(error).end()

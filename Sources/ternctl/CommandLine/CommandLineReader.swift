@@ -14,6 +14,23 @@ struct CommandLineReader {
 
     func read(_ words: [[UInt8]]) throws(Failure) -> Invocation {
         var invocation = Invocation(program: self.program, path: [self.root])
+        try self.take(words, into: &invocation)
+        if self.program != .etcdutl, !invocation.isOn(.help) {
+            try self.addVariables(to: &invocation)
+        }
+        return invocation
+    }
+
+    /// The commands that a line names by their whole names, as far as it can be read.
+    func path(in words: [[UInt8]]) -> [Command] {
+        var invocation = Invocation(program: self.program, path: [self.root])
+        try? self.take(words, into: &invocation)
+        return invocation.path.dropFirst().prefix { words.contains(Array($0.name.utf8)) }.map(
+            \.self
+        )
+    }
+
+    private func take(_ words: [[UInt8]], into invocation: inout Invocation) throws(Failure) {
         var rest = words[...]
         while let word = rest.popFirst() {
             if invocation.separator == nil, word == Array("--".utf8) {
@@ -26,10 +43,6 @@ struct CommandLineReader {
                 try self.take(command: word.text, into: &invocation)
             }
         }
-        if self.program != .etcdutl, !invocation.isOn(.help) {
-            try self.addVariables(to: &invocation)
-        }
-        return invocation
     }
 
     private func take(command word: String, into invocation: inout Invocation) throws(Failure) {
@@ -99,7 +112,8 @@ struct CommandLineReader {
     }
 
     private func addVariables(to invocation: inout Invocation) throws(Failure) {
-        for option in self.root.options where !invocation.isGiven(option) {
+        // Options that ask for an output, as `--version`, have no variable.
+        for option in self.root.options where option.name != "version" {
             // A user who is named by a flag has nothing to do with the password of another.
             if option.name == Option.password.name, invocation.text(.user).contains(":") {
                 continue

@@ -35,6 +35,8 @@ struct Failure: Error, CustomStringConvertible {
         }
     }
 
+    var isUnknownCommand: Bool { self.description.hasPrefix("unknown command") }
+
     static func usage(_ sentence: String) -> Failure { Failure(sentence, .usage) }
 
     /// Gives whatever fails in `body` a status, and with `during` etcdctl's words around its sentence.

@@ -14,6 +14,7 @@ struct Invocation: Sendable {
     var command: Command { self.path[self.path.count - 1] }
     /// The command's name with those of its groups: `lease grant`.
     var name: String { self.path.dropFirst().map(\.name).joined(separator: " ") }
+    var api: API { self.path[0].name == API.v2.rawValue ? .v2 : .v3 }
     /// The options that may be given, the command's own first.
     var options: [Option] { self.path.reversed().flatMap(\.options) + [.help] }
 

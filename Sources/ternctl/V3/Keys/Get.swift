@@ -44,7 +44,7 @@ enum Get {
 
     @Sendable static func run(_ invocation: Invocation) async throws {
         let request = try self.request(invocation)
-        let (client, printer) = try await invocation.connect()
+        let (printer, connection) = (try Printer(invocation), try Connection(invocation))
         let isValuesOnly = invocation.isOn(self.valuesOnly)
         guard !request.countOnly || printer.form == .fields else {
             throw Failure.usage("--count-only is only for `--write-out=fields`")
@@ -52,7 +52,13 @@ enum Get {
         guard !isValuesOnly || printer.form == .simple else {
             throw Failure.usage("print-value-only is only for `--write-out=simple`")
         }
-        let response = try await client.range(request)
+        var found = try await connection.client().range(request)
+        if found.kvs.isEmpty, printer.form == .simple, request == RangeRequest(key: request.key),
+            let value = await V2Keys.standIn(for: request.key, invocation, connection)
+        {
+            found.kvs = [KeyValue(key: request.key, value: value)]
+        }
+        let response = found
         var answer = self.answer(response)
         if isValuesOnly {
             answer.simple = { for pair in response.kvs { $0.add(stored: pair.value) } }

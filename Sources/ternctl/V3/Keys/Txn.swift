@@ -90,7 +90,7 @@ private enum Txn {
             invocation = try TypedLine.read(line, as: [.get, .put, .del], in: program)
         } catch {
             throw invalid(
-                error.description.hasPrefix("unknown command")
+                error.isUnknownCommand
                     ? "one is get, put or del" : "\(error)"
             )
         }

@@ -1,0 +1,203 @@
+import Basics
+import Platform
+
+/// The commands that read, write and remove keys and directories of API v2.
+enum V2Keys {
+    static let commands = [
+        get, list, set, make, update, makeDirectory, setDirectory, updateDirectory, remove,
+        removeDirectory,
+    ]
+
+    static let recursive = Option(
+        "recursive",
+        .boolean,
+        "With all that is below it.",
+        others: ["r"]
+    )
+    private static let ttl = Option("ttl", .integer, "Seconds until it expires.")
+    private static let sort = Option("sort", .boolean, "In the order of the keys.")
+    private static let quorum = Option(
+        "quorum",
+        .boolean,
+        "Ask the cluster, not one member.",
+        others: ["q"]
+    )
+    private static let slash = Option("p", .boolean, "End the names of directories with a slash.")
+    private static let inOrder = Option(
+        "in-order",
+        .boolean,
+        "Under a rising number in the directory KEY."
+    )
+    private static let directory = Option("dir", .boolean, "Also if it is an empty directory.")
+    private static let (swapValue, swapIndex) = conditions("swap-with")
+    private static let (withValue, withIndex) = conditions("with")
+
+    private static let get = Command(
+        name: "get",
+        operands: "KEY",
+        summary: "Print a key's value",
+        example: "--api-version 2 get /greeting",
+        options: [sort, quorum]
+    ) { invocation in
+        let (printer, reply) = (
+            try V2Printer(invocation), try await read(key(invocation), invocation)
+        )
+        let node = reply.json["node"]
+        guard !node["dir"].isTrue else {
+            throw Failure(bare: "\(node["key"].text): is a directory")
+        }
+        printer.show(reply)
+    }
+
+    private static let list = Command(
+        name: "ls",
+        operands: "[KEY]",
+        summary: "List a directory",
+        example: "ls --recursive /",
+        options: [sort, recursive, slash, quorum]
+    ) { invocation in
+        let printer = try V2Printer(invocation)
+        let reply = try await read(invocation.operands.first ?? [], invocation)
+        guard printer.isSimple else { return printer.show(reply) }
+        let (top, mark) = (reply.json["node"], invocation.isOn(slash) ? "/" : "")
+        var lines = Lines(isHex: false)
+        func add(_ node: JSONText) {
+            lines.add(node["key"].text + (node["dir"].isTrue ? mark : ""))
+            for child in node["nodes"].items { add(child) }
+        }
+        for node in top["dir"].isTrue ? top["nodes"].items : [top] { add(node) }
+        Console.write(lines.bytes)
+    }
+
+    private static let set = writing(
+        "set",
+        "Write a key",
+        exists: nil,
+        more: [swapValue, swapIndex]
+    )
+    private static let make = writing(
+        "mk",
+        "Write a key that is not there yet",
+        exists: false,
+        more: [inOrder]
+    )
+    private static let update = writing("update", "Write a key that is there", exists: true)
+    private static let makeDirectory = writing("mkdir", "Make a directory", exists: false)
+    private static let setDirectory = writing(
+        "setdir",
+        "Make a directory, also in place of a key",
+        exists: nil
+    )
+    private static let updateDirectory = writing(
+        "updatedir",
+        "Change when a directory expires",
+        exists: true
+    )
+
+    private static let remove = Command(
+        name: "rm",
+        operands: "KEY",
+        summary: "Remove a key, or a directory",
+        example: "rm --recursive /config",
+        options: [directory, recursive, withValue, withIndex]
+    ) {
+        try await delete(
+            $0,
+            [
+                $0.field("dir", directory), $0.field("recursive", recursive),
+                $0.field("prevValue", withValue), $0.field("prevIndex", withIndex),
+            ]
+        )
+    }
+
+    private static let removeDirectory = Command(
+        name: "rmdir",
+        operands: "KEY",
+        summary: "Remove an empty directory, or a key",
+        example: "rmdir /config"
+    ) { try await delete($0, [("dir", Array("true".utf8))]) }
+
+    static func key(_ invocation: Invocation) throws(Failure) -> [UInt8] {
+        guard let key = invocation.operands.first else { throw Failure(v2: "key required", .usage) }
+        return key
+    }
+
+    /// The value that v2 has of a key that v3 lacks, unless an API was chosen: tutorials `set`, then `get`.
+    static func standIn(
+        for key: [UInt8],
+        _ invocation: Invocation,
+        _ connection: Connection
+    ) async -> [UInt8]? {
+        guard !invocation.isGiven(API.option), Environment.get("ETCDCTL_API") == nil,
+            let reply = try? await V2Client(invocation, connection).key(
+                "GET",
+                key,
+                timeout: .seconds(1)
+            ),
+            case .string(let value) = reply.json["node"]["value"]
+        else { return nil }
+        Console.note("\(invocation.program): API v3 has no such key; this is the one of API v2")
+        return Array(value.utf8)
+    }
+
+    /// A command that writes a key, or a directory if its name says so, and that wants it there or not.
+    private static func writing(
+        _ name: String,
+        _ summary: String,
+        exists: Bool?,
+        more: [Option] = []
+    ) -> Command {
+        let isDirectory = name.hasSuffix("dir")
+        return Command(
+            name: name,
+            operands: isDirectory ? "KEY" : "KEY [VALUE]",
+            summary: summary,
+            details: isDirectory ? "" : "Without VALUE it is read from the input.",
+            example: "\(name) \(isDirectory ? "/config" : "/greeting hello") --ttl 60",
+            options: [self.ttl] + more
+        ) { invocation in
+            let (key, printer) = (try key(invocation), try V2Printer(invocation))
+            var value: [UInt8]?
+            if !isDirectory {
+                value = try invocation.operands.dropFirst().first ?? Console.readAll()
+                guard invocation.operands.count > 1 || value != [] else {
+                    throw Failure(v2: "value required", .usage)
+                }
+            }
+            let isNumbered = invocation.isOn(inOrder)
+            let reply = try await V2Client(invocation).key(
+                isNumbered ? "POST" : "PUT",
+                key,
+                query: [
+                    ("dir", isDirectory ? Array("true".utf8) : nil),
+                    ("prevExist", isNumbered ? nil : exists.map { Array("\($0)".utf8) }),
+                    invocation.field("prevValue", swapValue),
+                    invocation.field("prevIndex", swapIndex),
+                ],
+                form: [("value", value), invocation.field("ttl", ttl)]
+            )
+            if !isDirectory || !printer.isSimple { printer.show(reply) }
+        }
+    }
+
+    private static func read(
+        _ key: [UInt8],
+        _ invocation: Invocation
+    ) async throws -> V2Client.Reply {
+        let query = [("recursive", self.recursive), ("sorted", self.sort), ("quorum", self.quorum)]
+        return try await V2Client(invocation).key("GET", key, query: query.map(invocation.field))
+    }
+
+    private static func delete(_ invocation: Invocation, _ query: [V2Client.Field]) async throws {
+        let (key, printer) = (try self.key(invocation), try V2Printer(invocation))
+        let reply = try await V2Client(invocation).key("DELETE", key, query: query)
+        if !reply.json["node"]["dir"].isTrue || !printer.isSimple { printer.show(reply) }
+    }
+
+    private static func conditions(_ name: String) -> (Option, Option) {
+        (
+            Option("\(name)-value", .text("VALUE"), "Only if it has this value."),
+            Option("\(name)-index", .integer, "Only if it was last changed at this index.")
+        )
+    }
+}
