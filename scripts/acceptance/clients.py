@@ -8,12 +8,68 @@ import pathlib
 import re
 
 from cluster import find
-from comparison import Allowance, Record, Verdict
+from comparison import FORMATS, Allowance, Record, Verdict, scene
 
+# How the names of scenes begin that use no client, and of those that only this comparison needs.
 WITHOUT_CLIENT = ("gateway-", "v2-")
+ONLY_CLIENTS = ("client-",)
 
 ALLOWED = [
+    Allowance("3.6", "the version is 3.6's", r"etcdctl (version|-v|--version)$", r"version: 3\.\d.*"),
+    Allowance("3.6", "--hex spells ids in fields", r"--hex -w fields", r'^"(ClusterID|MemberID|Lease|ID)" : \w+$'),
+    *(Allowance("3.6", "hashkv says up to which revision it hashed", r"endpoint hashkv", *rewrite) for rewrite in (
+        (r"^(\S+, \d+), \d+$|^(\| \S+ \| \d+ \|) \d+ \|$", r"\1\2"),
+        (r',"hash_revision":\d+|^"HashRevision".*| HASH REVISION \|$|^\+[-+]+$', ""),
+    )),
+    *(Allowance("3.6", "the status has storage version, use, quota and downgrade", r"endpoint status", *rewrite) for rewrite in (
+        (r"^(\S+, \S+, [\d.]+), [\d.]*, (<size>), <size>, \d+%, [^,]+, (.*), , false$", r"\1, \2, \3"),
+        (r"^(\| \S+ \| \S+ \| [\d.]+ \|) (?:[\d.]+ )?\| (<size> \|) <size> \| \d+% \| [^|]+\| (.*) \| false \|$", r"\1 \2 \3"),
+        (r" (STORAGE VERSION|IN USE|PERCENTAGE NOT IN USE|QUOTA|DOWNGRADE [A-Z ]+) \||^\+[-+]+$", ""),
+        (r'^"(StorageVersion|DBSizeInUse|DBSizeQuota|Downgrade\w+)".*', ""),
+        (r',"(storageVersion":"[\d.]+"?|dbSizeQuota":\d+|downgradeInfo":(\{\})?)|^\{$', ""),
+    )),
+    Allowance("3.6", "fields leave out a revision of 0", r"-w fields", r'^"Revision" : 0$', ""),
+    Allowance("3.6", "clientURLS is spelled clientURLs", r"member list --hex", r"clientURLS", "clientURLs"),
+    Allowance("3.6", "a learner is said to be one", r"member add", r" as learner", ""),
+    Allowance("3.6", "defrag says how long it took", r"etcdctl defrag", r"\]?(\. took [0-9.]+[µm]?s)?$", ""),
+    Allowance("3.6", "the bar of progress is on the error output", r"check datascale", r"^\s*0 / \d+ .*", ""),
+    Allowance("3.5.30", "'' in a transaction is the empty key; 3.5.16 keeps a quote of it", r"txn: etcdctl txn -w",
+              r"^(?!exit|etcdctl).*", "", only_for=r"k1|azE="),
+    Allowance("ternctl", "it works, or says why not, where etcdctl panics: a condition on a lease, no alarm in fields",
+              r"etcdctl (txn|alarm disarm -w fields)$",
+              r"^(?!etcdctl).*", "", only_beside="^exit 2$"),
+    Allowance("ternctl", "a wrong flag gets one sentence, and no page of usage on the output", r"",
+              r"^(?!exit|stderr|etcdctl).*", "", only_beside=r"^(USAGE:|Incorrect Usage)"),
 ]
+
+
+@scene("client-later")
+def later(s):
+    """What etcdctl 3.5 has and 3.4, which drives the other scenes, has not."""
+    for key in ("a", "b", "c"):
+        s.quietly(f"put {key} 1")
+    s.ctl("get --prefix '' --count-only", formats=FORMATS)
+    s.ctl("get a --count-only --keys-only -w fields")
+    s.ctl("auth status", formats=FORMATS)
+    s.ctl("auth status extra")
+    s.ctl("put escapes", stdin='\x00\x07\t"\\\x7f\u00a0\u2028<&>\U0001f600')
+    s.ctl("get escapes", formats=FORMATS)
+    s.ctl("txn", stdin='value("a") != "\\x00\\u00e9\\101"\n\nput "two words" "a\\tb\\xff"\nget "two words"\n\n\n',
+          formats=FORMATS)
+    for cut in ("", 'mod("a") > "0"\n', 'mod("a") > "0"\n\nput a 2\n\n'):
+        s.ctl("txn", stdin=cut)
+    for line in ("mem li", "-wjson get a", "get a -w=fields", "get --prefix=false a", "get a --limit=0x1 --from-key",
+                 "get a --cert=", "get a --cacert=missing.crt --command-timeout=300ms", "put a -5", "get a --rev"):
+        s.ctl(line)
+    s.ctl("get a", env={"ETCDCTL_WRITE_OUT": "json"})
+    s.ctl("get a", env={"ETCDCTL_COMMAND_TIMEOUT": "soon"})
+    s.background("watch a --rev=1 --progress-notify").lines(3).end()
+    s.masks.append((r"used : -?[0-9.]+ MB", "used : <size>"))
+    s.ctl("check datascale --load=none")
+    s.ctl("check perf --load=none")
+    s.ctl("check perf --prefix=a")
+    s.ctl("check datascale --auto-compact --auto-defrag", timeout=120)
+    s.ctl("get --prefix '' --keys-only")
 
 
 def classes(text):
@@ -23,6 +79,8 @@ def classes(text):
     for line in errors:
         if refusal := re.search(r"etcdserver: [^()]*[^() ]", line):
             found.add(refusal.group())
+        elif refusal := re.search(r"Error:  \d+: .*", line):
+            found.add(refusal.group())
         elif re.search("context deadline exceeded|<timed out>", line):
             found.add("timeout")
         elif re.match(r"stderr: (Error|Failed|Invalid|panic|watch was canceled|\S+ is unhealthy)", line):
@@ -31,8 +89,8 @@ def classes(text):
 
 
 class ClientVerdict(Verdict):
-    def compare(self, scene, left, right):
-        super().compare(scene, *([Record(one.label, classes(one.text)) for one in side] for side in (left, right)))
+    def compare(self, name, left, right):
+        super().compare(name, *([Record(one.label, classes(one.text)) for one in side] for side in (left, right)))
 
 
 def arrange(left, right, work):

@@ -108,6 +108,8 @@ class Coverage:
         while arguments and arguments[0].startswith("--"):
             self.flag("", arguments[0][2:].split("=")[0])
             arguments = arguments[1:]
+        if not arguments:
+            return
         name = " ".join(arguments[:2])
         command = name if name in self.commands else arguments[0]
         self.used.add((command, None))
@@ -207,7 +209,7 @@ class Stage:
         """etcdctl's command line, with endpoints and certificates unless the arguments have their own."""
         named = {argument.partition("=")[0] for argument in arguments}
         added = [] if "--endpoints" in named else [f"--endpoints={endpoints or self.cluster.members[0].endpoint}"]
-        if self.tls and not named & {"--cacert", "--cert"}:
+        if self.tls and not named & {"--cacert", "--cert", "--ca-file"}:
             added += self.tls.client_flags()
         return [self.side.client or self.coverage.etcdctl, *added, *arguments]
 

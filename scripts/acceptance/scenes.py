@@ -261,8 +261,8 @@ def lease(s):
     s.ctl("lease list", formats=("simple",))
     s.ctl("put --lease=${first} one 1")
     s.ctl("get --prefix '' -w fields")
-    s.ctl("lease timetolive ${first}", until="granted")
     s.masks.append((r"remaining\(\d+s\)", "remaining(<time>)"))
+    s.ctl("lease timetolive ${first}", until="granted")
     s.masks.append((r'"ttl":(59\d|600)\b', '"ttl":<time>'))
     s.masks.append((r'"TTL" : (59\d|600)\b', '"TTL" : <time>'))
     s.masks.append((r"^3: (59\d|600)$", "3: <time>"))
@@ -573,7 +573,8 @@ def members(s):
 
 def leads(s, endpoint):
     status = s.quietly("endpoint status", endpoints=endpoint).stdout.decode().split(", ")
-    return len(status) > 5 and status[4] == "true"
+    # etcdctl 3.6 has more columns before it.
+    return next((cell for cell in status if cell in ("true", "false")), "") == "true"
 
 
 def lead_by_first(s):

@@ -121,7 +121,13 @@ struct CommandLineReader {
             for name in option.names where name.count > 1 && !invocation.isGiven(option) {
                 let variable = Self.variable(name)
                 guard let value = Environment.get(variable) else { continue }
-                try Self.set(option, to: Array(value.utf8), by: variable, in: &invocation)
+                do {
+                    try Self.set(option, to: Array(value.utf8), by: variable, in: &invocation)
+                } catch {
+                    // etcdctl passes over it in silence, and scripts have come to run so.
+                    guard self.program == .etcdctl else { throw error }
+                    Console.note("Warning: \(error)")
+                }
             }
         }
     }

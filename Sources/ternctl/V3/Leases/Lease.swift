@@ -1,3 +1,4 @@
+import Basics
 import EtcdAPI
 import EtcdClient
 
@@ -121,6 +122,8 @@ private enum Lease {
                     list.object { $0.member("id", lease.id) }
                 }
             }
+        } protobuf: {
+            protobuf(of: response.header)
         }
         try printer.show(answer)
     }
@@ -128,6 +131,9 @@ private enum Lease {
     private static func id(_ invocation: Invocation, _ complaint: String) throws(Failure) -> Int64 {
         try Spelling.id(invocation.one(complaint), of: "lease ID arg")
     }
+
+    /// Of the answers about leases etcdctl writes the header alone, and of a revocation nothing.
+    private static func protobuf(of header: ResponseHeader?) -> [UInt8] { header?.encode() ?? [] }
 
     /// A grant or a renewal.
     private static func answer(
@@ -150,6 +156,8 @@ private enum Lease {
                 $0.member("TTL", ttl)
                 if let error { $0.member("Error", error) }
             }
+        } protobuf: {
+            self.protobuf(of: header)
         }
     }
 
@@ -179,6 +187,8 @@ private enum Lease {
                 if response.keys.isEmpty { return $0.null("keys") }
                 $0.array("keys", of: response.keys) { $0.stored($1) }
             }
+        } protobuf: {
+            self.protobuf(of: response.header)
         }
     }
 }
