@@ -205,8 +205,8 @@ let package = Package(
         .executableTarget(
             name: "ternctl",
             dependencies: [
-                "Basics", "EtcdAPI", "EtcdClient", "GRPCTransport", "Listening", "PeerTransport",
-                "Platform", "TLS",
+                "Basics", "DataDirectories", "EtcdAPI", "EtcdClient", "GRPCTransport", "Listening",
+                "PeerTransport", "Platform", "ReplicaCore", "TLS",
             ] + nio,
             path: "Sources/ternctl",
             swiftSettings: strict

@@ -94,9 +94,7 @@ package struct Backup {
         }
         let (expected, found) = (Array(chunk[..<BoltFile.hashBytes]), digest.finish())
         guard expected != found else { return }
-        let hex = { (bytes: [UInt8]) in
-            bytes.map { String(256 + Int($0), radix: 16).dropFirst() }.joined()
-        }
+        let hex = { (bytes: [UInt8]) in bytes.map { GoValue.hex($0, digits: 2) }.joined() }
         throw DataError(
             "expected sha256 \(hex(expected)), got \(hex(found)): \(path) was altered since it was"
                 + " saved; take another backup"

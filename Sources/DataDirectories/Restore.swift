@@ -8,7 +8,7 @@ import Storage
 /// Makes one member of a new cluster from a backup.
 ///
 /// The database is written as etcd's, because both stores start on that.
-package struct Restore {
+package struct Restore: Sendable {
     package var name = "default"
     /// `NAME.etcd` when it is empty.
     package var dataDirectory = ""

@@ -1,4 +1,5 @@
 import Backends
+import Basics
 import Glibc
 import Platform
 import Storage
@@ -6,12 +7,12 @@ import Storage
 /// Where a restored member is to be. Its files are made under other names and get theirs when all are
 /// durable:
 ///
-///     <data-dir>/restoring/member  ->  <data-dir>/member
-///     <wal-dir>.restoring          ->  <wal-dir>
+///     <data-dir>/half-restored/member  ->  <data-dir>/member
+///     <wal-dir>.half-restored          ->  <wal-dir>
 ///
 /// In this order, because a database without its log is refused, and such a log alone is an empty store.
 struct RestoreSite {
-    private static let scaffold = "restoring"
+    private static let scaffold = "half-restored"
 
     private let data: String
     /// The log's own directory, and what it is called until then.
@@ -24,15 +25,17 @@ struct RestoreSite {
             Set($0).subtracting(["lost+found", Self.scaffold])
         }
         guard names?.isEmpty == true else {
-            throw DataError("data-dir \(data.quotedAsInGo) not empty or could not be read")
+            throw DataError("data-dir \(GoValue.quoted(data)) not empty or could not be read")
         }
-        if let wal, Files.exists(wal) { throw DataError("wal-dir \(wal.quotedAsInGo) exists") }
+        if let wal, Files.exists(wal) { throw DataError("wal-dir \(GoValue.quoted(wal)) exists") }
         let data = try Files.absolute(data)
         self.data = data
         self.wal = try wal.map { wal in
             let path = try Files.absolute(wal)
             guard !"\(data)/member/".hasPrefix("\(path)/") else {
-                throw DataError("wal-dir \(wal.quotedAsInGo) would hold the data directory as well")
+                throw DataError(
+                    "wal-dir \(GoValue.quoted(wal)) would hold the data directory as well"
+                )
             }
             guard path.hasPrefix("\(data)/member/") else {
                 return (path, "\(path).\(Self.scaffold)")

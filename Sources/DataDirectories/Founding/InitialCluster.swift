@@ -23,7 +23,7 @@ package struct InitialCluster: Sendable, Equatable {
         for part in text.split(separator: ",") {
             let part = String(part).trimmed
             guard let equals = part.firstIndex(of: "=") else {
-                throw MemberURLError("failed to parse \(part.quotedAsInGo): write name=url")
+                throw MemberURLError("failed to parse \(GoValue.quoted(part)): write name=url")
             }
             urls[String(part[..<equals]), default: []].append(
                 String(part[part.index(after: equals)...])
@@ -72,7 +72,7 @@ package struct InitialCluster: Sendable, Equatable {
     package func check(_ name: String, advertising urls: [MemberURL]) throws(MemberURLError) {
         guard let own = self.member(name) else {
             throw MemberURLError(
-                "couldn't find local name \(name.quotedAsInGo) in the initial cluster "
+                "couldn't find local name \(GoValue.quoted(name)) in the initial cluster "
                     + "configuration"
             )
         }

@@ -7,6 +7,15 @@ extension Command {
         options: [.writeOut],
         commands: [
             Completion.command(example: "util completion bash"),
+            .defragOffline, .fileHash, .migrate,
+            Command(
+                name: "snapshot",
+                summary: "Look at and restore backups",
+                example: "util snapshot status backup.db",
+                commands: [
+                    .snapshotRestore(in: "util snapshot"), .snapshotStatus(in: "util snapshot"),
+                ]
+            ),
             .version(of: .etcdutl, example: "util version"),
         ],
         isOffline: true

@@ -12,6 +12,8 @@ final class MovingMember {
     let client: String
     let peer: String
     private var starts = 0
+    /// How many bytes of values were put.
+    private var written = 0
 
     init() throws {
         self.stage = try Stage()
@@ -48,15 +50,7 @@ final class MovingMember {
 
     func end(by signal: Int32 = SIGKILL) {
         self.stage.end("\(self.starts)", by: signal)
-        self.shortenLog()
-    }
-
-    /// Takes most zeros off the segment that etcd has prepared, which a debug build reads for seconds.
-    func shortenLog() {
-        for name in (try? self.files("wal")) ?? [] {
-            let path = "\(self.data)/member/wal/\(name)"
-            if Files.size(path) == 64_000_000 { #expect(truncate(path, 65_536) == 0) }
-        }
+        shortenLog(in: self.data, to: 65_536 + self.written)
     }
 
     func ask<Answer: Sendable>(_ body: (EtcdClient) async throws -> Answer) async throws -> Answer {
@@ -76,6 +70,7 @@ final class MovingMember {
     }
 
     func put(_ numbers: Range<Int>, bytes: Int = 10) async throws {
+        self.written += numbers.count * bytes
         let value = [UInt8](repeating: 0x78, count: bytes)
         try await self.ask { client in
             for number in numbers {
@@ -108,5 +103,13 @@ final class MovingMember {
     func run(_ command: String...) async throws {
         let result = try await self.stage.run(command)
         try #require(result.status == 0, "\(command): \(result.errors)")
+    }
+}
+
+/// Takes most zeros off the segment that etcd has prepared, which a debug build reads for seconds.
+func shortenLog(in data: String, to bytes: Int = 65_536) {
+    for name in (try? Files.list("\(data)/member/wal")) ?? [] {
+        let path = "\(data)/member/wal/\(name)"
+        if Files.size(path) == 64_000_000 { #expect(truncate(path, bytes) == 0) }
     }
 }

@@ -96,7 +96,7 @@ import Testing
             ["snapshot", "restore", "\(member.stage.path)/backup", "--data-dir=\(member.data)"]
                 + member.founding + ["--initial-cluster-token=another"]
         )
-        member.shortenLog()
+        shortenLog(in: member.data)
         // The version of the old cluster is gone with them.
         try await member.start("ternd", "--compat-version=3.5")
         #expect(try await member.count() == [3, 4])

@@ -7,8 +7,10 @@ extension Command {
         summary: "Have members give back the room that compaction freed",
         details: "One member after the other, since each stands still meanwhile.",
         example: "defrag --cluster",
-        options: [Connection.cluster]
+        options: [Connection.cluster, .dataDirectory]
     ) { invocation in
+        let directory = invocation.text(.dataDirectory)
+        guard directory.isEmpty else { return try Self.defragment(directory: directory) }
         let connection = try Connection(invocation)
         var hasFailed = false
         for endpoint in try await connection.targets(of: invocation) {

@@ -8,7 +8,10 @@ extension Command {
         name: "snapshot",
         summary: "Save, look at and restore backups",
         example: "snapshot save backup.db",
-        commands: [SnapshotSaving.command]
+        commands: [
+            .snapshotRestore(in: "snapshot"), SnapshotSaving.command,
+            .snapshotStatus(in: "snapshot"),
+        ]
     )
 }
 

@@ -1,0 +1,86 @@
+import DataDirectories
+
+/// What is told of a file.
+extension Command {
+    static func snapshotStatus(in group: String) -> Command {
+        Command(
+            name: "status",
+            operands: "FILE",
+            summary: "Check a snapshot, and print what is in it",
+            details: """
+                Hash, revision, the number of all rows, and size. FILE may also be member/snap/db \
+                of a member that does not run.
+                """,
+            example: "\(group) status backup.db -w table",
+            isOffline: true
+        ) {
+            let path = try $0.one("snapshot status requires exactly one argument")
+            let printer = try Printer($0)
+            let status = try Backup(path).status()
+            let hash = String(status.hash, radix: 16)
+            try printer.show(
+                Answer(
+                    numbers: [
+                        ("hash", "Hash", Int64(status.hash)),
+                        ("revision", "Revision", status.revision),
+                        ("totalKey", "Keys", Int64(status.rows)),
+                        ("totalSize", "Size", Int64(status.bytes)),
+                    ],
+                    Table(
+                        headings: ["hash", "revision", "total keys", "total size"],
+                        rows: [
+                            [
+                                hash, "\(status.revision)", "\(status.rows)",
+                                Spelling.size(status.bytes),
+                            ]
+                        ]
+                    )
+                )
+            )
+        }
+    }
+
+    static let fileHash = Command(
+        name: "hashkv",
+        operands: "FILE",
+        summary: "Print the hash of the keys' history in a file",
+        details: """
+            It is what endpoint hashkv says of a member with these data. FILE is a snapshot, or \
+            member/snap/db of a member that does not run.
+            """,
+        example: "util hashkv backup.db --rev 1000",
+        options: [.hashedRevision]
+    ) {
+        guard $0.operands.count == 1 else {
+            throw Failure("accepts 1 arg(s), received \($0.operands.count)")
+        }
+        let printer = try Printer($0)
+        let found = try Backup($0.operands[0].text).hashKeys(at: $0.integer(.hashedRevision))
+        let numbers = [
+            ("hash", "Hash", Int64(found.hash)), ("hashRevision", "Hash revision", found.revision),
+            ("compactRevision", "Compact revision", found.compactRevision),
+        ]
+        let table = Table(headings: numbers.map(\.1), rows: [numbers.map { "\($0.2)" }])
+        try printer.show(Answer(numbers: numbers, table))
+    }
+}
+
+extension Answer {
+    /// A few numbers, each under its name in JSON and in fields, and as the one row of a table.
+    fileprivate init(numbers: [(json: String, field: String, value: Int64)], _ table: Table) {
+        self.init(
+            simple: table.list,
+            fields: { for number in numbers { $0.field(number.field, number.value) } },
+            json: { $0.object { for number in numbers { $0.member(number.json, number.value) } } },
+            table: table
+        )
+    }
+}
+
+extension Option {
+    fileprivate static let hashedRevision = Option(
+        "rev",
+        .integer,
+        "The last revision that is hashed; the newest unless given."
+    )
+}

@@ -1,0 +1,168 @@
+import DataDirectories
+import EtcdAPI
+import Glibc
+import Platform
+import TestSupport
+import Testing
+
+/// `ternctl util` beside the real etcd and its tool.
+@Suite(.serialized) struct OfflineCommandTests {
+    private let member: MovingMember
+
+    init() throws {
+        self.member = try MovingMember()
+    }
+
+    @discardableResult
+    private func ternctl(_ line: String, status: Int32 = 0) async throws -> ToolResult {
+        let words = line.split(separator: " ").map(String.init)
+        let result = try await self.member.stage.run([try BuiltTool.path("ternctl")] + words)
+        #expect(result.status == status, "\(line): \(result.errors)")
+        return result
+    }
+
+    /// Saves `backup` with 30 keys, and returns their HashKV.
+    private func save(from store: String) async throws -> UInt32 {
+        try await self.member.start(store)
+        try await self.member.put(0..<30, bytes: 3_000)
+        _ = try await self.member.stage.etcdctl(self.member.client, "snapshot", "save", "backup")
+        let hash = try await self.member.hash()
+        self.member.end(by: SIGTERM)
+        return hash
+    }
+
+    private var restore: String {
+        "util snapshot restore " + self.member.founding.joined(separator: " ")
+    }
+
+    @Test func `both stores start on a restore, as the member that etcd's tool makes`() async throws
+    {
+        let hash = try await self.save(from: "etcd")
+        for form in ["simple", "json", "fields", "table"] {
+            let theirs = try await self.member.stage.etcdctl(
+                self.member.client,
+                "snapshot",
+                "status",
+                "backup",
+                "-w",
+                form
+            )
+            #expect(try await self.ternctl("snapshot status backup -w \(form)").output == theirs)
+        }
+        #expect(try await self.ternctl("util hashkv backup").output == "\(hash), 31, -1\n")
+
+        let options = self.member.founding + ["--initial-cluster-token=t"]
+        var headers: Set<[UInt64?]> = []
+        for (tool, store) in [("etcdctl", "etcd"), ("ternctl", "etcd"), ("ternctl", "ternd")] {
+            try Files.remove(self.member.data)
+            let program = try tool == "etcdctl" ? ToolLookup.etcdctl() : BuiltTool.path(tool)
+            let result = try await self.member.stage.run(
+                [program, "snapshot", "restore", "backup"] + options
+            )
+            try #require(result.status == 0, "\(result.errors)")
+            try await self.member.start(store)
+            #expect(try await self.member.hash() == hash)
+            let header = try await self.member.members().header
+            headers.insert([header?.clusterID, header?.memberID])
+            self.member.end()
+        }
+        #expect(headers.count == 1)
+    }
+
+    @Test func `a restore that is refused leaves nothing, and overwrites nothing`() async throws {
+        _ = try await self.save(from: "ternd")
+        let folder = self.member.stage.path
+        let whole = try Files.read("\(folder)/backup")
+        let value = try #require(whole.firstRange(of: [UInt8](repeating: 0x78, count: 100)))
+        var altered = whole
+        altered[value.lowerBound] = 0x79
+        try Files.writeAtomically(altered, to: "\(folder)/altered")
+        try Files.writeAtomically(whole.dropLast(32), to: "\(folder)/unsealed")
+        try Files.writeAtomically(whole.dropLast(8_192), to: "\(folder)/cut")
+        // The head of a page of keys, which only the walk over all rows comes by.
+        altered[value.lowerBound / 4_096 * 4_096 + 8] = 0x55
+        try Files.writeAtomically(altered, to: "\(folder)/damaged")
+        let before = try Files.list(folder)
+        let database = try Files.read(self.member.database)
+
+        let elsewhere = "--data-dir=new/data --wal-dir=logs/wal"
+        for (line, words) in [
+            ("altered \(elsewhere)", "was altered since it was saved"),
+            ("unsealed \(elsewhere)", "snapshot missing hash"),
+            ("cut \(elsewhere) --skip-hash-check", "pages"),
+            ("damaged \(elsewhere) --skip-hash-check", "is damaged"),
+            (
+                "backup \(elsewhere) --bump-revision=\(Int64.max) --mark-compacted",
+                "cannot be raised"
+            ),
+            ("backup \(elsewhere) --name=n2", "couldn't find local name \"n2\""),
+            ("backup", "data-dir \"n1.etcd\" not empty"),
+            ("backup --data-dir=new --wal-dir=n1.etcd", "wal-dir \"n1.etcd\" exists"),
+        ] {
+            let said = try await self.ternctl("\(self.restore) \(line)", status: 1).errors
+            #expect(said.contains(words) && said.count { $0 == "\n" } == 1, "\(said)")
+            #expect(try Files.list(folder) == before, "\(line)")
+        }
+        try await self.ternctl("snapshot status altered", status: 1)
+        try await self.ternctl("\(self.restore) backup --mark-compacted", status: 128)
+        #expect(try Files.read(self.member.database) == database)
+    }
+
+    @Test
+    func `the database of a stopped ternd is restored with a log elsewhere and a later revision`()
+        async throws
+    {
+        let hash = try await self.save(from: "ternd")
+        try await self.member.run("mv", self.member.data, "old")
+        #expect(
+            try await self.ternctl("util hashkv old/member/snap/db").output == "\(hash), 31, -1\n"
+        )
+        try await self.ternctl(
+            "\(self.restore) old/member/snap/db --skip-hash-check --wal-dir=logs/n1"
+                + " --bump-revision=1000 --mark-compacted"
+        )
+        #expect(try Files.list(self.member.data) == ["member"])
+        try await self.member.start("ternd", "--wal-dir=logs/n1")
+        #expect(try await self.member.count() == [30, 1_031])
+        let old = ["--endpoints=\(self.member.client)", "get k1 --rev=1030"].joined(separator: " ")
+        #expect(try await self.ternctl(old, status: 1).errors.contains("has been compacted"))
+        let busy = try await self.ternctl("util defrag --data-dir=n1.etcd", status: 1)
+        #expect(busy.errors.contains("is in use by another process"))
+    }
+
+    @Test(arguments: [Keeper.etcd, .ternd])
+    func `a defragmentation gives room back and keeps the store`(keeper: Keeper) async throws {
+        try await self.member.start(keeper.rawValue)
+        try await self.member.put(0..<20, bytes: 50_000)
+        try await self.member.put(0..<20)
+        _ = try await self.member.stage.etcdctl(self.member.client, "snapshot", "save", "committed")
+        _ = try await self.member.stage.etcdctl(self.member.client, "compact", "41", "--physical")
+        let hash = try await self.member.hash()
+        self.member.end(by: SIGTERM)
+        #expect(Files.size(self.member.database) ?? 0 > 1_000_000)
+        try await self.ternctl("defrag --data-dir=n1.etcd")
+        #expect(Files.size(self.member.database) ?? .max < 100_000)
+        #expect(try Keeper(ofDatabase: self.member.database) == keeper)
+        try await self.member.start(keeper.rawValue)
+        #expect(try await self.member.hash() == hash)
+    }
+
+    @Test func `the storage version of etcd's directory is set and taken back`() async throws {
+        _ = try await self.save(from: "ternd")
+        let migrate = "util migrate --data-dir=n1.etcd --target-version"
+        #expect(try await self.ternctl("\(migrate)=3.6", status: 1).errors.contains("--to etcd"))
+        #expect(
+            try await self.ternctl("\(migrate)=3.5 --to=etcd", status: 1).errors
+                .contains("ternctl downgrade enable 3.5")
+        )
+        try await self.ternctl("\(migrate)=3 --to=etcd", status: 128)
+        #expect(try Keeper(ofDatabase: self.member.database) == .ternd)
+        func isMarked() throws -> Bool {
+            try Files.read(self.member.database).firstRange(of: "storageVersion3.6.0".utf8) != nil
+        }
+        try await self.ternctl("\(migrate)=3.6 --to=etcd")
+        #expect(try isMarked())
+        try await self.ternctl("\(migrate)=3.5 --force")
+        #expect(try !isMarked())
+    }
+}
