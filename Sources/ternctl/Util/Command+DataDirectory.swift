@@ -103,7 +103,7 @@ extension Option {
     fileprivate static let targetStore = Option(
         "to",
         .text("STORE"),
-        "Which store is to start there: ternd or etcd.",
+        "Which store is to start there.",
         choices: ["ternd", "etcd"]
     )
     fileprivate static let targetVersion = Option(
