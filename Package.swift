@@ -351,6 +351,7 @@ let package = Package(
                 "Verdicts", "Workloads",
             ]
         ),
+        tests("TernctlTests", ["Platform"]),
         tests("ToolTests", ["Platform"], exclude: ["Seeds"]),
     ]
 )

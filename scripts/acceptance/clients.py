@@ -30,6 +30,7 @@ ALLOWED = [
     )),
     Allowance("3.6", "fields leave out a revision of 0", r"-w fields", r'^"Revision" : 0$', ""),
     Allowance("3.6", "clientURLS is spelled clientURLs", r"member list --hex", r"clientURLS", "clientURLs"),
+    Allowance("3.6", "a saved snapshot's version is told", r"snapshot save", r"^Server version [\d.]+$", ""),
     Allowance("3.6", "a learner is said to be one", r"member add", r" as learner", ""),
     Allowance("3.6", "defrag says how long it took", r"etcdctl defrag", r"\]?(\. took [0-9.]+[µm]?s)?$", ""),
     Allowance("3.6", "the bar of progress is on the error output", r"check datascale", r"^\s*0 / \d+ .*", ""),
@@ -79,7 +80,7 @@ def classes(text):
     for line in errors:
         if refusal := re.search(r"etcdserver: [^()]*[^() ]", line):
             found.add(refusal.group())
-        elif refusal := re.search(r"Error:  \d+: .*", line):
+        elif refusal := re.search(r"Error:  [12]\d\d: .*", line):
             found.add(refusal.group())
         elif re.search("context deadline exceeded|<timed out>", line):
             found.add("timeout")
@@ -93,11 +94,14 @@ class ClientVerdict(Verdict):
         super().compare(name, *([Record(one.label, classes(one.text)) for one in side] for side in (left, right)))
 
 
-def arrange(left, right, work):
-    """Gives each side its client; ternctl goes by the name under which it adds nothing to etcdctl's output."""
-    left.client = str(pathlib.Path(find("etcd-3.5")).with_name("etcdctl"))
+def arrange(left, right, work, name):
+    """Gives each side its client for a scene; ternctl goes by the name under which it adds nothing.
+
+    For API v2 it is held to etcdctl 3.4: 3.5 changed exit statuses that tutorials and scripts were written for.
+    """
+    is_old = name.startswith("v2ctl-")
+    left.client = find("etcdctl") if is_old else str(pathlib.Path(find("etcd-3.5")).with_name("etcdctl"))
     right.client = str(work / "etcdctl")
     work.mkdir(parents=True, exist_ok=True)
     pathlib.Path(right.client).unlink(missing_ok=True)
     os.symlink(find("ternctl"), right.client)
-    return ClientVerdict(ALLOWED)

@@ -69,7 +69,8 @@ def watch(s):
     always = old.background("watch --forever /w")
     below = old.background("watch -f -r /tree")
     (s.directory / "tell").write_text("echo $ETCD_WATCH_ACTION $ETCD_WATCH_MODIFIED_INDEX $ETCD_WATCH_KEY $ETCD_WATCH_VALUE")
-    executed = old.background("exec-watch /w -- sh tell")
+    # Debian's etcdctl loses a `--`, and so takes the last word for the key in any case.
+    executed = old.background("exec-watch sh tell /w")
     old("set /w second")
     executed.lines(1)
     for line in ("rm /w", "set /tree/a 1", "mkdir /tree/d", "update /tree/a 2", "rm /tree/a"):

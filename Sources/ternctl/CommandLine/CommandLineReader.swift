@@ -51,6 +51,7 @@ struct CommandLineReader {
             let group = "\(self.program) \(invocation.name)".trimmed
             let hint = Suggestion.clause(for: word, in: invocation.command.commands.map(\.name))
             throw Failure(
+                unknown: .command,
                 "unknown command \(GoValue.quoted(word)) for \"\(group)\""
                     + (hint.isEmpty ? "; \(group) --help lists them" : hint)
             )
@@ -104,8 +105,9 @@ struct CommandLineReader {
 
     private static func unknown(_ name: String, isLong: Bool, among options: [Option]) -> Failure {
         let hint = Suggestion.clause(for: "--\(name)", in: options.map { "--\($0.name)" })
-        if isLong { return Failure("unknown flag: --\(name)\(hint)") }
+        if isLong { return Failure(unknown: .option, "unknown flag: --\(name)\(hint)") }
         return Failure(
+            unknown: .option,
             "unknown shorthand flag: '\(name.prefix(1))' in -\(name)"
                 + (hint.isEmpty ? "; a key or value with a dash goes behind --" : hint)
         )

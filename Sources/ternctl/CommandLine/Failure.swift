@@ -15,14 +15,23 @@ struct Failure: Error, CustomStringConvertible {
         case usage = 128
     }
 
+    enum Word { case command, option }
+
     var status: Int32
     /// Empty when all has been said.
     var description: String
     /// What stands before the sentence.
     var label = "Error: "
+    /// Set for a word that the table lacks, which another table may have.
+    var unknown: Word?
 
     init(_ sentence: String, _ status: Status = .error) {
         (self.description, self.status) = (sentence, status.rawValue)
+    }
+
+    init(unknown word: Word, _ sentence: String) {
+        self.init(sentence)
+        self.unknown = word
     }
 
     /// Any error in the words that scripts know from etcdctl; a `Failure` keeps its status.
@@ -34,8 +43,6 @@ struct Failure: Error, CustomStringConvertible {
         default: self.init("\(error)", status)
         }
     }
-
-    var isUnknownCommand: Bool { self.description.hasPrefix("unknown command") }
 
     static func usage(_ sentence: String) -> Failure { Failure(sentence, .usage) }
 

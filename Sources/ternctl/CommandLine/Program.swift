@@ -28,9 +28,9 @@ enum Program: String, Sendable {
             let meant = rival.path(in: words)
             let name = meant.map(\.name).joined(separator: " ")
             guard !meant.isEmpty, name != own.path(in: words).map(\.name).joined(separator: " "),
-                meant.last?.run != nil || error.isUnknownCommand
+                meant.last?.run != nil || error.unknown == .command
             else {
-                guard (try? rival.read(words)) != nil else { throw error }
+                guard error.unknown == .option, (try? rival.read(words)) != nil else { throw error }
                 throw Failure("\(error); API \(other) knows it: \(other.setting)")
             }
             guard let choice else { return try rival.read(words) }

@@ -90,7 +90,7 @@ private enum Txn {
             invocation = try TypedLine.read(line, as: [.get, .put, .del], in: program)
         } catch {
             throw invalid(
-                error.isUnknownCommand
+                error.unknown == .command
                     ? "one is get, put or del" : "\(error)"
             )
         }
