@@ -21,7 +21,9 @@ struct Ternctl {
                 return Console.print(Help(invocation).text)
             }
             try LabCluster.enter(for: invocation)
-            if invocation.api == .v2, try API.choice(in: words) == nil {
+            if invocation.api == .v2, !invocation.command.isOffline,
+                try API.choice(in: words) == nil
+            {
                 Console.note(
                     "\(invocation.program): \(invocation.name) uses API v2, whose keys are apart from v3's"
                 )

@@ -146,7 +146,7 @@ import Testing
             [1]
             $ eval "$(tern env)"; etcdctl user list
             root
-            $ ETCDCTL_CACERT= etcdctl get k --command-timeout 2s 2>&1 | grep -c 'authority'
+            $ ETCDCTL_CACERT= etcdctl get k --command-timeout 2s 2>&1 | grep -c 'is from the wrong CA'
             1
             """#
         )

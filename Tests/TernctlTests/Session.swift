@@ -5,6 +5,7 @@ import Testing
 /// A shell in an empty directory with the built programs on its PATH, `ternctl` under all its names.
 struct Session {
     private let scratch: TemporaryDirectory
+    private let isCutOff: Bool
     private var environment: [String: String]
 
     /// `until_ CONDITION` waits, for at most a minute.
@@ -14,7 +15,9 @@ struct Session {
 
         """
 
-    init(endpoints: [String] = []) throws {
+    /// With `isCutOff` it has a loopback of its own, and no other network.
+    init(endpoints: [String] = [], isCutOff: Bool = false) throws {
+        self.isCutOff = isCutOff
         self.scratch = try TemporaryDirectory()
         let bin = "\(self.scratch.path)/bin"
         try Files.makeDirectories(bin)
@@ -22,7 +25,8 @@ struct Session {
             try Files.makeLink("\(bin)/\(name)", to: BuiltTool.path("ternctl"))
         }
         self.environment = [
-            "PATH": "\(bin):\(Files.parent(of: try BuiltTool.path("ternctl"))):/usr/bin:/bin",
+            "PATH":
+                "\(bin):\(Files.parent(of: try BuiltTool.path("ternctl"))):/usr/bin:/bin:/usr/sbin",
             "HOME": self.scratch.path, "LC_ALL": "C.UTF-8",
         ]
         self.environment["ETCDCTL_ENDPOINTS"] =
@@ -45,9 +49,13 @@ struct Session {
 
     /// What a script prints on both outputs.
     func output(of script: String) async throws -> String {
-        try await BuiltTool.run(
-            "/bin/bash",
-            ["-c", Self.functions + script],
+        let namespace = [
+            "unshare", "--map-root-user", "--net", "sh", "-c", #"ip link set lo up && exec "$@""#,
+            "-",
+        ]
+        return try await BuiltTool.run(
+            "/usr/bin/env",
+            (self.isCutOff ? namespace : []) + ["bash", "-c", Self.functions + script],
             environment: self.environment,
             directory: self.scratch.path,
             limit: .seconds(180)

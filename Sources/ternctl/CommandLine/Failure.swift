@@ -75,8 +75,12 @@ extension EtcdClientError {
         case (.server, _) where self.etcdError != nil: return self.message
         case (.client, .cancelled): return "context canceled\(doubt)"
         case (_, .deadlineExceeded), (.client, .unavailable):
-            let place = self.message.contains(self.endpoint.host) ? "" : "\(self.endpoint): "
-            return "context deadline exceeded: \(place)\(self.message)\(doubt)"
+            let address = "\(self.endpoint.host):\(self.endpoint.port): "
+            let cause = self.message.replacing(address + address, with: address)
+            let place = cause.contains(self.endpoint.host) ? "" : "\(self.endpoint): "
+            let isPlain = !self.endpoint.isSecure && cause.hasSuffix("closed the connection")
+            let hint = isPlain ? "; if it speaks TLS, name it with https://" : ""
+            return "context deadline exceeded: \(place)\(cause)\(hint)\(doubt)"
         default:
             let code = self.code == .cancelled ? "Canceled" : "\(self.code)"
             return "rpc error: code = \(code.prefix(1).uppercased())\(code.dropFirst())"

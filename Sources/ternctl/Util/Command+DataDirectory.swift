@@ -57,7 +57,7 @@ extension Command {
 }
 
 extension Invocation {
-    fileprivate func required(_ option: Option) throws(Failure) -> String {
+    func required(_ option: Option) throws(Failure) -> String {
         guard self.operands.isEmpty else {
             throw .usage("\(self.name) takes no arguments; name the directory by --data-dir")
         }

@@ -1,0 +1,33 @@
+import DataDirectories
+
+enum V2Backup {
+    private static let target = Option("backup-dir", .text("DIRECTORY"), "Where the copy is made.")
+    private static let targetLog = Option(
+        "backup-wal-dir",
+        .text("DIRECTORY"),
+        "Where its log goes, if apart."
+    )
+    private static let withV3 = Option(
+        "with-v3",
+        .boolean,
+        "Changes nothing: v3's keys are always copied."
+    )
+
+    static let command = Command(
+        name: "backup",
+        summary: "Copy the data directory of a member, running or not",
+        details: "Start a member on the copy with --force-new-cluster.",
+        example: "backup --data-dir default.etcd --backup-dir copy.etcd",
+        options: [.dataDirectory, .walDirectory, target, targetLog, withV3],
+        isOffline: true
+    ) { invocation in
+        func given(_ option: Option) -> String? {
+            invocation.text(option).isEmpty ? nil : invocation.text(option)
+        }
+        let (source, copy) = (
+            try invocation.required(.dataDirectory), try invocation.required(target)
+        )
+        try DirectoryCopy(dataDirectory: source, walDirectory: given(.walDirectory))
+            .write(to: copy, walDirectory: given(targetLog))
+    }
+}
