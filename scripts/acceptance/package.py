@@ -166,7 +166,8 @@ def try_names(debian, package):
 def try_removal(debian):
     debian.offline("dpkg --purge tern; rm /srv/* /etc/default/ternd-n?")
     left = debian.files()
-    others = sorted(path for path in left if not path.startswith("/var/lib/tern"))
+    # The lab's locks on ports are in /tmp.
+    others = sorted(path for path in left if not path.startswith(("/var/lib/tern", "/tmp/")))
     hold("purging leaves the data and nothing else", not others and "/var/lib/tern/n1/member" in left, others)
 
 
