@@ -126,7 +126,8 @@ let package = Package(
         core("MVCC", ["Basics", "EtcdAPI"]),
         core("Raft", ["Basics"]),
         core("Storage", ["Basics", "Raft"]),
-        core("ReplicaCore", ["Access", "Basics", "EtcdAPI", "MVCC", "Raft", "Storage"]),
+        core("V2", ["Basics"]),
+        core("ReplicaCore", ["Access", "Basics", "EtcdAPI", "MVCC", "Raft", "Storage", "V2"]),
 
         // The lab's deterministic half. Nothing here may see the system under test.
         core("Histories", ["Basics"]),
@@ -171,7 +172,7 @@ let package = Package(
                 "Access", "Backends", "Basics", "COpenSSL", "DataDirectories",
                 "EtcdAPI", "EtcdClient",
                 "GRPCTransport", "Listening", "MVCC", "PeerTransport", "Platform", "Raft",
-                "ReplicaCore", "Storage", "TLS", nioHTTP, yams,
+                "ReplicaCore", "Storage", "TLS", "V2", nioHTTP, yams,
             ] + nio
         ),
         edge("Reports", ["Basics", "Checkers", "Faults", "Histories", "Verdicts"]),
@@ -255,7 +256,7 @@ let package = Package(
                 "DataDirectories", "EtcdAPI", "EtcdAPISupport", "EtcdClient", "EtcdServer",
                 "Faults", "GRPCTransport",
                 "Histories", "Lab", "MVCC", "MVCCSupport", "PeerTransport", "Platform", "Raft",
-                "ReplicaCore", "Reports", "Simulator", "Storage", "TestSupport", "Verdicts",
+                "ReplicaCore", "Reports", "Simulator", "Storage", "TestSupport", "V2", "Verdicts",
             ] + nio,
             path: "Benchmarks/Fuzz",
             swiftSettings: strict
@@ -296,12 +297,13 @@ let package = Package(
         tests("EtcdAPITests", ["Basics", "EtcdAPI", "EtcdAPISupport"]),
         tests("AccessTests", ["Access", "Basics", "EtcdAPI"]),
         tests("BoltTests", ["Basics", "Bolt", "EtcdAPI"]),
+        tests("V2Tests", ["Basics", "V2"]),
         tests("RaftTests", ["Basics", "Raft"]),
         tests("MVCCTests", ["Basics", "EtcdAPI", "MVCC", "MVCCSupport"]),
         tests("StorageTests", ["Basics", "Raft", "Simulator", "Storage"]),
         tests(
             "ReplicaCoreTests",
-            ["Basics", "EtcdAPI", "MVCC", "Raft", "ReplicaCore", "Simulator", "Storage"]
+            ["Basics", "EtcdAPI", "MVCC", "Raft", "ReplicaCore", "Simulator", "Storage", "V2"]
         ),
         tests(
             "ConformanceTests",

@@ -54,7 +54,9 @@ extension Ear {
             let bytes =
                 isPeer || random.chance(0.2)
                 ? random.http(isPeer)
-                : random.chance(0.4) ? try random.posts() : random.http2(Self.calls)
+                : random.chance(0.25)
+                    ? random.v2Requests()
+                    : random.chance(0.4) ? try random.posts() : random.http2(Self.calls)
             let port = isPeer ? member.peerPort : member.clientPort
             // A client that ends its sending is taken to have left.
             let stays = random.chance(0.3)

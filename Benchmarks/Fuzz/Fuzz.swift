@@ -193,7 +193,7 @@ struct Ear: Sendable {
     let open: @Sendable () async throws -> Case
 
     static let all: [Ear] = [
-        messages, json, log, database, ownDatabase, membership, requests, peers, streams,
+        messages, json, log, database, ownDatabase, membership, requests, peers, v2, streams,
         configuration,
         clusterFile, experiment, history, run, control, answers, start, member,
     ]

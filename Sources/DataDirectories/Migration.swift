@@ -82,11 +82,15 @@ package struct Migration {
     /// - Parameters:
     ///   - target: The version that is to run there; without one, that which the cluster behaves as.
     ///   - isForced: Whether a version that would refuse the directory is written all the same.
+    ///   - dropsV2: Whether the keys, users and roles of the v2 API are given up, as etcd 3.6 demands.
     /// - Returns: The oldest version of etcd that the directory is for.
     /// - Throws: When a member runs there, its files are damaged, or that version would refuse them.
     @discardableResult
-    package func toEtcd(_ target: ClusterVersion?, isForced: Bool = false) throws -> ClusterVersion
-    {
+    package func toEtcd(
+        _ target: ClusterVersion?,
+        isForced: Bool = false,
+        dropsV2: Bool = false
+    ) throws -> ClusterVersion {
         var rows = try DatabaseRows(self.directory.databasePath, isShared: false)
         defer { self.directory.returnToOwner() }
         let recovered = try self.recover()
@@ -102,8 +106,16 @@ package struct Migration {
             if MemberRows.storageVersion(rows) != stored { try rows.replaceFile() }
             return version
         }
+        var (log, steps) = (ReplicaLog(recovered), [DiskStep]())
+        do {
+            let strictest = isForced && !dropsV2 ? Self.oldest : version
+            try log.settleV2(for: strictest, dropsKeys: dropsV2, rows: rows, into: &steps)
+        } catch {
+            throw DataError("\(self.directory.path) is still ternd's: \(error)")
+        }
         // etcd mends less of a torn log, and takes the room for a next segment as it finds it.
         try self.mend(recovered)
+        try self.disk.perform(steps)
         try rows.replaceFile()
         try Files.remove("\(rows.path)-lock")
         return version

@@ -6,6 +6,8 @@ package struct HTTPRequest: Sendable {
     package let method: HTTPMethod
     /// The path without its query.
     package let path: String
+    /// What stands behind the question mark, as it is written.
+    package let queryText: String
     package let headers: HTTPHeaders
     /// The caller's address, "ip:port".
     package let peer: String
@@ -22,7 +24,8 @@ package struct HTTPRequest: Sendable {
         self.body = body
         let parts = head.uri.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
         self.path = String(parts.first ?? "")
-        self.query = (parts.count > 1 ? parts[1] : "").split(separator: "&").map { pair in
+        self.queryText = String(parts.count > 1 ? parts[1] : "")
+        self.query = self.queryText.split(separator: "&").map { pair in
             let sides = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
             return (name: String(sides[0]), value: sides.count > 1 ? String(sides[1]) : "")
         }

@@ -2,6 +2,7 @@ public import Basics
 public import EtcdAPI
 public import Raft
 public import Storage
+public import V2
 
 /// Steps to perform, of which the core must be told when they are durable.
 public struct DiskBatch: Sendable {
@@ -121,6 +122,10 @@ public struct Effects: Sendable {
     public var membershipChanged = false
     public var leaderChanged = false
     public var events: [ReplicaEvent] = []
+    /// What happened in the v2 store, in order.
+    public var v2Changes: [V2Change] = []
+    /// A received snapshot took its place.
+    public var replacesV2 = false
     /// The member must stop, once the other effects are done.
     public var stop: StopReason?
     /// There is more to do: the next turn should come without waiting for anything.
@@ -144,6 +149,8 @@ public struct Effects: Sendable {
         self.membershipChanged = false
         self.leaderChanged = false
         self.events.removeAll(keepingCapacity: true)
+        if !self.v2Changes.isEmpty { self.v2Changes = [] }
+        self.replacesV2 = false
         self.stop = nil
         self.hasMore = false
     }

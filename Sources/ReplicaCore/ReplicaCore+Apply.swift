@@ -8,6 +8,7 @@ extension ReplicaCore {
     func apply(_ entries: [Entry]) {
         for entry in entries {
             self.apply(entry)
+            self.snapshots.loggedBytes += entry.data.count
             guard !self.isStopped else { return }
         }
         if let last = entries.last { self.raft.applied(to: last.index) }
@@ -24,7 +25,7 @@ extension ReplicaCore {
         }
         switch entry.type {
         case .normal:
-            if isNew { self.applyNormal(entry) }
+            if isNew { self.applyNormal(entry) } else { self.applyAgain(entry) }
         case .confChange, .confChangeV2: self.applyChange(entry, isNew: isNew)
         default: self.refuse(entry, "is of the unknown type \(entry.type.rawValue)")
         }
@@ -71,6 +72,7 @@ extension ReplicaCore {
         do throws(WireError) {
             logged = try LoggedRequest(decoding: entry.data)
         } catch {
+            if let request = V2Request(mending: entry.data) { return self.apply(request, entry) }
             return self.refuse(entry, "cannot be read: \(error)")
         }
         switch logged {
@@ -197,10 +199,12 @@ extension ReplicaCore {
     }
 
     private func apply(_ request: V2Request, _ entry: Entry) {
+        guard V2Paths.concernsCluster(request) else { return self.applyToKeys(request) }
         self.note(self.cluster.apply(request, to: &self.keyspace.store), entry)
     }
 
     private func note(_ result: ClusterRequestResult, _ entry: Entry) {
+        self.mirror(result)
         switch result {
         case .attributes(let id): self.noteChange(id, .updated)
         case .version(let version): self.noteVersion(version, entry)

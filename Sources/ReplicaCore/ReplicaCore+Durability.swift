@@ -88,6 +88,7 @@ extension ReplicaCore {
         self.appliedTerm = metadata.term
         self.snapshots.index = metadata.index
         self.snapshots.isSaving = false
+        self.snapshots.making = nil
         self.log.housekeeping.keep(metadata)
         for place in self.chores.hashings.indices { self.chores.hashings[place].hashing = nil }
         // What is in the new rows is durable, and nothing else counts.

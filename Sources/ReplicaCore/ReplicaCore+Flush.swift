@@ -19,6 +19,7 @@ extension ReplicaCore {
             self.turnRaft()
             self.serveReads()
             self.doChores()
+            self.snapshotStep()
             self.saveSnapshotIfDue()
             self.sendSnapshots()
             self.startBatch()

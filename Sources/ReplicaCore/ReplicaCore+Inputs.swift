@@ -1,5 +1,6 @@
 import MVCC
 public import Raft
+import V2
 
 /// What the shell feeds; see also `request`.
 ///
@@ -32,6 +33,7 @@ extension ReplicaCore {
             || self.reads.isWaiting
             || self.leadership.transfer != nil || self.keyspace.lessor.count > 0
             || self.peers.publishTick != nil || self.raft.leader == 0
+            || self.v2.store.nextExpiry != nil
         let longest = isWaitedFor ? self.options.heartbeatTicks : self.options.ticksPerSecond
         return UInt64(max(1, min(longest, self.raft.ticksUntilDue ?? longest)))
     }

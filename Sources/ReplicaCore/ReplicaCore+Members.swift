@@ -30,6 +30,7 @@ extension ReplicaCore {
         if case .refused = result { configured.nodeID = 0 }
         if case .invalid(let why) = result { return self.refuse(entry, why) }
         guard self.configure(configured.asV2, entry, isNew: isNew) else { return }
+        self.mirror(result)
         self.note(result, isNew: isNew)
         if case .refused(let error) = result {
             self.answer(change, error)

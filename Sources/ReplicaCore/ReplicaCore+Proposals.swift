@@ -47,12 +47,15 @@ extension ReplicaCore {
             return .noSpace
         }
         if self.isForbiddenBeforehand(request) { return .noSpace }
+        return self.isOverloaded ? .tooManyRequests : nil
+    }
+
+    var isOverloaded: Bool {
         let backlog = self.raft.commitIndex > self.appliedIndex + self.options.backlogMax
         // A database that cannot commit, for want of space perhaps, must not fill the memory.
         let piled =
             self.commits.isOnItsWay && self.commits.changes > 10 * self.options.commitChanges
         return backlog || piled || self.proposals.bytes > self.options.proposedBytesMax
-            ? .tooManyRequests : nil
     }
 
     /// Proposes something that nobody waits for; with a term, only as the leader of it.

@@ -48,6 +48,7 @@ extension ReplicaCore {
         case .accounts(let request):
             self.reads.next.append(self.read(token, .accounts(request), by: caller))
         case .login(let login): self.propose(token, .authenticate(login), by: .nobody)
+        case .v2(let command): try self.propose(token, command)
         case .compact(let compaction): self.propose(token, .compaction(compaction), by: caller)
         case .leaseGrant, .leaseRevoke, .leaseKeepAlive, .leaseTimeToLive, .leaseLeases:
             self.takeLease(token, request, caller)

@@ -50,7 +50,7 @@ extension ReplicaCore {
                 try rights.read(attached: { keys(lease.id) })
             }
         case .compact, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .alarm, .hash,
-            .hashKV, .moveLeader, .downgrade, .handOver, .commitBarrier:
+            .hashKV, .moveLeader, .downgrade, .handOver, .commitBarrier, .v2:
             try self.rights(of: caller)?.beRoot()
         }
     }

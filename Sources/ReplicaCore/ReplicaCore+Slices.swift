@@ -3,6 +3,7 @@ import Basics
 import EtcdAPI
 public import MVCC
 import Raft
+import V2
 
 /// What takes many turns.
 extension ReplicaCore {
@@ -67,8 +68,10 @@ extension ReplicaCore {
         }
         let index = MemberRows.consistentIndex(image.store)
         do throws(ClusterError) {
-            self.replayed =
-                index > snapshot.metadata.index ? try Self.model(of: snapshot) : nil
+            let (keys, members) = try V2Keys.read(snapshot)
+            self.v2.store = keys
+            self.out.replacesV2 = true
+            self.replayed = index > snapshot.metadata.index ? members : nil
             self.cluster = try ClusterModel(rows: image.store)
             self.noteAccounts(try Accounts(rows: image.store))
             try self.cluster.check(program: self.options.serverVersion)

@@ -1,4 +1,5 @@
 import Raft
+import V2
 
 /// Snapshots of this member's own, and those it sends.
 extension ReplicaCore {
@@ -7,22 +8,52 @@ extension ReplicaCore {
         guard !self.snapshots.isSaving, self.replayed == nil else { return }
         let count = self.snapshots.isWanted ? 1 : self.options.snapshotCount
         guard self.appliedIndex >= self.snapshots.index + count else { return }
-        guard !self.isInstallingSnapshot else { return }
+        guard !self.isInstallingSnapshot, self.snapshots.making == nil else { return }
+        guard self.snapshots.isWanted || self.snapshots.isWorthwhile else { return }
         self.snapshots.isWanted = false
         self.snapshots.isSaving = true
         self.snapshots.index = self.appliedIndex
-        self.whenCommitted(.save(self.snapshot))
+        self.snapshots.loggedBytes = 0
+        self.makeSnapshot(for: [])
     }
 
-    private var snapshot: Snapshot {
-        Snapshot(
-            data: self.snapshots.dump(self.replayed ?? self.cluster),
-            metadata: SnapshotMetadata(
-                confState: self.raft.configuration.confState,
-                index: self.appliedIndex,
-                term: self.appliedTerm
-            )
+    /// Begins a snapshot of the member as it is now, to be sent, or without targets to be saved.
+    private func makeSnapshot(for targets: [Message]) {
+        let metadata = SnapshotMetadata(
+            confState: self.raft.configuration.confState,
+            index: self.appliedIndex,
+            term: self.appliedTerm
         )
+        self.v2.conform(to: self.replayed ?? self.cluster)
+        if let (generation, data) = self.snapshots.last, generation == self.v2.generation {
+            return self.deliver(Snapshot(data: data, metadata: metadata), to: targets)
+        }
+        self.snapshots.making = Snapshots.Making(
+            dump: V2Dump(self.v2.store),
+            generation: self.v2.generation,
+            metadata: metadata,
+            targets: targets
+        )
+        self.snapshotStep()
+    }
+
+    func snapshotStep() {
+        guard self.snapshots.making != nil else { return }
+        guard let data = self.snapshots.making?.dump.step(bytes: self.options.dumpBytes),
+            let made = self.snapshots.making.take()
+        else {
+            self.out.hasMore = true
+            return
+        }
+        self.snapshots.last = (made.generation, data)
+        self.deliver(Snapshot(data: data, metadata: made.metadata), to: made.targets)
+    }
+
+    private func deliver(_ snapshot: Snapshot, to targets: [Message]) {
+        guard !targets.isEmpty else { return self.whenCommitted(.save(snapshot)) }
+        var messages = targets
+        for place in messages.indices { messages[place].snapshot = snapshot }
+        self.whenCommitted(.send(messages))
     }
 
     /// Cuts what the snapshot, whose file and mark are durable, stands for.
@@ -41,20 +72,19 @@ extension ReplicaCore {
         self.raft.store.noteSnapshot(snapshot)
         // Who joins with the older program must not be sent the entry that set the newer version.
         let kept = self.cluster.downgrade.isEnabled ? 0 : self.options.snapshotCatchUp
-        guard index > kept else { return }
-        self.raft.store.compact(to: index - kept)
+        let cut = max(
+            index - min(index, kept),
+            index >= self.snapshots.cut ? self.snapshots.cut : 0
+        )
+        if cut > 0 { self.raft.store.compact(to: cut) }
     }
 
     /// Sends followers that need it the member as it is now, once the database says the same.
     func sendSnapshots() {
         guard !self.snapshots.targets.isEmpty, self.snapshots.installing == nil else { return }
-        let snapshot = self.snapshot
-        var messages: [Message] = []
-        for var message in self.snapshots.targets {
-            message.snapshot = snapshot
-            messages.append(message)
-        }
+        guard self.snapshots.making == nil else { return }
+        let targets = self.snapshots.targets
         self.snapshots.targets.removeAll()
-        self.whenCommitted(.send(messages))
+        self.makeSnapshot(for: targets)
     }
 }

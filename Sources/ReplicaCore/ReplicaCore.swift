@@ -4,6 +4,7 @@ public import EtcdAPI
 public import MVCC
 import Raft
 import Storage
+import V2
 
 /// One whole member of a cluster without its clock, disk and network: inputs in, effects out.
 ///
@@ -19,7 +20,7 @@ import Storage
 /// 2. An entry is applied when it is committed and durable here, and its client is answered then.
 /// 3. Rows and the consistent index that speaks of them are in the same commit; the core names
 ///    commits, in their order. Entries at or below that index change no row after a restart, and
-///    the raft configuration all the same.
+///    the raft configuration and the v2 store all the same.
 /// 4. A snapshot of this member's own is written when the commit that covers it is durable; the log
 ///    and what is in memory of it are cut afterwards, below it.
 /// 5. A received snapshot: its database is durable before `receive`, then its file and its mark in
@@ -68,6 +69,7 @@ public final class ReplicaCore<Store: Backend> {
     var leadership = Leadership()
     var peers: Peers
     var permissions: Permissions
+    var v2: V2Keys
     public internal(set) var counts = ReplicaCounts()
 
     /// What the next flush gives away.
@@ -117,9 +119,9 @@ public final class ReplicaCore<Store: Backend> {
                 tokens: SimpleTokens(lifeTicks: options.tokenTicks)
             )
             try self.cluster.check(program: options.serverVersion)
-            self.replayed =
-                index > metadata.index
-                ? try Self.model(of: log.snapshot) : nil
+            let (keys, members) = try V2Keys.read(log.snapshot)
+            self.v2 = V2Keys(store: keys)
+            self.replayed = index > metadata.index ? members : nil
         } catch {
             throw ReplicaStartError("\(error)")
         }
@@ -191,10 +193,6 @@ public final class ReplicaCore<Store: Backend> {
     /// Looks up whether this member has a vote: every request asks.
     func noteOwnRole() {
         self.isLearner = self.members.first { $0.id == self.id }?.isLearner ?? false
-    }
-
-    static func model(of snapshot: Snapshot) throws(ClusterError) -> ClusterModel {
-        snapshot.data.isEmpty ? ClusterModel() : try ClusterModel(v2Dump: snapshot.data)
     }
 
     private static func raft(

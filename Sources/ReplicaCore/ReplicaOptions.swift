@@ -53,6 +53,8 @@ public struct ReplicaOptions: Sendable {
     public var sliceRows = 1_000
     /// How many bytes of rows a turn reads for a long range.
     public var sliceBytes = 1 << 20
+    /// How many bytes of the v2 store a turn writes for a snapshot.
+    public var dumpBytes = 1 << 20
 
     /// Whether changes of membership that endanger the quorum are refused.
     public var strictReconfiguration = true
@@ -106,6 +108,7 @@ public struct ReplicaOptions: Sendable {
         if self.sliceRows < 1 || self.sliceBytes < 1 {
             return "turns that look at \(self.sliceRows) rows and \(self.sliceBytes) bytes"
         }
+        if self.dumpBytes < 1 { return "turns that dump \(self.dumpBytes) bytes" }
         if self.commitChanges < 1 { return "a commit every \(self.commitChanges) changes" }
         return nil
     }

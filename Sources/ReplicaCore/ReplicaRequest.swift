@@ -1,4 +1,5 @@
 public import EtcdAPI
+public import V2
 
 /// One of the cases of a log entry that begin with `auth`.
 public typealias AccountsRequest = InternalRaftRequest.Request
@@ -41,6 +42,8 @@ public enum ReplicaRequest: Sendable {
     case accounts(AccountsRequest)
     /// `Auth.Authenticate` with a password that was found right, and the secret of the token to be.
     case login(InternalAuthenticateRequest)
+    /// A write of the v2 API, answered with the bytes of a `V2Answer`.
+    indirect case v2(V2Command)
     /// Hands leadership to a voter that answers now, before the member stops; answered with an empty
     /// message, at once when there is nobody or this member does not lead.
     case handOver

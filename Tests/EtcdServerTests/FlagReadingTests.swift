@@ -175,8 +175,8 @@ import Testing
         ),
         ("--max-snapshots=5", ["--max-snapshots is deprecated in 3.6 and gone in 3.8"]),
         (
-            "--enable-v2=false --compat-version=3.5",
-            ["--enable-v2 is deprecated in 3.5 and gone in 3.6"]
+            "--proxy=off --enable-v2 --compat-version=3.5",
+            ["--proxy is deprecated in 3.5 and gone in 3.6"]
         ),
         ("--raft-read-timeout=1s", ["--raft-read-timeout increased to its minimum value, 5s"]),
         (

@@ -30,7 +30,7 @@ enum FlagTable {
     /// Flags of 3.5 that 3.6 does not have; they are taken all the same, so that a member whose
     /// unit still sets one starts.
     static let goneIn36 = Set(
-        ["enable-v2", "experimental-enable-v2v3"] + Self.proxy.map(\.name)
+        ["experimental-enable-v2v3"] + Self.proxy.map(\.name)
     )
 
     /// The name since 3.6 of a flag that was experimental before, where it kept one.
@@ -214,7 +214,7 @@ enum FlagTable {
             "periodic",
             "How history is measured: periodic, revision."
         ),
-        Flag("enable-v2", .boolean, "false", "Serve the v2 API.", .notYet),
+        Flag("enable-v2", .boolean, "true", "Serve the v2 API."),
         Flag(
             "v2-deprecation",
             .choice(

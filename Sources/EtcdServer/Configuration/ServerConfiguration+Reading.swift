@@ -71,6 +71,7 @@ extension ServerConfiguration {
             self.keepaliveTimeout == 0 ? 0 : max(0, values.nanoseconds("grpc-keepalive-interval"))
         self.reusesPort = values.boolean("socket-reuse-port")
         self.servesGateway = values.boolean("enable-grpc-gateway")
+        self.servesV2 = values.boolean("enable-v2")
         self.origins = Self.welcome(values.list("cors"))
         self.hosts = Self.welcome(values.list("host-whitelist"))
         self.peerReadTimeout = max(Self.peerTimeoutMin, values.nanoseconds("raft-read-timeout"))

@@ -81,6 +81,7 @@ package struct ServerConfiguration: Sendable {
     package var keepaliveTimeout: Int64
     package var reusesPort: Bool
     package var servesGateway: Bool
+    package var servesV2: Bool
     /// The origins whose pages may read what HTTP answers; nil for all.
     package var origins: [String]?
     /// The names under which HTTP is served; nil for all.

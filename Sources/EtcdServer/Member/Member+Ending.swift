@@ -20,6 +20,7 @@ extension Member {
 
     private func stopCore(_ body: @escaping () -> Void) {
         for stream in self.watchStreams.values { stream.end(self.status(.stopped)) }
+        self.v2.endWatches()
         self.core.stop()
         self.scheduleTurn()
         let bound = NIOLoopBound((self, body), eventLoop: self.loop)

@@ -26,6 +26,7 @@ extension Member: PeerTransportDelegate {
     func received(_ message: Message) {
         if self.founding != nil, self.holds(message) { return }
         self.beginTurn()
+        if message.type == .app { self.counts.appendsReceived &+= 1 }
         self.core.receive(message)
         self.scheduleTurn()
     }
@@ -97,7 +98,7 @@ extension Member: PeerTransportDelegate {
         self.scheduleTurn()
     }
 
-    private func askVersion(of id: UInt64) {
+    func askVersion(of id: UInt64) {
         let bound = NIOLoopBound(self, eventLoop: self.loop)
         let loop = self.loop
         PeerHTTP.first(of: self.urls(of: id), on: loop) { [tls = self.configuration.peerTLS] url in
@@ -106,6 +107,7 @@ extension Member: PeerTransportDelegate {
             guard response.status == 200, let versions = VersionAnswer(parsing: response.body)
             else { return }
             bound.value.core.peerVersion(id, versions.server)
+            bound.value.core.peerAbility(id, V2Ability(versions, response))
             bound.value.scheduleTurn()
         }
     }

@@ -22,9 +22,15 @@ extension Member {
         if let number = self.effects.commit { self.commit(number) }
         if let batch = self.effects.disk { self.write(batch) }
         if let batch = self.effects.housekeeping { self.clean(batch) }
-        if !self.effects.messages.isEmpty { self.transport?.send(self.effects.messages) }
+        if !self.effects.messages.isEmpty {
+            self.transport?.send(self.effects.messages)
+            self.counts.noteSent(self.effects.messages)
+        }
         // Events are short and due; answers may be long, and whoever is handed over first leaves first.
         self.tellWatchers()
+        // A received snapshot stands for events that they would never hear of.
+        if self.effects.replacesV2 { self.v2.endWatches() }
+        if !self.effects.v2Changes.isEmpty { self.v2.tell(self.effects.v2Changes) }
         self.answer()
         for message in self.effects.snapshotsToSend { self.sendSnapshot(message) }
         if let file = self.effects.install { self.install(file) }
@@ -251,6 +257,7 @@ extension Member {
             switch event {
             case .leaderChanged(let leader, let term):
                 if leader != 0 { self.counts.leaderChanges += 1 }
+                self.counts.leaderSince = V2Service.wallTime
                 let id = LogField.id("leader-member-id", leader)
                 self.logger.info("leader changed", own, id, .number("term", term))
             case .leads(let term):

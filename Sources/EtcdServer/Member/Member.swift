@@ -9,6 +9,7 @@ import Platform
 import Raft
 import ReplicaCore
 import Storage
+import V2
 
 /// One running member: the shell around the core.
 ///
@@ -49,6 +50,7 @@ final class Member {
     /// The open watch streams by number; numbers are not used again.
     var watchStreams: [UInt64: WatchStream] = [:]
     var lastWatchStream: UInt64 = 0
+    let v2 = V2Service()
     /// Streams that must end when there is no leader for a while, by the same kind of number.
     var leaderBoundStreams: [UInt64: (GRPCError) -> Void] = [:]
     var lastLeaderBoundStream: UInt64 = 0
@@ -163,6 +165,7 @@ final class Member {
         self.core.tick(UInt64(count))
         self.endLeaderBoundStreams()
         self.compact()
+        if self.core.v2Store.nextExpiry != nil { self.core.expireV2(at: V2Service.wallTime) }
         self.scheduleTurn()
     }
 

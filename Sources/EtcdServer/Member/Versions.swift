@@ -1,4 +1,5 @@
 import Basics
+import Listening
 import ReplicaCore
 
 /// The body of `/version`.
@@ -41,7 +42,31 @@ struct VersionAnswer {
     }
 }
 
+extension V2Ability {
+    /// By which a `ternd` with the v2 API tells its peers so; its version is one of etcd's.
+    fileprivate static let header = (name: "X-Tern-V2", value: "1")
+
+    /// Reads a peer's answer to `/version`.
+    ///
+    /// Go's server dates every answer, and `ternd` none.
+    init(_ versions: VersionAnswer, _ response: HTTPResponse) {
+        if response.header(Self.header.name) != nil {
+            self = .same
+        } else if response.header("Date") != nil, let version = ClusterVersion(versions.server) {
+            self = .etcd(version)
+        } else {
+            self = .passesOver
+        }
+    }
+}
+
 extension Member {
+    var versionsForPeers: HTTPResponse {
+        var response = HTTPResponse.json(self.versions.json)
+        response.headers = [V2Ability.header]
+        return response
+    }
+
     var versions: VersionAnswer {
         VersionAnswer(
             server: self.configuration.compatibility.serverVersion,

@@ -46,7 +46,7 @@ extension Member {
     }
 
     /// Times a question to each peer, for the next scrape: a member that nobody watches asks nothing.
-    private func probePeers() {
+    func probePeers() {
         let ids = self.transport?.traffic.map(\.id) ?? []
         self.counts.roundTrips = self.counts.roundTrips.filter { ids.contains($0.key) }
         for id in ids {
@@ -64,9 +64,10 @@ extension Member {
             answer.assumeIsolated().whenComplete { result in
                 self.counts.probed.remove(id)
                 guard case .success = result else { return }
-                self.counts.roundTrips[id, default: Histogram(from: 100_000, count: 16)].add(
-                    MonotonicClock.now() - began
-                )
+                let took = MonotonicClock.now() - began
+                self.counts.roundTrips[id, default: Histogram(from: 100_000, count: 16)].add(took)
+                self.counts.lastRoundTrips[id] =
+                    self.counts.lastRoundTrips[id, default: []].suffix(99) + [took]
             }
         }
     }

@@ -1,5 +1,6 @@
 import GRPCTransport
 import Platform
+import Raft
 
 /// What the shell counts; it is the loop's alone, where `/metrics` is answered too: nothing is locked.
 struct MemberCounts {
@@ -26,11 +27,30 @@ struct MemberCounts {
 
     /// By the peers' ids.
     var roundTrips: [UInt64: Histogram] = [:]
+    /// The last hundred of each, in nanoseconds.
+    var lastRoundTrips: [UInt64: [Int64]] = [:]
     /// The peers whose answer to a probe is awaited.
     var probed: Set<UInt64> = []
 
     /// In seconds since the epoch.
     let startTime = MonotonicClock.wallSeconds()
+    /// When the leader changed last, in nanoseconds since the epoch.
+    var leaderSince = V2Service.wallTime
+
+    /// Messages with entries; an array, since there are few peers and a message is not to be hashed.
+    var appendsSent: [(to: UInt64, count: UInt64)] = []
+    var appendsReceived: UInt64 = 0
+
+    mutating func noteSent(_ messages: [Message]) {
+        for place in messages.indices where messages[place].type == .app {
+            let to = messages[place].to
+            if let known = self.appendsSent.firstIndex(where: { $0.to == to }) {
+                self.appendsSent[known].count &+= 1
+            } else {
+                self.appendsSent.append((to, 1))
+            }
+        }
+    }
 }
 
 struct MethodCounts {

@@ -136,6 +136,7 @@ final class ClientService {
     func acceptHTTP(_ channel: any Channel) throws {
         var router = self.router
         router.isSecure = TLSHandler.of(channel) != nil
+        router.commonName = TLSHandler.of(channel)?.commonName
         try HTTPConnection.serve(channel, router.route)
     }
 

@@ -29,10 +29,7 @@ struct ReceivedDatabase: Sendable {
             )
         }
         try ClusterModel(rows: rows).check(program: program)
-        // Members as of the snapshot are asked for where the database is ahead of it.
-        if index > snapshot.metadata.index, !snapshot.data.isEmpty {
-            _ = try ClusterModel(v2Dump: snapshot.data)
-        }
+        if !snapshot.data.isEmpty { _ = try ClusterModel(v2Dump: snapshot.data) }
         return build
     }
 }

@@ -59,9 +59,6 @@ extension ClusterModel {
     }
 
     /// Applies a v2 request whose rows are there already.
-    ///
-    /// Up to 3.5 etcd publishes a member's attributes and the cluster's version by writing to the
-    /// v2 store. What else is written there belongs to the v2 API.
     public mutating func replay(_ request: V2Request) -> ClusterRequestResult {
         guard request.method == "PUT" else { return .ignored }
         if request.path == V2Paths.version { return self.setVersion(request.val) }

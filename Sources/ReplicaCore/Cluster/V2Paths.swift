@@ -1,10 +1,19 @@
+import EtcdAPI
+
 /// The paths of the v2 store that are about the cluster.
 enum V2Paths {
     static let version = "/0/version"
     static let members = "/0/members"
     static let removed = "/0/removed_members"
 
-    static func attributes(of id: UInt64) -> String { "\(Self.members)/\(hex(id))/attributes" }
+    static func member(_ id: UInt64) -> String { "\(Self.members)/\(hex(id))" }
+    static func attributes(of id: UInt64) -> String { Self.member(id) + "/attributes" }
+
+    /// Up to 3.5 etcd publishes a member's attributes and the cluster's version by writing to the v2 store.
+    static func concernsCluster(_ request: V2Request) -> Bool {
+        request.method == "PUT"
+            && (request.path == Self.version || Self.memberOfAttributes(request.path) != nil)
+    }
 
     /// Whose attributes a path holds; nil when it holds something else.
     static func memberOfAttributes(_ path: String) -> UInt64? {

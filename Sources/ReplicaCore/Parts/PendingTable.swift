@@ -8,6 +8,8 @@ enum PendingKind: Sendable {
     case memberUpdate
     case memberPromote
     case downgrade
+    /// The bytes of a `V2Answer`.
+    case v2(isTerse: Bool)
     /// A keep-alive of this lease that waits until an old checkpoint is taken back.
     case keepAlive(Int64)
 }

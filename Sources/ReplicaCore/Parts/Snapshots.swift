@@ -1,5 +1,6 @@
 import MVCC
 import Raft
+import V2
 
 /// The snapshots that a member makes, sends and receives.
 struct Snapshots<Store: Backend> {
@@ -9,6 +10,10 @@ struct Snapshots<Store: Backend> {
     var isWanted = false
     /// Whether one is being made, from the wish on.
     var isSaving = false
+    /// What was applied since the last one, in bytes of entries.
+    var loggedBytes = 0
+    /// Up to which entry the log is not to be sent any more, once one stands for that.
+    var cut: UInt64 = 0
     /// Raft's messages to followers that need one.
     var targets: [Message] = []
 
@@ -18,18 +23,24 @@ struct Snapshots<Store: Backend> {
     var restoring: KeyspaceImage<Store>?
     var isRestored = false
 
-    /// The members that one was last made of, and the data that it got.
-    private var lastDump: (cluster: ClusterModel, text: [UInt8])?
+    /// The one whose data is being written.
+    var making: Making?
+    /// The last data, and which generation of the v2 store it is of; that changes rarely unless clients use it.
+    var last: (generation: UInt64, data: [UInt8])?
+
+    struct Making {
+        var dump: V2Dump
+        let generation: UInt64
+        let metadata: SnapshotMetadata
+        /// Whom it is sent to; nobody, when it is to be saved.
+        let targets: [Message]
+    }
 
     init(index: UInt64) {
         self.index = index
     }
 
-    /// A snapshot's data; members change rarely, and then the last one's serves again.
-    mutating func dump(_ cluster: ClusterModel) -> [UInt8] {
-        if let (dumped, text) = self.lastDump, cluster.hasSameDump(as: dumped) { return text }
-        let text = cluster.v2Dump()
-        self.lastDump = (cluster, text)
-        return text
-    }
+    /// Whether the log has grown by as much as one would take, so that a write's share of the cost is the same
+    /// however large the v2 store is.
+    var isWorthwhile: Bool { self.loggedBytes + (1 << 20) >= self.last?.data.count ?? 0 }
 }

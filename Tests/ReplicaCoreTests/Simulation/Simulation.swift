@@ -45,6 +45,8 @@ final class Simulation {
     private var tokens: UInt64 = 0
     private var waiting: [UInt64: (member: UInt64, then: (Outcome) -> Void)] = [:]
     var loses: (Message) -> Bool = { _ in false }
+    /// Changes a snapshot's message on its way.
+    var alters: (inout Message) throws -> Void = { _ in }
     var onSend: (SimulatedMember, Message) throws -> Void = { _, _ in }
     /// The newest revision that any client was told of.
     var knownRevision: Int64 = 0
@@ -150,7 +152,10 @@ final class Simulation {
             self.send(message, nil)
         }
         member.messages = []
-        for (message, rows) in member.snapshots { self.send(message, rows) }
+        for (var message, rows) in member.snapshots {
+            try self.alters(&message)
+            self.send(message, rows)
+        }
         member.snapshots = []
     }
 

@@ -3,12 +3,14 @@ import Listening
 import NIOHTTP1
 
 /// Decides what becomes of a request to the client port: whether its host and origin are welcome, and
-/// whether the gateway or a route answers.
+/// whether the gateway, the v2 API or a route answers.
 struct ClientRouter {
     private let member: Member
     private let gateway: Gateway?
     /// Whether the requests come by TLS.
     var isSecure = false
+    /// Of the certificate that they come with, if one was verified.
+    var commonName: String?
 
     init(_ member: Member) {
         self.member = member
@@ -22,6 +24,9 @@ struct ClientRouter {
         reply.headers = self.permission(for: request.headers.first(name: "Origin"))
         // Load balancers ask so whether anybody is there, and browsers whether they may ask.
         if request.method == .OPTIONS { return BodilessReader { reply.send(.empty(200)) } }
+        if self.member.configuration.servesV2, request.path.hasPrefix("/v2/") {
+            return V2Exchange(self.member, request, commonName: self.commonName, reply)
+        }
         return self.gateway?.serve(request, reply)
             ?? BodilessReader {
                 HTTPRoute.serve(request, of: HTTPRoute.clients, by: self.member, reply.send)

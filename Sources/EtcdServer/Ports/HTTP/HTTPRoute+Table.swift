@@ -12,11 +12,14 @@ extension HTTPRoute<Member> {
     ]
 
     static let clients =
-        Self.probes + [Self.version, Self(.GET, "/debug/vars") { $2($0.variables()) }]
+        Self.probes + [
+            Self(.GET, "/version") { $2(.json($0.versions.json)) },
+            Self(.GET, "/debug/vars") { $2($0.variables()) },
+        ]
 
     /// What peers ask besides raft.
     static let peers: [Self] = [
-        Self.version,
+        Self(.GET, "/version") { $2($0.versionsForPeers) },
         Self(.GET, "/members") { PeerAdapter($0, $1, $2).members() },
         Self(.GET, "/members/hashkv") { PeerAdapter($0, $1, $2).hash() },
         Self(.POST, "/members/promote/") { PeerAdapter($0, $1, $2).promote() },
@@ -24,6 +27,4 @@ extension HTTPRoute<Member> {
         Self(.POST, "/leases/internal") { PeerAdapter($0, $1, $2).timeToLive() },
         Self(.GET, "/downgrade/enabled") { PeerAdapter($0, $1, $2).downgrade() },
     ]
-
-    private static let version = Self(.GET, "/version") { $2(.json($0.versions.json)) }
 }

@@ -7,7 +7,7 @@ final class PasswordWork {
     private var idle: [WorkThread] = []
     /// One core is left to the loop.
     private var unmade = max(1, System.coreCount - 1)
-    private var waiting = CircularBuffer<(call: Call, start: (WorkThread?) -> Void)>()
+    private var waiting = CircularBuffer<(isWanted: () -> Bool, start: (WorkThread?) -> Void)>()
 
     /// Anybody may ask for a login.
     private static let waitingMax = 1_000
@@ -19,6 +19,14 @@ final class PasswordWork {
     /// Has `work` done for a call; `done` is called on the loop, with nil if the caller has left or too many wait.
     func run<Result: Sendable>(
         for call: Call,
+        _ work: @escaping @Sendable () -> Result,
+        done: @escaping (Result?) -> Void
+    ) {
+        self.run(while: { call.way.isOpen }, work, done: done)
+    }
+
+    func run<Result: Sendable>(
+        while isWanted: @escaping () -> Bool,
         _ work: @escaping @Sendable () -> Result,
         done: @escaping (Result?) -> Void
     ) {
@@ -37,7 +45,7 @@ final class PasswordWork {
                 }
             }
         }
-        self.waiting.append((call, start))
+        self.waiting.append((isWanted, start))
         self.startNext()
     }
 
@@ -46,8 +54,8 @@ final class PasswordWork {
             self.unmade -= 1
             self.idle.append(WorkThread())
         }
-        while !self.idle.isEmpty, let (call, start) = self.waiting.popFirst() {
-            start(call.way.isOpen ? self.idle.removeLast() : nil)
+        while !self.idle.isEmpty, let (isWanted, start) = self.waiting.popFirst() {
+            start(isWanted() ? self.idle.removeLast() : nil)
         }
     }
 }

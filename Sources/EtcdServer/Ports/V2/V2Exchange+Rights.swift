@@ -1,0 +1,131 @@
+import Access
+import Basics
+import EtcdAPI
+import GRPCTransport
+import Listening
+import NIOHTTP1
+import Platform
+import ReplicaCore
+import V2
+
+/// Who may use the v2 API.
+///
+/// In etcd it knows only its own users, and is open to all beside a v3 that is locked. Here it is on unless
+/// somebody says otherwise, so that while v3's users are enabled nobody is served who has not logged in.
+extension V2Exchange {
+    enum Need {
+        case key([UInt8], writes: Bool, isRecursive: Bool)
+        /// Members, statistics, and whether users are enabled.
+        case look
+        /// v2's users and roles.
+        case accounts
+        case changeMembers
+    }
+
+    /// Calls `body` if the caller may, and refuses it otherwise.
+    func admit(_ need: Need, _ body: @escaping () -> Void) {
+        let core = self.member.core
+        if !core.accounts.isEnabled {
+            if case .look = need { return body() }
+            guard self.accounts.isEnabled else { return body() }
+        }
+        func decide(_ may: Bool) {
+            if may { return body() }
+            guard case .key = need else { return self.send(.unauthorized) }
+            self.send(V2Answer(V2Error(.unauthorized, V2Refusal.unauthorized.message)))
+        }
+        let said = self.request.headers.first(name: "Authorization") ?? ""
+        if let (name, password) = Self.basic(said) {
+            return self.logIn(name, password, need, decide)
+        }
+        var metadata = GRPCMetadata()
+        if !said.isEmpty { metadata.append("authorization", said) }
+        let caller = self.member.caller(
+            CallContext(
+                path: self.request.path,
+                metadata: metadata,
+                deadline: nil,
+                peer: self.request.peer,
+                commonName: self.commonName
+            )
+        )
+        guard core.isBehind(caller) else { return decide(self.may(caller, need)) }
+        self.ask(.readBarrier) { _ in decide(self.may(caller, need)) }
+    }
+
+    /// Not to be kept: see `V2Accounts`.
+    var accounts: V2Accounts { V2Accounts(self.member.core.v2Store) }
+
+    private func may(_ caller: Caller, _ need: Need) -> Bool {
+        if self.mayByV3(caller, need) { return true }
+        switch caller {
+        case .certificate(let name): return self.mayByV2(self.accounts.user(name), need)
+        case .nobody: return self.mayByV2(nil, need)
+        default: return false
+        }
+    }
+
+    /// v3's permissions are about other keys, so that only its root has any here.
+    private func mayByV3(_ caller: Caller, _ need: Need) -> Bool {
+        guard let rights = try? self.member.core.rights(of: caller) else { return false }
+        if case .look = need { return (try? rights.beSomebody()) != nil }
+        return (try? rights.beRoot()) != nil
+    }
+
+    /// Without a user, whether a guest may.
+    private func mayByV2(_ user: V2User?, _ need: Need) -> Bool {
+        let isLocked = self.member.core.accounts.isEnabled
+        guard self.accounts.isEnabled, user != nil || !isLocked else { return false }
+        switch need {
+        case .key(let key, let writes, let isRecursive):
+            return self.accounts.allow(user, key, writing: writes, isRecursive: isRecursive)
+        case .look: return true
+        case .accounts: return user?.isRoot == true
+        case .changeMembers: return user?.isRoot == true && !isLocked
+        }
+    }
+
+    /// The hashes of those users of both kinds who have a name, and may.
+    private func hashes(of name: String, _ need: Need) -> [[UInt8]] {
+        var hashes: [[UInt8]] = []
+        if let user = self.accounts.user(name), self.mayByV2(user, need) {
+            hashes.append(Array(user.password.utf8))
+        }
+        if let user = self.member.core.accounts.user(name), user.options?.noPassword != true,
+            self.mayByV3(.certificate(commonName: name), need)
+        {
+            hashes.append(user.password)
+        }
+        return hashes
+    }
+
+    private func logIn(
+        _ name: String,
+        _ password: String,
+        _ need: Need,
+        _ decide: @escaping (Bool) -> Void
+    ) {
+        let hashes = self.hashes(of: name, need)
+        guard !hashes.isEmpty, let phrase = Bcrypt.phrase(password) else { return decide(false) }
+        self.member.passwordWork.run(
+            while: { self.isOpen },
+            { hashes.filter { Bcrypt.matches(phrase, $0) } }
+        ) { right in
+            guard let right else { return self.send(V2Answer(V2Error(.tooManyRequests))) }
+            // Password and rights may have changed meanwhile.
+            decide(self.hashes(of: name, need).contains(where: right.contains))
+        }
+    }
+
+    /// Name and password of RFC 7617.
+    private static func basic(_ header: String) -> (String, String)? {
+        guard header.lowercased().hasPrefix("basic "),
+            let pair = Base64.decode(Array(header.utf8.dropFirst(6)), .strict),
+            let colon = pair.firstIndex(of: UInt8(ascii: ":"))
+        else { return nil }
+        return (
+            String(decoding: pair[..<colon], as: UTF8.self),
+            String(decoding: pair[(colon + 1)...], as: UTF8.self)
+        )
+    }
+}

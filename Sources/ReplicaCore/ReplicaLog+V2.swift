@@ -1,0 +1,69 @@
+import EtcdAPI
+package import MVCC
+import Raft
+package import Storage
+import V2
+
+/// The v2 keys of a member that does not run, on their way to etcd.
+extension ReplicaLog {
+    /// Puts a snapshot at the consistent index where the log has v2 writes, so that etcd starts from their
+    /// outcome: 3.6 panics at them, and the others would not follow all of `ternd`'s.
+    ///
+    /// - Parameters:
+    ///   - version: Of the etcd that is to run there.
+    ///   - dropsKeys: Whether keys, users and roles of the v2 API are to be left out.
+    ///   - rows: The database, at or above the log's snapshot.
+    ///   - steps: Receives what must be performed.
+    /// - Throws: `ClusterError` when that etcd would not start, or would come to other keys.
+    package mutating func settleV2<Store: Backend>(
+        for version: ClusterVersion,
+        dropsKeys: Bool,
+        rows: borrowing Store,
+        into steps: inout [DiskStep]
+    ) throws(ClusterError) {
+        let (index, members) = (MemberRows.consistentIndex(rows), try ClusterModel(rows: rows))
+        let (store, logged) = try V2Keys.read(self.snapshot)
+        var (keys, cluster) = (V2Keys(store: store), logged)
+        cluster.learnersMax = max(1, members.learners.count)
+        let isStrict = dropsKeys || version >= ClusterVersion(major: 3, minor: 6)
+        var (last, isNeeded) = (self.snapshot.metadata, dropsKeys && !store.isUntouched)
+        for entry in self.entries {
+            if entry.index <= index {
+                (last.index, last.term) = (entry.index, entry.term)
+                guard let request = keys.follow(entry, in: &cluster) else { continue }
+                _ = try? keys.apply(request, in: cluster)
+                isNeeded = true
+            } else if case .v2(let request)? = entry.loggedRequest,
+                !V2Paths.concernsCluster(request)
+            {
+                let updates = request.time != 0 && request.prevExist == true && request.val.isEmpty
+                guard isStrict || version.minor == 5 && updates else { continue }
+                throw ClusterError(Self.unsettled(entry.index))
+            }
+        }
+        if isStrict, !dropsKeys, keys.store.hasContent {
+            throw ClusterError(
+                "it has keys, users or roles of the v2 API, with which etcd 3.6 does not start: delete"
+                    + " them, or go to 3.5 after `ternctl downgrade enable 3.5`"
+            )
+        }
+        guard isNeeded else { return }
+        let state = self.state(applied: index, term: last.term)
+        guard last.index == index, state.commit >= index else {
+            throw ClusterError(Self.unsettled(index))
+        }
+        keys.conform(to: members)
+        last.confState = ConfState(
+            voters: members.voters.map(\.id),
+            learners: members.learners.map(\.id)
+        )
+        let data = dropsKeys ? members.v2Dump() : keys.store.dump()
+        self.writer.set(state)
+        self.writer.save(Snapshot(data: data, metadata: last), into: &steps)
+    }
+
+    private static func unsettled(_ index: UInt64) -> String {
+        "its log has v2 writes, and differs from the database at entry \(index): start ternd there once more,"
+            + " and stop it by SIGTERM when v2 is no longer written"
+    }
+}
