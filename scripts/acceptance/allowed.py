@@ -159,6 +159,11 @@ ALLOWED = [
         only_beside="CommonName of client", only_for=r"^status 200$",
     ),
     Allowance(
+        "ternd", "a directory gets another TTL, as in 3.4; 3.5 fails",
+        r"^v2-ttl: PUT d dir=true&prevExist=true", r"^(status|X-|Content-Type|'?\{).*", "",
+        only_beside="nodePath .* Not a file", only_for=r"^status 200$",
+    ),
+    Allowance(
         "ternd", "WebSocket is not provided",
         r"GET /v3/watch .*websocket", rf"{ANSWER}|^Access-Control.*", "",
         only_beside=r"^status 101$", only_for="WebSocket is not provided by ternd",
