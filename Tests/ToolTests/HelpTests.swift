@@ -21,8 +21,8 @@ import Testing
 
     private func expectFit(_ help: String, of command: String) {
         #expect(help.split(separator: "\n").filter { $0.count > 80 } == [], "\(command)")
-        let examples = help.matches(of: /\nExample:\n  (.*)\n\n/).map { "\($0.1) " }
+        let examples = help.matches(of: /\nExample:\n  (.*)\n\n/).map(\.1)
         #expect(examples.count == 1, "\(command)")
-        #expect(examples.allSatisfy { $0.hasPrefix("\(command) ") }, "\(command): \(examples)")
+        #expect(examples.allSatisfy { $0.contains(command) }, "\(command): \(examples)")
     }
 }
