@@ -6,6 +6,8 @@ from files import output
 
 HEADING = re.compile(r"([A-Za-z][\w ]{0,40}):(?: (.*))?")
 COMMANDS = ("commands", "subcommands")
+# Commands that a program lists only after these words.
+ASIDE = {"ternctl": [["--api-version", "2"]]}
 VERBATIM = ("usage", "example")
 
 
@@ -14,6 +16,7 @@ def page(program, summary, others, release):
     lines = [f'.TH {program.name.upper()} 1 {date} "Tern {release.version}" "Tern"', ".nr HY 0", ".nh", ".ad l"]
     lines += [".SH NAME", f"{program.name} \\- {summary}"]
     first, *commands = helps(program, [])
+    commands += [command for words in ASIDE.get(program.name, []) for command in helps(program, words)]
     for title, body in first[1]:
         if any(body):
             lines += [f".SH {title.upper() or 'DESCRIPTION'}", *section(title, body)]
