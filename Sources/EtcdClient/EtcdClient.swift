@@ -98,7 +98,9 @@ public final class EtcdClient: Sendable {
         _ body: (ConnectionSlot, NIODeadline) async throws(EtcdClientError) -> Value
     ) async throws(EtcdClientError) -> Value {
         var attempt = 1
+        var earlier: EtcdClientError?
         while true {
+            let isBrief = .now() + TimeAmount(policy.backoffMax) > deadline
             let index = self.preferred.load(ordering: .relaxed)
             let attemptEnd =
                 shape.effect == .none
@@ -109,8 +111,13 @@ public final class EtcdClient: Sendable {
                 self.leave(index, after: error)
                 guard self.mayRetry(error), attempt < attemptsMax,
                     await self.pause(policy, after: attempt, before: deadline)
-                else { throw error }
-                attempt += 1
+                else {
+                    // That the last moment was too short says less than why the attempts before it failed.
+                    let isMoot =
+                        isBrief && error.code == .deadlineExceeded && error.outcome == .definite
+                    throw isMoot ? earlier ?? error : error
+                }
+                (attempt, earlier) = (attempt + 1, error)
             }
         }
     }

@@ -49,7 +49,7 @@ import Testing
             $ ternctl get a --cert c.crt
             Error: --cert and --key go together
             [128]
-            $ ternctl put a b --command-timeout 100ms
+            $ ternctl put a b --command-timeout 2s
             Error: context deadline exceeded: connecting to 127.0.0.1:1: connection refused
             [1]
             $ ETCDCTL_API=3 ternctl set a b
@@ -60,6 +60,9 @@ import Testing
             [1]
             $ ternctl get a --quorum
             Error: unknown flag: --quorum; API v2 knows it: set ETCDCTL_API=2
+            [1]
+            $ ternctl -w json set k v
+            Error: unknown shorthand flag: 'w' in -w; a key or value with a dash goes behind --
             [1]
             $ ETCDCTL_API=4 ternctl get a
             Error: unsupported API version: ETCDCTL_API=4 is neither 2 nor 3

@@ -30,6 +30,11 @@ import Testing
                 $ ETCDCTL_WRITE_OUT=json ternctl get --prefix k --min-mod-rev 3 --print-value-only -w simple
                 two
                 lines
+                $ printf '%x\n' $(ternctl get k -w fields | sed -n 's/"ClusterID" : //p') | grep -c -f - <(ternctl get k -w fields --hex)
+                1
+                $ ETCDCTL_PEERS=127.0.0.1:1 ETCDCTL_USERNAME=old ternctl get k --keys-only
+                k
+
                 $ ternctl del --range k l
                 2
                 $ ternctl endpoint status -w table | sed -n 2p | tr -s ' '
@@ -95,6 +100,11 @@ import Testing
                 4
                 Error: exit status 7
                 found 0 leases
+                $ ternctl lock job --ttl 2 -- sh -c 'echo $ETCD_LOCK_KEY > key; exec sleep 600' 2> said & holder=$!
+                $ until_ '[ -s key ]'; ternctl lease revoke $(cut -d/ -f2 key) > /dev/null; wait $holder
+                [1]
+                $ cut -d: -f1,2 said
+                Error: session expired
                 """#
             )
         }
@@ -146,6 +156,9 @@ import Testing
             [1]
             $ eval "$(tern env)"; etcdctl user list
             root
+            $ ternctl get k --debug --endpoints 127.0.0.1:1 --command-timeout 1ms 2>&1 | grep -E '_(USER|KEY)='
+            ETCDCTL_KEY=
+            ETCDCTL_USER=
             $ ETCDCTL_CACERT= etcdctl get k --command-timeout 2s 2>&1 | grep -c 'is from the wrong CA'
             1
             """#

@@ -34,11 +34,8 @@ ALLOWED = [
     Allowance("3.6", "a learner is said to be one", r"member add", r" as learner", ""),
     Allowance("3.6", "defrag says how long it took", r"etcdctl defrag", r"\]?(\. took [0-9.]+[µm]?s)?$", ""),
     Allowance("3.6", "the bar of progress is on the error output", r"check datascale", r"^\s*0 / \d+ .*", ""),
-    Allowance("3.5.30", "'' in a transaction is the empty key; 3.5.16 keeps a quote of it", r"txn: etcdctl txn -w",
-              r"^(?!exit|etcdctl).*", "", only_for=r"k1|azE="),
     Allowance("ternctl", "it works, or says why not, where etcdctl panics: a condition on a lease, no alarm in fields",
-              r"etcdctl (txn|alarm disarm -w fields)$",
-              r"^(?!etcdctl).*", "", only_beside="^exit 2$"),
+              r"etcdctl (txn|alarm disarm -w fields)$", r"^(?!etcdctl).*", "", only_beside="^exit 2$", only_for="^exit [03]$"),
     Allowance("ternctl", "a wrong flag gets one sentence, and no page of usage on the output", r"",
               r"^(?!exit|stderr|etcdctl).*", "", only_beside=r"^(USAGE:|Incorrect Usage)"),
 ]

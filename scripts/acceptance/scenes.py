@@ -140,7 +140,7 @@ def txn(s):
         s.ctl("txn", stdin=f"{condition}\n\nget a\n\nget missing\n\n")
     s.ctl("txn", stdin="\nput x 1\nput x 2\n\n\n")
     s.ctl("txn", stdin="\nput x 1\ndel --prefix x\n\n\n")
-    s.ctl("txn", stdin="\nput x 1\nget x\nput y 2\nget --prefix ''\ndel --from-key x\nget x\n\n\n",
+    s.ctl("txn", stdin="\nput x 1\nget x\nput y 2\nget --prefix \"\"\ndel --from-key x\nget x\n\n\n",
           formats=("simple", "json", "fields", "protobuf"))
     s.ctl("txn", stdin="\nget a --rev=1\n\n\n")
     s.ctl("txn", stdin="\nput x 1\nget a --rev=99999\n\n\n")

@@ -42,7 +42,7 @@ package struct ClientSettings {
             return self.shown
         }
         let password = try Files.readText(file).prefix { !$0.isNewline }
-        return self.shown + [(Self.user, "root:\(password)"), ("ETCDCTL_PASSWORD", nil)]
+        return self.shown + [(Self.user, "root:\(password)")]
     }
 
     /// The same as lines for a POSIX shell, with root as the user.
@@ -73,8 +73,7 @@ package struct ClientSettings {
 
     private var shown: [(name: String, value: String?)] {
         Self.names.map { name in
-            let variable = "ETCDCTL_" + name.uppercased().replacing("-", with: "_")
-            return (variable, self.flags.first { $0.name == name }?.value)
+            (LabState.variable(for: name), self.flags.first { $0.name == name }?.value)
         } + [(LabState.clusterVariable, self.cluster)]
     }
 }

@@ -5,6 +5,11 @@ package enum LabState {
     /// Names the cluster in the environment of what `tern exec` runs.
     package static let clusterVariable = "TERN_CLUSTER"
 
+    /// The variable that stands for a flag of etcdctl.
+    package static func variable(for flag: String) -> String {
+        "ETCDCTL_" + flag.uppercased().replacing("-", with: "_")
+    }
+
     /// The directory with one for each cluster.
     package static func root(environment: [String: String] = Environment.all()) -> String {
         let told = environment["XDG_STATE_HOME"].flatMap { $0.hasPrefix("/") ? $0 : nil }

@@ -1,9 +1,6 @@
 import Basics
-import Platform
 
 /// Reads a command line as etcdctl does: options anywhere, `--name=value`, `--flag=false`, `-wjson`.
-///
-/// The root's options may also come from `ETCDCTL_NAME`; where both are there, the option counts.
 struct CommandLineReader {
     private let program: Program
     private let root: Command
@@ -16,14 +13,17 @@ struct CommandLineReader {
         var invocation = Invocation(program: self.program, path: [self.root])
         try self.take(words, into: &invocation)
         if self.program != .etcdutl, !invocation.isOn(.help) {
-            try self.addVariables(to: &invocation)
+            try invocation.addVariables()
         }
         return invocation
     }
 
     /// The commands that a line names by their whole names, as far as it can be read.
     func path(in words: [[UInt8]]) -> [Command] {
-        var invocation = Invocation(program: self.program, path: [self.root])
+        // An option of the other API must not hide the command behind it.
+        var root = self.root
+        root.options += Command.v3.options + Command.v2.options
+        var invocation = Invocation(program: self.program, path: [root])
         try? self.take(words, into: &invocation)
         return invocation.path.dropFirst().prefix { words.contains(Array($0.name.utf8)) }.map(
             \.self
@@ -99,7 +99,7 @@ struct CommandLineReader {
                 }
                 (value, body) = (next, [])
             }
-            try Self.set(option, to: value, by: "\"\(option.spellings[0])\" flag", in: &invocation)
+            try invocation.set(option, to: value, by: "\"\(option.spellings[0])\" flag")
         } while !body.isEmpty
     }
 
@@ -113,42 +113,4 @@ struct CommandLineReader {
         )
     }
 
-    private func addVariables(to invocation: inout Invocation) throws(Failure) {
-        // Options that ask for an output, as `--version`, have no variable.
-        for option in self.root.options where option.name != "version" {
-            // A user who is named by a flag has nothing to do with the password of another.
-            if option.name == Option.password.name, invocation.text(.user).contains(":") {
-                continue
-            }
-            for name in option.names where name.count > 1 && !invocation.isGiven(option) {
-                let variable = Self.variable(name)
-                guard let value = Environment.get(variable) else { continue }
-                do {
-                    try Self.set(option, to: Array(value.utf8), by: variable, in: &invocation)
-                } catch {
-                    // etcdctl passes over it in silence, and scripts have come to run so.
-                    guard self.program == .etcdctl else { throw error }
-                    Console.note("Warning: \(error)")
-                }
-            }
-        }
-    }
-
-    static func variable(_ name: String) -> String {
-        "ETCDCTL_" + name.uppercased().replacing("-", with: "_")
-    }
-
-    private static func set(
-        _ option: Option,
-        to value: [UInt8],
-        by source: String,
-        in invocation: inout Invocation
-    ) throws(Failure) {
-        if let wanted = option.refusal(of: value.text) {
-            throw Failure(
-                "invalid argument \(GoValue.quoted(value)) for \(source): it has to be \(wanted)"
-            )
-        }
-        invocation.values[option.name, default: []].append(value)
-    }
 }

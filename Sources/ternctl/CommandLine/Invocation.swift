@@ -20,6 +20,16 @@ struct Invocation: Sendable {
 
     func isGiven(_ option: Option) -> Bool { self.values[option.name] != nil }
 
+    /// `source` is what the user knows the value by.
+    mutating func set(_ option: Option, to value: [UInt8], by source: String) throws(Failure) {
+        if let wanted = option.refusal(of: value.text) {
+            throw Failure(
+                "invalid argument \(GoValue.quoted(value)) for \(source): it has to be \(wanted)"
+            )
+        }
+        self.values[option.name, default: []].append(value)
+    }
+
     func bytes(_ option: Option) -> [UInt8] {
         self.values[option.name]?.last ?? Array(option.standard.utf8)
     }

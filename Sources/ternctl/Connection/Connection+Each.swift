@@ -14,9 +14,11 @@ extension Connection {
     /// The endpoints, or with `--cluster` those of all members.
     func targets(of invocation: Invocation) async throws -> [String] {
         guard invocation.isOn(Self.cluster) else { return self.endpoints }
-        let client = try await self.client()
+        // From what one member knows: whoever asks this may have no quorum.
+        var any = self
+        any.avoidsLeaderless = false
+        let client = try await any.client()
         do {
-            // From what one member knows: whoever asks this may have no quorum.
             return try await client.memberList().members.flatMap(\.clientURLs)
         } catch {
             throw Failure(

@@ -21,6 +21,8 @@ struct Connection: Sendable {
     /// As they were written.
     var endpoints: [String]
     var options: EtcdClientOptions
+    /// Whether of several members one without a leader is left at once, instead of waited for.
+    var avoidsLeaderless: Bool
 
     /// One thread carries all connections.
     static let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
@@ -50,6 +52,7 @@ struct Connection: Sendable {
         options.tls = try Self.tls(of: invocation, as: identity)
         options.credentials = try Self.credentials(of: invocation, as: identity)
         self.options = options
+        self.avoidsLeaderless = invocation.text(.consistency) != "s"
         if invocation.isOn(.debug) { Self.describe(invocation) }
     }
 
@@ -57,11 +60,12 @@ struct Connection: Sendable {
     func client(of endpoint: String? = nil) async throws -> EtcdClient {
         let endpoints = try (endpoint.map { [$0] } ?? self.endpoints).map(self.endpoint)
         var options = self.options
+        if endpoints.count > 1, self.avoidsLeaderless { options.requireLeader = true }
         options.mode = .application(
             RetryPolicy(
                 attemptsMax: .max,
-                // A member that hangs must leave time for the others; the only one may take all there is.
-                attemptTimeout: options.timeout / endpoints.count,
+                // A long read may take all the time there is; a member that hangs fails the connection.
+                attemptTimeout: options.timeout,
                 resumeTimeout: .year,
                 backoffFirst: .milliseconds(10),
                 backoffMax: .milliseconds(250),
@@ -156,7 +160,7 @@ struct Connection: Sendable {
             let isSecret = [Option.user.name, Option.password.name].contains(option.name)
             let value = invocation.list(option).joined(separator: ",")
             let shown = isSecret && !value.isEmpty ? "(given)" : value
-            Console.note("\(CommandLineReader.variable(option.name))=\(shown)")
+            Console.note("\(LabState.variable(for: option.name))=\(shown)")
         }
     }
 }

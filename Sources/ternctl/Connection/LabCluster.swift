@@ -11,12 +11,21 @@ enum LabCluster {
             invocation.path.contains(where: \.isOffline) || invocation.values["data-dir"] != nil
         guard invocation.program == .ternctl, !isOffline,
             !invocation.isGiven(.endpoints), !invocation.isGiven(.discovery),
-            ((try? Files.list(LabState.root())) ?? []).contains(where: self.isUp)
+            case let names = ((try? Files.list(LabState.root())) ?? []).filter(self.isUp),
+            !names.isEmpty
         else { return }
         let own = try Executables.current()
         guard
             let lab = Executables.find(Files.parent(of: own) + "/tern") ?? Executables.find("tern")
-        else { return }
+        else {
+            throw Failure(
+                "the lab has \(names.joined(separator: ", ")) up, and tern is not on PATH to tell how it is"
+                    + " reached; put it there, or name --endpoints"
+            )
+        }
+        if names.count == 1, Terminal.isErrorOutput {
+            Console.note("ternctl: at the lab's cluster \(names[0])")
+        }
         let words = [lab, "exec", "--", own].map { Array($0.utf8) }
         throw OwnArguments.become(words + OwnArguments.all.dropFirst())
     }

@@ -3,9 +3,12 @@ import Platform
 /// A user's command, run for a change or under a lock; its output is this program's.
 enum Subprocess {
     /// Runs it to its end, with some more variables; it does not outlive this program.
+    ///
+    /// With `isEnded` it is sent SIGTERM when the task is cancelled, and still waited for.
     static func run(
         _ words: [String],
-        adding variables: [String: String]
+        adding variables: [String: String],
+        isEnded: Bool = false
     ) async throws -> ProcessExit {
         var plan = ProcessPlan(words[0], Array(words.dropFirst()))
         // No variable holds a zero byte.
@@ -14,6 +17,11 @@ enum Subprocess {
         (plan.standardOutput, plan.standardError) = (.inherit, .inherit)
         // So that a terminal's Ctrl-C reaches it too.
         plan.leadsSession = false
-        return try await ChildProcess.start(plan).wait()
+        let child = try await ChildProcess.start(plan)
+        return await withTaskCancellationHandler {
+            await child.wait()
+        } onCancel: {
+            if isEnded { child.signal(Signals.terminate) }
+        }
     }
 }

@@ -175,7 +175,8 @@ extension Invocation {
         switch option.kind {
         case .boolean: (name, self.isOn(option) ? Array("true".utf8) : nil)
         case .integer:
-            (name, self.integer(option) > 0 ? Array("\(self.integer(option))".utf8) : nil)
+            // The store refuses a negative one; left out, a condition would be none.
+            (name, self.integer(option) != 0 ? Array("\(self.integer(option))".utf8) : nil)
         default: (name, self.bytes(option).isEmpty ? nil : self.bytes(option))
         }
     }

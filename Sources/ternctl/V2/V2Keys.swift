@@ -129,6 +129,10 @@ enum V2Keys {
         _ connection: Connection
     ) async -> [UInt8]? {
         guard !invocation.isGiven(API.option), Environment.get("ETCDCTL_API") == nil,
+            // In v2, `a/../b` would be `b`.
+            V2Client.canonical(key).joined(separator: "/".utf8).elementsEqual(
+                key.trimmingPrefix("/".utf8)
+            ),
             let reply = try? await V2Client(invocation, connection).key(
                 "GET",
                 key,

@@ -29,7 +29,7 @@ private enum SnapshotSaving {
         let path = try invocation.one("snapshot save expects one argument <filename>")
         var connection = try Connection(invocation)
         // All members of a lab's cluster are named without the user's doing.
-        if Environment.get(LabState.clusterVariable) != nil {
+        if connection.endpoints == Invocation.labEndpoints {
             connection.endpoints.removeLast(connection.endpoints.count - 1)
         }
         guard connection.endpoints.count == 1 else {

@@ -22,7 +22,8 @@ extension Command {
         summary: "Wait for a lock, and hold it",
         details: """
             It is held until COMMAND ends, whose status is passed on, or until this is interrupted. \
-            COMMAND finds ETCD_LOCK_KEY and ETCD_LOCK_REV. A lock can be lost while its holder stands \
+            COMMAND finds ETCD_LOCK_KEY and ETCD_LOCK_REV, and is sent SIGTERM when the lock is lost. \
+            A lock can be lost while its holder stands \
             still: what it guards should refuse a lower revision than it has seen.
             """,
         example: "lock nightly -- ./backup.sh",
@@ -38,7 +39,11 @@ extension Command {
                 "ETCD_LOCK_KEY": held.kvs[0].key.text,
                 "ETCD_LOCK_REV": "\(held.header?.revision ?? 0)",
             ]
-            let exit = try await Subprocess.run(command, adding: variables)
+            let exit = try await Subprocess.run(
+                command,
+                adding: variables,
+                isEnded: invocation.program == .ternctl
+            )
             guard exit != .exited(0) else { return }
             var failure = Failure("\(exit)")
             failure.status = if case .exited(let status) = exit { status } else { 255 }
