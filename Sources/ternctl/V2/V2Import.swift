@@ -2,7 +2,7 @@ import Basics
 import Glibc
 import Platform
 
-/// `import`, which etcdctl had up to 3.2: the keys of a store's JSON dump, written one by one.
+/// `import`, which older versions of etcdctl had: the keys of a store's JSON dump, written one by one.
 enum V2Import {
     private static let file = Option("snap", .text("FILE"), "The dump, as etcd 0.4 wrote it.")
     private static let hidden = Option(
