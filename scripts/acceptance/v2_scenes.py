@@ -9,7 +9,7 @@ import time
 
 from cluster import eventually
 from comparison import scene
-from v2client import Request
+from v2client import Request, connect
 
 V2 = ["--enable-v2"]
 HEADERS = ("Content-Type", "X-Etcd-Cluster-Id", "X-Etcd-Index", "Allow", "Location")
@@ -319,8 +319,11 @@ def watch(s):
     watches.end()
     Watches(s, *(f"{place}?wait=true&waitIndex={index}{more}" for place in places for more in ("", "&recursive=true")
                  for index in (1, first + 2, first + 8))).end()
+    connection = connect(s.cluster.members[0])
     for number in range(1_000):
-        Request(s.cluster.members[0], "PUT", "/v2/keys/many", {"value": number}).text()
+        connection.request("PUT", f"/v2/keys/many?value={number}")
+        connection.getresponse().read()
+    connection.close()
     for index in (1, first + 10, first + 11, first + 500):
         ask(s, f"GET many?wait=true&waitIndex={index}")
 

@@ -5,6 +5,13 @@ import json
 import urllib.parse
 
 
+def connect(member, seconds=15):
+    if not member.tls:
+        return http.client.HTTPConnection(member.endpoint, timeout=seconds)
+    # With v2's users on, etcd hangs up on a certificate without a common name.
+    return http.client.HTTPSConnection(member.endpoint, timeout=seconds, context=member.tls.client_context("client"))
+
+
 class Request:
     """One request, sent at once; the head of its response is waited for."""
 
@@ -18,9 +25,7 @@ class Request:
             headers.setdefault("Content-Type", "application/json")
         if user:
             headers["Authorization"] = "Basic " + base64.b64encode(user.encode()).decode()
-        self.connection = (
-            http.client.HTTPSConnection(member.endpoint, timeout=seconds, context=member.tls.context) if member.tls
-            else http.client.HTTPConnection(member.endpoint, timeout=seconds))
+        self.connection = connect(member, seconds)
         try:
             self.connection.request(method, path, body, headers)
             self.response = self.connection.getresponse()
