@@ -17,14 +17,32 @@ extension DatabaseRows {
         // Both stores remove what has such a name when they start.
         let aside = "\(self.path).tmp.new"
         LMDBDatabase.removeLeftovers(beside: self.path)
-        do {
-            try self.write(to: aside)
-            try Files.rename(aside, to: self.path)
-        } catch {
-            try? Files.remove(aside)
-            throw error
+        try self.retireFile {
+            do {
+                try self.write(to: aside)
+                try Files.rename(aside, to: self.path)
+            } catch {
+                try? Files.remove(aside)
+                throw error
+            }
+            try Files.syncDirectory(Files.parent(of: self.path))
         }
-        try Files.syncDirectory(Files.parent(of: self.path))
+    }
+
+    /// Has `replace` give the file's name to another, durably, and then spoils the one without a name.
+    ///
+    /// An etcd that was started meanwhile has that one open and waits for its lock. It would serve from it,
+    /// and whatever it wrote there would be gone when it ends.
+    func retireFile(by replace: () throws -> Void) throws {
+        guard self.database == nil else { return try replace() }
+        let descriptor = open(self.path, O_WRONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { throw PlatformError("opening", self.path) }
+        defer { Files.close(descriptor) }
+        try replace()
+        var file = stat()
+        guard fstat(descriptor, &file) == 0, file.st_nlink == 0 else { return }
+        // Of an empty file etcd would make a new database.
+        _ = ftruncate(descriptor, 1)
     }
 
     /// Writes the rows into a new file of etcd's without gaps, in constant memory, and syncs it.

@@ -72,7 +72,7 @@ package struct Migration {
         } catch {
             throw DataError("\(error); \(self.directory.path) is still etcd's")
         }
-        try build.install(at: path)
+        try own.retireFile { try build.install(at: path) }
         if let received { try self.disk.perform([.remove(received), .syncDirectory(.snap)]) }
         return index
     }

@@ -147,4 +147,31 @@ import Testing
         try await member.start("ternd", flags)
         #expect(try await member.count() == [32, 33])
     }
+
+    @Test(arguments: [false, true])
+    func `an etcd that waited for the database meanwhile does not get the one that was replaced`(
+        isDefragmented: Bool
+    ) async throws {
+        let member = try MovingMember()
+        try await member.start("etcd")
+        member.end(by: SIGTERM)
+        func replace() throws {
+            if isDefragmented {
+                _ = try Defragmentation.run(dataDirectory: member.data)
+            } else {
+                try Migration(dataDirectory: member.data).toTernd()
+            }
+        }
+        // What has another name is somebody's copy.
+        try await member.run("ln", member.database, "copy")
+        let whole = try Files.read(member.database)
+        try replace()
+        #expect(try Files.read("\(member.stage.path)/copy") == whole)
+
+        try await member.run("mv", "copy", member.database)
+        let waiting = open(member.database, O_RDWR | O_CLOEXEC)
+        defer { close(waiting) }
+        try replace()
+        #expect(lseek(waiting, 0, SEEK_END) == 1)
+    }
 }
