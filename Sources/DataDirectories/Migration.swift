@@ -10,8 +10,8 @@ import Storage
 /// database is written anew beside the old one, which is not touched, and takes its name by one rename
 /// when it is durable. A crash at any point leaves a whole directory of the one store or of the other.
 package struct Migration {
-    private let directory: MemberDirectory
-    private let disk: FileDisk
+    let directory: MemberDirectory
+    let disk: FileDisk
 
     package init(_ directory: MemberDirectory) {
         self.directory = directory
@@ -64,6 +64,7 @@ package struct Migration {
             received = log.receivedDatabase
             var rows = try self.newest(own, log)
             index = MemberRows.consistentIndex(rows)
+            try self.checkLogIsRestored(recovered, applied: index)
             try log.adopt(&rows, learnersMax: learnersMax)
             if let program { try ClusterModel(rows: rows).check(program: program) }
             LMDBDatabase.removeLeftovers(beside: path)
@@ -94,6 +95,7 @@ package struct Migration {
         var rows = try DatabaseRows(self.directory.databasePath, isShared: false)
         defer { self.directory.returnToOwner() }
         let recovered = try self.recover()
+        try ReplicaLog(recovered).check(belongsTo: rows)
         let stored = MemberRows.storageVersion(rows)
         let versions = [
             try ReplicaLog(recovered).newestVersion(), try ClusterModel(rows: rows).version,
@@ -136,6 +138,7 @@ package struct Migration {
     }
 
     private func recover() throws -> RecoveredLog {
+        try self.checkLogIsIdle()
         let found: RecoveredLog?
         do { found = try Recovery.open(PaddedLog(self.disk)) } catch {
             throw DataError("\(self.directory.path): \(error)")

@@ -48,17 +48,12 @@ extension ReplicaLog {
     /// - Parameters:
     ///   - rows: The database, at or above the log's snapshot.
     ///   - learnersMax: How many learners the cluster takes, as far as is known.
-    /// - Throws: `ClusterError` when the snapshot or an entry cannot be read.
+    /// - Throws: `ClusterError` when the snapshot or an entry cannot be read, or the rows are another
+    ///   cluster's.
     package func adopt<Store: Backend>(_ rows: inout Store, learnersMax: Int) throws(ClusterError) {
         let index = MemberRows.consistentIndex(rows)
-        var cluster = ClusterModel()
-        if !self.snapshot.data.isEmpty { cluster = try ClusterModel(v2Dump: self.snapshot.data) }
-        cluster.learnersMax = max(learnersMax, try ClusterModel(rows: rows).learners.count)
+        let cluster = try self.cluster(asOf: rows, learnersMax: learnersMax)
         let applied = self.entries.prefix { $0.index <= index }
-        for entry in applied {
-            try cluster.replay(entry)
-            cluster.replayRequest(entry)
-        }
         let last: (index: UInt64, term: UInt64) =
             applied.last.map { (index: $0.index, term: $0.term) }
             ?? (self.snapshotIndex, self.snapshot.metadata.term)
@@ -73,12 +68,48 @@ extension ReplicaLog {
         MemberRows.write(index: index, term: last.term, to: &rows)
     }
 
+    /// Refuses the rows of another cluster.
+    package func check<Store: Backend>(belongsTo rows: Store) throws(ClusterError) {
+        _ = try self.cluster(asOf: rows, learnersMax: 1)
+    }
+
+    /// What this log tells of the cluster, up to the last entry that the rows have applied.
+    private func cluster<Store: Backend>(
+        asOf rows: Store,
+        learnersMax: Int
+    ) throws(ClusterError) -> ClusterModel {
+        let index = MemberRows.consistentIndex(rows)
+        let listed = try ClusterModel(rows: rows)
+        var cluster = try self.snapshotCluster
+        cluster.learnersMax = max(learnersMax, listed.learners.count)
+        for entry in self.entries.prefix(while: { $0.index <= index }) {
+            try cluster.replay(entry)
+            cluster.replayRequest(entry)
+        }
+        // The rows that a restore of etcd left are the old cluster's until a new member tells its URLs.
+        let isTold = cluster.members.contains { !$0.clientURLs.isEmpty }
+        guard isTold, !listed.members.isEmpty,
+            !listed.members.contains(where: { cluster.knows($0.id) }),
+            !cluster.members.contains(where: { listed.knows($0.id) })
+        else { return cluster }
+        throw ClusterError(
+            "the database lists none of the members that the log tells of: one of them is another"
+                + " cluster's; --wal-dir names where this member has its log"
+        )
+    }
+
+    private var snapshotCluster: ClusterModel {
+        get throws(ClusterError) {
+            self.snapshot.data.isEmpty
+                ? ClusterModel() : try ClusterModel(v2Dump: self.snapshot.data)
+        }
+    }
+
     /// The newest version of the cluster that a program comes by when it starts on this log.
     ///
     /// - Throws: `ClusterError` when the snapshot cannot be read.
     package func newestVersion() throws(ClusterError) -> ClusterVersion? {
-        var cluster = ClusterModel()
-        if !self.snapshot.data.isEmpty { cluster = try ClusterModel(v2Dump: self.snapshot.data) }
+        var cluster = try self.snapshotCluster
         var newest = cluster.version
         for entry in self.entries {
             cluster.replayRequest(entry)
@@ -89,6 +120,9 @@ extension ReplicaLog {
 }
 
 extension ClusterModel {
+    /// Whether that is a member, or was one.
+    fileprivate func knows(_ id: UInt64) -> Bool { self.member(id) != nil || self.isRemoved(id) }
+
     /// Applies an entry as far as it tells a member's name or the cluster's version.
     ///
     /// One that cannot be carried out is left to the member that comes by it.

@@ -1,0 +1,45 @@
+import Backends
+import Glibc
+import Platform
+import ReplicaCore
+import Storage
+
+/// A log with a directory of its own may be the wrong one, and what is made of it cannot be taken back.
+extension Migration {
+    /// Refuses the log of an etcd that runs, which locks its segments and not their directory.
+    func checkLogIsIdle() throws {
+        for file in try self.disk.files(in: .wal) {
+            let path = self.directory.path(of: file)
+            let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+            guard descriptor >= 0 else { continue }
+            defer { Files.close(descriptor) }
+            guard lockf(descriptor, F_TEST, 0) != 0, errno == EACCES || errno == EAGAIN else {
+                continue
+            }
+            throw DataError(
+                "\(path) is in use by another process; stop that one first, or name this member's log by"
+                    + " --wal-dir"
+            )
+        }
+    }
+
+    /// Refuses the log from before a restore, whose entries would be applied to the restored keys.
+    ///
+    /// Ids do not tell: they are the same where the token is.
+    func checkLogIsRestored(_ recovered: RecoveredLog, applied index: UInt64) throws {
+        let (named, usual) = (self.directory.path(of: .wal), "\(self.directory.path)/wal")
+        // Every tool's restore leaves such a snapshot: no leader has that term.
+        guard try self.disk.files(in: .snap).contains(.snapshot(term: 1, index: index)),
+            !recovered.entries.isEmpty || ReplicaLog(recovered).snapshotIndex != index,
+            try Files.list(usual).contains(where: { $0.hasSuffix(".wal") })
+        else { return }
+        var (one, other) = (stat(), stat())
+        guard stat(named, &one) == 0, stat(usual, &other) == 0,
+            (one.st_dev, one.st_ino) != (other.st_dev, other.st_ino)
+        else { return }
+        throw DataError(
+            "the database was restored with a log in \(usual), and --wal-dir names an older one: put"
+                + " \(named) aside, and the restored log in its place"
+        )
+    }
+}
