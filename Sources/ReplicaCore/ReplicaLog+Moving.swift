@@ -81,8 +81,11 @@ extension ReplicaLog {
         let index = MemberRows.consistentIndex(rows)
         let listed = try ClusterModel(rows: rows)
         var cluster = try self.snapshotCluster
-        cluster.learnersMax = max(learnersMax, listed.learners.count)
         for entry in self.entries.prefix(while: { $0.index <= index }) {
+            // Whom the rows know was let in, however many learners there were then.
+            let change = entry.type == .confChange ? try? ConfChange(decoding: entry.data) : nil
+            cluster.learnersMax =
+                change.map { listed.knows($0.nodeID) } == true ? .max : learnersMax
             try cluster.replay(entry)
             cluster.replayRequest(entry)
         }

@@ -1,6 +1,7 @@
 import Backends
 import DataDirectories
 import EtcdAPI
+import EtcdClient
 import Glibc
 import Platform
 import ReplicaCore
@@ -173,5 +174,23 @@ import Testing
         defer { close(waiting) }
         try replace()
         #expect(lseek(waiting, 0, SEEK_END) == 1)
+    }
+
+    @Test func `a second learner stays a member where nobody names the limit`() async throws {
+        let member = try MovingMember()
+        try await member.start("ternd", "--max-learners=2")
+        let urls = try FreePorts.pick(2).map { "http://127.0.0.1:\($0)" }
+        try await member.ask { client in
+            let first = try await client.memberAdd(
+                MemberAddRequest(peerURLs: [urls[0]], isLearner: true)
+            )
+            _ = try await client.memberAdd(MemberAddRequest(peerURLs: [urls[1]], isLearner: true))
+            _ = try await client.memberRemove(MemberRemoveRequest(id: first.member?.id ?? 0))
+        }
+        member.end(by: SIGTERM)
+        try Migration(dataDirectory: member.data).toEtcd(nil)
+        try Migration(dataDirectory: member.data).toTernd()
+        let rows = try LMDBBackend(try LMDBDatabase.open(member.database))
+        #expect(try ClusterModel(rows: rows).learners.map(\.peerURLs) == [[urls[1]]])
     }
 }
