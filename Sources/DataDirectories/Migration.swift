@@ -97,12 +97,12 @@ package struct Migration {
         let recovered = try self.recover()
         try ReplicaLog(recovered).check(belongsTo: rows)
         let stored = MemberRows.storageVersion(rows)
-        let versions = [
-            try ReplicaLog(recovered).newestVersion(), try ClusterModel(rows: rows).version,
-        ]
+        let cluster = try ClusterModel(rows: rows)
+        let versions = [try ReplicaLog(recovered).newestVersion(), cluster.version]
         let needed = versions.compactMap { $0?.release }.reduce(Self.oldest, max)
-        let version = target ?? needed
-        if !isForced { try Self.check(version, needed) }
+        let lowered = cluster.downgrade.isEnabled ? cluster.version?.release : nil
+        let version = target ?? lowered ?? needed
+        if !isForced { try Self.check(version, needed, lowered: lowered) }
         MemberRows.write(storage: version, to: &rows)
         guard rows.database != nil else {
             if MemberRows.storageVersion(rows) != stored { try rows.replaceFile() }
@@ -125,11 +125,21 @@ package struct Migration {
 
     private static let oldest = ClusterVersion(major: 3, minor: 4)
 
-    private static func check(_ version: ClusterVersion, _ needed: ClusterVersion) throws {
+    private static func check(
+        _ version: ClusterVersion,
+        _ needed: ClusterVersion,
+        lowered: ClusterVersion?
+    ) throws {
         guard version <= ClusterVersion(major: 3, minor: 6) else {
             throw DataError("cannot create migration plan: version \"\(version)\" is not supported")
         }
         guard version < needed else { return }
+        if let lowered, lowered <= version {
+            throw DataError(
+                "cannot downgrade storage: the member ended before it saved a snapshot as \(lowered), and"
+                    + " its log tells of \(needed); start it once more, and stop it when it serves"
+            )
+        }
         throw DataError(
             "cannot downgrade storage: the cluster behaves as \(needed), which etcd"
                 + " \(version.major).\(version.minor) refuses; lower that while it runs, by `ternctl"

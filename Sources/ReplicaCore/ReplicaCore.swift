@@ -145,6 +145,8 @@ public final class ReplicaCore<Store: Backend> {
         self.log = LogWriting(log, state, snapshotsKept: options.snapshotsKept)
         self.commits = Commits(index: index, term: term)
         self.snapshots = Snapshots(index: metadata.index)
+        // It may have ended between the lowered version and the snapshot that follows it.
+        self.snapshots.isWanted = self.cluster.downgrade.isEnabled
         self.proposals = Proposals(firstID: options.firstRequestID)
         self.peers = Peers(firstMembers: members)
         self.header = ResponseHeader(

@@ -165,4 +165,32 @@ import Testing
         try await self.ternctl("\(migrate)=3.5 --force")
         #expect(try !isMarked())
     }
+
+    @Test func `a member that missed the snapshot of a downgrade saves it when it starts`()
+        async throws
+    {
+        func snapshots() throws -> [String] {
+            try self.member.files("snap").filter { $0.hasSuffix(".snap") }
+        }
+        try await self.member.start("ternd")
+        let enable =
+            [try BuiltTool.path("ternctl"), "--endpoints=\(self.member.client)"]
+            + ["downgrade", "enable", "3.5"]
+        // It is refused until the cluster has a version.
+        try #require(
+            try await eventually(within: .seconds(120)) {
+                try await self.member.stage.run(enable).status == 0
+            }
+        )
+        try await self.member.stage.hear("1", "saved snapshot")
+        self.member.end()
+        for name in try snapshots() { try Files.remove("\(self.member.data)/member/snap/\(name)") }
+
+        let migrate = "util migrate --data-dir=n1.etcd --to=etcd"
+        #expect(try await self.ternctl(migrate, status: 1).errors.contains("start it once more"))
+        try await self.member.start("ternd")
+        try await self.member.stage.hear("2", "saved snapshot")
+        self.member.end(by: SIGTERM)
+        #expect(try await self.ternctl(migrate).errors.hasSuffix("is for etcd 3.5\n"))
+    }
 }
