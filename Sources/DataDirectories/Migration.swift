@@ -59,6 +59,11 @@ package struct Migration {
         let index: UInt64
         let received: StoredFile?
         do {
+            if let stored = MemberRows.storageVersion(own), stored.release > Self.newest {
+                throw DataError(
+                    "the database is of etcd \(stored), which has to be downgraded first"
+                )
+            }
             let recovered = try self.recover()
             let log = ReplicaLog(recovered)
             received = log.receivedDatabase
@@ -124,13 +129,14 @@ package struct Migration {
     }
 
     private static let oldest = ClusterVersion(major: 3, minor: 4)
+    private static let newest = ClusterVersion(major: 3, minor: 6)
 
     private static func check(
         _ version: ClusterVersion,
         _ needed: ClusterVersion,
         lowered: ClusterVersion?
     ) throws {
-        guard version <= ClusterVersion(major: 3, minor: 6) else {
+        guard version <= Self.newest else {
             throw DataError("cannot create migration plan: version \"\(version)\" is not supported")
         }
         guard version < needed else { return }

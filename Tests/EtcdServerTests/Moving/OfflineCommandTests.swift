@@ -164,6 +164,10 @@ import Testing
         #expect(try isMarked())
         try await self.ternctl("\(migrate)=3.5 --force")
         #expect(try !isMarked())
+        try await self.ternctl("\(migrate)=3.7 --force")
+        let later = try await self.ternctl("util migrate --data-dir=n1.etcd --to=ternd", status: 1)
+        #expect(later.errors.contains("is of etcd 3.7.0"))
+        #expect(try Keeper(ofDatabase: self.member.database) == .etcd)
     }
 
     @Test func `a member that missed the snapshot of a downgrade saves it when it starts`()
