@@ -37,7 +37,13 @@ package struct Backup {
     ///
     /// - Throws: When it is damaged, or has a hash that is not its own.
     package func status() throws -> Status {
-        if self.hasHash { try self.checkHash() }
+        if self.hasHash {
+            try self.checkHash()
+        } else if Files.size(self.rows.path)?.isMultiple(of: 512) == false {
+            throw DataError(
+                "\(self.rows.path) ends in neither a page nor a hash: it was cut short, or added to"
+            )
+        }
         var status = Status(bytes: self.rows.bytes)
         for name in self.rows.names {
             status.hash = CRC32C.update(status.hash, name)

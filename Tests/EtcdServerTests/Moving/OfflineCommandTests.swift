@@ -104,6 +104,10 @@ import Testing
             #expect(try Files.list(folder) == before, "\(line)")
         }
         try await self.ternctl("snapshot status altered", status: 1)
+        try Files.writeAtomically(whole.dropLast(10), to: "\(folder)/cut")
+        #expect(
+            try await self.ternctl("snapshot status cut", status: 1).errors.contains("cut short")
+        )
         try await self.ternctl("\(self.restore) backup --mark-compacted", status: 128)
         #expect(try Files.read(self.member.database) == database)
     }
