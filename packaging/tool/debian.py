@@ -2,7 +2,7 @@
 import email.utils
 import hashlib
 
-from files import PACKAGING, File, Link, copy, entries, filled, gzipped, output, write
+from files import PACKAGING, Directory, File, Link, copy, entries, filled, gzipped, output, write
 
 # Debian's places, where they are not those below /usr.
 MOVES = {"lib/systemd/": "lib/systemd/", "share/zsh/site-functions/": "usr/share/zsh/vendor-completions/"}
@@ -12,6 +12,8 @@ def packages(tree, programs, release, scratch, out):
     files = {placed(path): entry for path, entry in tree.items()}
     files["etc/default/ternd"] = files.pop("usr/share/tern/default/ternd")
     files["etc/needrestart/conf.d/tern.conf"] = copy(PACKAGING / "debian/needrestart.conf")
+    # systemd makes it at a member's first start, but etcd's data or a restored backup is put there before that.
+    files["var/lib/tern"] = Directory()
     names = {"usr/share/doc/tern-etcdctl/copyright": tree["share/doc/tern/copyright"]}
     for name in ("etcdctl", "etcdutl"):
         names[f"usr/bin/{name}"] = Link("ternctl")

@@ -214,7 +214,8 @@ def trial(programs, scratch, pool):
     run("cp", *files.values(), debian.path / "srv")
     successor(package, scratch, debian.path / "srv/next.deb")
     debian.online(f"cd /srv; test -z \"$(find / -xdev -name 'libswift*')\"; {APT} install ./{package.name}")
-    hold("apt installs the package in a minimal Debian without Swift")
+    hold("apt installs the package in a minimal Debian without Swift, with a place to move data to",
+         (debian.path / "var/lib/tern").is_dir())
     try_archive(debian, one(files, "*.tar.gz"))
     try_names(debian, one(files, "tern-etcdctl_*.deb"))
     # The demo has limits of time, and is to have the machine for itself.
