@@ -3,13 +3,15 @@ import email.utils
 import hashlib
 
 from files import PACKAGING, Directory, File, Link, copy, entries, filled, gzipped, output, write
+from tree import services
 
 # Debian's places, where they are not those below /usr.
 MOVES = {"lib/systemd/": "lib/systemd/", "share/zsh/site-functions/": "usr/share/zsh/vendor-completions/"}
 
 
 def packages(tree, programs, release, scratch, out):
-    files = {placed(path): entry for path, entry in tree.items()}
+    # With its path, or a ternd left in /usr/local/bin would run instead, and no upgrade would reach it.
+    files = {placed(path): entry for path, entry in (tree | services("/usr/bin/ternd")).items()}
     files["etc/default/ternd"] = files.pop("usr/share/tern/default/ternd")
     files["etc/needrestart/conf.d/tern.conf"] = copy(PACKAGING / "debian/needrestart.conf")
     # systemd makes it at a member's first start, but etcd's data or a restored backup is put there before that.

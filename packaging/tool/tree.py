@@ -1,4 +1,5 @@
 """What is installed, by its path below a prefix such as /usr."""
+import functools
 import pathlib
 import re
 import shutil
@@ -34,22 +35,22 @@ def tree(programs, release):
     files |= below("share/tern/monitoring", ROOT / "units/monitoring")
     files |= below("share/doc/tern/docs", ROOT / "docs")
     files |= {f"share/doc/tern/{name}": copy(ROOT / name) for name in ("README.md", "CHANGELOG.md")}
-    return files | services() | licences()
+    return files | services("ternd") | licences()
 
 
 def below(prefix, directory):
     return {f"{prefix}/{path.relative_to(directory)}": copy(path) for path in directory.rglob("*") if path.is_file()}
 
 
-def services():
-    unit = "systemd/ternd.service.template"
+def services(program):
+    """systemd looks for a `program` without a path below /usr/local, and then below /usr."""
+    unit = functools.partial(filled, "systemd/ternd.service.template", program=program)
     files = {
-        "lib/systemd/system/ternd.service": filled(
-            unit, description="etcd-compatible store", name="default", optional="-", settings="/etc/default/ternd"),
+        "lib/systemd/system/ternd.service": unit(
+            description="etcd-compatible store", name="default", optional="-", settings="/etc/default/ternd"),
         # Without settings of its own a member would take the ports of the others.
-        "lib/systemd/system/ternd@.service": filled(
-            unit, description="etcd-compatible store, member %i", name="%i", optional="",
-            settings="/etc/default/ternd-%i"),
+        "lib/systemd/system/ternd@.service": unit(
+            description="etcd-compatible store, member %i", name="%i", optional="", settings="/etc/default/ternd-%i"),
         "lib/sysusers.d/tern.conf": copy(PACKAGING / "systemd/sysusers.conf"),
         "share/tern/default/ternd": copy(PACKAGING / "default/ternd"),
     }
