@@ -120,7 +120,7 @@ def try_archive(debian, archive):
 
 
 def try_lab(debian):
-    said = debian.as_nobody("tern ls; tern run demo; tern up five; tern down -v; tern doctor")
+    said = debian.as_nobody("exec 2>&1; tern ls; tern run demo; tern up five; tern down -v; tern doctor")
     hold("tern run demo holds, on ternd, and tern up five serves",
          "\nHolds: " in said and "5 members of tern" in said and "scripts/" not in said, said)
 
