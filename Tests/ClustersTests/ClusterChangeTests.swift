@@ -81,7 +81,7 @@ import Testing
         try Files.makeDirectories(withoutData.members[0].dataDirectory)
         let told = #expect(throws: YAMLError.self) { try spec.running(.tern).resolve(later) }
         let sentence =
-            "cluster lab has data of etcd, which tern cannot read; delete its data with tern down lab"
+            "cluster lab has data of etcd, and would run on tern; give --store etcd, delete its data with tern down lab"
             + " -v, or use another name"
         // What the command line says stands nowhere in the file.
         #expect(told?.description == sentence)

@@ -480,7 +480,7 @@ import Testing
             #expect(data.status == 64)
             #expect(
                 data.errors
-                    == "tern: cluster one has data of etcd, which tern cannot read; delete its"
+                    == "tern: cluster one has data of etcd, and would run on tern; give --store etcd, delete its"
                     + " data with tern down one -v, or use another name\n"
             )
             let odd = try await shell.tern("up", "--nodes", "3", "--name", "one")

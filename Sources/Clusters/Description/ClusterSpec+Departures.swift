@@ -12,8 +12,8 @@ extension ClusterSpec {
         let holdsData = previous.localMembers.contains { Files.exists($0.dataDirectory) }
         guard cluster.storeKind == previous.storeKind || !holdsData else {
             let message =
-                "cluster \(cluster.name) has data of \(previous.storeKind.rawValue), which"
-                + " \(cluster.storeKind.rawValue) cannot read; \(advice)"
+                "cluster \(cluster.name) has data of \(previous.storeKind.rawValue), and would run on"
+                + " \(cluster.storeKind.rawValue); give --store \(previous.storeKind.rawValue), \(advice)"
             return [YAMLProblem(self.positions["store.kind"] ?? .none(in: self.file), message)]
         }
         if holdsData, previous.users != nil, cluster.users == nil {
