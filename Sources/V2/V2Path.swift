@@ -69,6 +69,13 @@ public struct V2Path: Hashable, Comparable, Sendable, CustomStringConvertible {
         return V2Path(clean: Array(self.bytes[..<max(1, self.lastSlash)]))
     }
 
+    /// The places from below the root down to itself, each made when it is asked for.
+    var descent: some Sequence<V2Path> {
+        let bytes = self.bytes
+        return (1...bytes.count).lazy.filter { $0 == bytes.count || bytes[$0] == Self.slash }
+            .map { V2Path(clean: Array(bytes[..<$0])) }
+    }
+
     private var lastSlash: Int { self.bytes.lastIndex(of: Self.slash) ?? 0 }
 
     /// A text as clients see it: etcd takes the root of their keys off paths and causes alike.

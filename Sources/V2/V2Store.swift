@@ -213,7 +213,9 @@ public struct V2Store: Sendable {
     }
 
     private mutating func makeDirectories(above path: V2Path, at index: UInt64) throws(V2Error) {
-        for directory in try self.missing(to: path).dropLast() {
+        guard let parent = path.parent, self.tree[parent]?.isDirectory != true else { return }
+        _ = try self.firstMissing(to: path)
+        for directory in parent.descent where self.tree[directory] == nil {
             self.tree.put(directory, V2Node(created: index, modified: index))
         }
     }
@@ -222,22 +224,20 @@ public struct V2Store: Sendable {
 
     func node(_ path: V2Path) throws(V2Error) -> V2Node {
         if let node = self.tree[path] { return node }
-        throw self.error(.keyNotFound, try self.missing(to: path).first ?? path)
+        throw self.error(.keyNotFound, try self.firstMissing(to: path))
     }
 
-    /// The places on the way to a path, and itself, where nothing is; from above.
+    /// Where the tree ends on the way to a path that it does not have.
+    ///
+    /// It looks from above: from below, a path that anybody may ask for would cost the square of its length.
     ///
     /// - Throws: When a file is in the way.
-    private func missing(to path: V2Path) throws(V2Error) -> [V2Path] {
-        var (missing, place): ([V2Path], V2Path) = ([], path)
-        while self.tree[place] == nil, let parent = place.parent {
-            missing.append(place)
-            place = parent
+    private func firstMissing(to path: V2Path) throws(V2Error) -> V2Path {
+        for place in path.descent {
+            guard let node = self.tree[place] else { return place }
+            guard node.isDirectory else { throw self.error(.notDirectory, place) }
         }
-        guard missing.isEmpty || self.tree[place]?.isDirectory == true else {
-            throw self.error(.notDirectory, place)
-        }
-        return missing.reversed()
+        return path
     }
 
     private func error(_ code: V2Error.Code, _ path: V2Path) -> V2Error {

@@ -113,4 +113,14 @@ import V2
         }
         #expect(error?.cause == "the requested history has been cleared [3/1]")
     }
+
+    @Test(.timeLimit(.minutes(1)), arguments: [("/d/e", 404), ("/d/k", 400)])
+    func `a deep path is followed no further than the tree goes`(end: String, status: Int) throws {
+        var store = V2Store()
+        _ = try store.apply(self.set("d/k"))
+        let path = V2Path.keys.appending(end + String(repeating: "/a", count: 40_000))
+        let error = #expect(throws: V2Error.self) { try store.apply(V2Command(.delete, path)) }
+        #expect(error?.cause == "/1" + end)
+        #expect(store.get(path, isRecursive: false, at: Self.now)?.status == status)
+    }
 }
