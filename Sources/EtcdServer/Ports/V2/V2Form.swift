@@ -6,8 +6,17 @@ struct V2Form {
     /// Of each name the first value.
     private var fields: [[UInt8]: [UInt8]] = [:]
 
+    /// A form is read on the member's loop, before anybody has logged in.
+    private static let fieldsMax = 1_000
+
     init(_ texts: [[UInt8]]) throws(V2Error) {
-        for pair in texts.flatMap({ $0.split(separator: UInt8(ascii: "&")) }) {
+        let pairs = texts.flatMap {
+            $0.split(separator: UInt8(ascii: "&"), maxSplits: Self.fieldsMax)
+        }
+        guard pairs.count <= Self.fieldsMax else {
+            throw V2Error(.invalidForm, "a request has at most \(Self.fieldsMax) fields")
+        }
+        for pair in pairs {
             guard !pair.contains(UInt8(ascii: ";")) else {
                 throw V2Error(.invalidForm, "invalid semicolon separator in query")
             }
