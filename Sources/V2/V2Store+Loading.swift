@@ -20,9 +20,6 @@ extension V2Store {
             }
         }
         try reader.end()
-        store.isUntouched =
-            store.tree.childCount(of: .keys) == 0 && store[.accounts] == nil
-            && store.history.events.allSatisfy { $0.node.path.isWithin(.cluster) }
         self = store
     }
 

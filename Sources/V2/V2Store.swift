@@ -12,8 +12,6 @@ public struct V2Store: Sendable {
     var history = V2History()
     var counts = V2Counts()
     public internal(set) var index: UInt64 = 0
-    /// Whether nothing shows that a client has ever changed it.
-    public internal(set) var isUntouched = true
 
     /// Directories that are always there, and that nobody changes.
     static let fixed: [V2Path] = [.root, .cluster, .keys]
@@ -29,6 +27,14 @@ public struct V2Store: Sendable {
 
     /// When the next node expires; nil while none has a TTL.
     public var nextExpiry: Int64? { self.tree.nextExpiry?.moment }
+
+    /// Whether nothing shows that a client has ever changed it.
+    ///
+    /// Entries are applied by it, so it follows from what a snapshot holds and from nothing else.
+    public var isUntouched: Bool {
+        self.tree.childCount(of: .keys) == 0 && self.tree[.accounts] == nil
+            && self.history.events.allSatisfy { $0.node.path.isWithin(.cluster) }
+    }
 
     /// Whether it holds what etcd 3.6 refuses to start with: keys, users or roles.
     public var hasContent: Bool {
@@ -106,7 +112,6 @@ public struct V2Store: Sendable {
         self.index = event.index
         self.history.add(event)
         self.counts.add(event.action, succeeded: true)
-        if !event.node.path.isWithin(.cluster) { self.isUntouched = false }
     }
 
     private mutating func create(_ command: V2Command) throws(V2Error) -> V2Change {

@@ -123,4 +123,15 @@ import V2
         #expect(error?.cause == "/1" + end)
         #expect(store.get(path, isRecursive: false, at: Self.now)?.status == status)
     }
+
+    @Test func `a store is as untouched as one that is read from its snapshot`() throws {
+        var store = V2Store()
+        _ = try store.apply(self.set("k"))
+        _ = try store.apply(V2Command(.delete, V2Path("/1/k")))
+        for (count, isUntouched) in [(999, false), (1, true)] {
+            for _ in 0..<count { _ = try store.apply(V2Command(.put, V2Path("/0/version"))) }
+            #expect(store.isUntouched == isUntouched)
+            #expect(try V2Store(dump: store.dump()).isUntouched == isUntouched)
+        }
+    }
 }
