@@ -13,7 +13,10 @@ struct V2History: Equatable, Sendable {
         while self.events.count > Self.capacity
             || self.bytes > Self.bytesMax && self.events.count > 1
         {
-            self.bytes -= self.events.removeFirst().bytes
+            self.bytes -= self.events[self.events.startIndex].bytes
+            // A slice keeps what it has dropped until it grows, which may be a thousand events later.
+            self.events[self.events.startIndex] = V2Event(action: .set, node: V2NodeView())
+            self.events.removeFirst()
         }
     }
 }

@@ -134,4 +134,16 @@ import V2
             #expect(try V2Store(dump: store.dump()).isUntouched == isUntouched)
         }
     }
+
+    @Test func `a value that has left the history is let go`() throws {
+        var (store, value) = (V2Store(), [UInt8](repeating: 0x78, count: 100))
+        _ = try store.apply(V2Command(.put, V2Path("/1/k"), value))
+        // The next event has it too, as the value before.
+        for _ in 0...1_000 { _ = try store.apply(self.set("k")) }
+        // An array moves when it is changed while somebody else holds it.
+        let place = value.withUnsafeBytes { Int(bitPattern: $0.baseAddress) }
+        value[0] = 0
+        #expect(value.withUnsafeBytes { Int(bitPattern: $0.baseAddress) } == place)
+        #expect(store.index == 1_002)
+    }
 }
