@@ -25,12 +25,26 @@ struct ClientRouter {
         // Load balancers ask so whether anybody is there, and browsers whether they may ask.
         if request.method == .OPTIONS { return BodilessReader { reply.send(.empty(200)) } }
         if self.member.configuration.servesV2, request.path.hasPrefix("/v2/") {
-            return V2Exchange(self.member, request, commonName: self.commonName, reply)
+            return self.serveV2(request, reply)
         }
         return self.gateway?.serve(request, reply)
             ?? BodilessReader {
                 HTTPRoute.serve(request, of: HTTPRoute.clients, by: self.member, reply.send)
             }
+    }
+
+    /// Gives a page that `--cors` does not name no more than the gateway does.
+    ///
+    /// Any page may post a form, and its browser adds the user's certificate unasked.
+    private func serveV2(_ request: HTTPRequest, _ reply: HTTPReply) -> any HTTPReader {
+        guard let origin = request.headers.first(name: "Origin"),
+            self.member.configuration.origins?.contains(origin) != true
+        else { return V2Exchange(self.member, request, commonName: self.commonName, reply) }
+        guard self.gateway != nil || request.method == .GET || request.method == .HEAD else {
+            let sentence = "the origin \(GoValue.quoted(origin)) is not named in --cors"
+            return BodilessReader { reply.send(.text(403, sentence)) }
+        }
+        return V2Exchange(self.member, request, commonName: nil, reply)
     }
 
     /// A page may have its own name resolve to this member, and would then be of the same origin
