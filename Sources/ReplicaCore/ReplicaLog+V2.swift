@@ -44,7 +44,7 @@ extension ReplicaLog {
         if isStrict, !dropsKeys, keys.store.hasContent {
             throw ClusterError(
                 "it has keys, users or roles of the v2 API, with which etcd 3.6 does not start: delete"
-                    + " them, or go to 3.5 after `ternctl downgrade enable 3.5`"
+                    + " them, give them up by --drop-v2, or go to 3.5 after `ternctl downgrade enable 3.5`"
             )
         }
         guard isNeeded else { return }

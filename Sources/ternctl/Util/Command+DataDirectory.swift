@@ -31,7 +31,9 @@ extension Command {
             directory of etcd.
             """,
         example: "util migrate --data-dir n1.etcd --to etcd",
-        options: [.dataDirectory, .walDirectory, .targetStore, .targetVersion, .forceVersion]
+        options: [
+            .dataDirectory, .walDirectory, .targetStore, .targetVersion, .forceVersion, .dropV2,
+        ]
     ) { invocation in
         let directory = try invocation.required(.dataDirectory)
         let store = try invocation.targetStore
@@ -42,6 +44,10 @@ extension Command {
             walDirectory: wal.isEmpty ? nil : wal
         )
         let keeper = try migration.keeper
+        let dropsV2 = invocation.isOn(.dropV2)
+        guard !dropsV2 || store == .etcd && keeper == .ternd else {
+            throw Failure.usage("--drop-v2 goes only with --to etcd, on a directory of ternd")
+        }
         guard store != .ternd else {
             if keeper == .etcd { try migration.toTernd() }
             return Console.note("\(directory) is for ternd")
@@ -51,7 +57,8 @@ extension Command {
                 "\(directory) is for ternd, which keeps no storage version; add --to etcd to leave it"
             )
         }
-        let made = try migration.toEtcd(version, isForced: invocation.isOn(.forceVersion))
+        let isForced = invocation.isOn(.forceVersion)
+        let made = try migration.toEtcd(version, isForced: isForced, dropsV2: dropsV2)
         Console.note("\(directory) is for etcd \(made.major).\(made.minor)")
     }
 }
@@ -110,6 +117,11 @@ extension Option {
         "target-version",
         .text("X.Y"),
         "The version of etcd that is to start there; one that the cluster has left behind is refused."
+    )
+    fileprivate static let dropV2 = Option(
+        "drop-v2",
+        .boolean,
+        "Give up the keys, users and roles of API v2, with which etcd 3.6 does not start."
     )
     fileprivate static let forceVersion = Option(
         "force",

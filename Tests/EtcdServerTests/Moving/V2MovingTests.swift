@@ -54,13 +54,16 @@ import Testing
         try await member.put(0..<3)
         try await self.ask(member, "PUT", "k?value=secret")
         member.end(by: SIGTERM)
-        let target = ClusterVersion("3.6.0")
-        let error = #expect(throws: DataError.self) {
-            try Migration(dataDirectory: member.data).toEtcd(target)
-        }
-        #expect("\(error.map { "\($0)" } ?? "")".contains("keys, users or roles of the v2 API"))
+        let migrate = [try BuiltTool.path("ternctl"), "util", "migrate", "--data-dir", member.data]
+        let refusal = try await member.stage.run(migrate + ["--to=etcd"])
+        #expect(refusal.status == 1 && refusal.errors.contains("give them up by --drop-v2"))
+        #expect(try await member.stage.run(migrate + ["--to=ternd", "--drop-v2"]).status == 128)
         #expect(try Keeper(ofDatabase: member.database) == .ternd)
-        try Migration(dataDirectory: member.data).toEtcd(target, dropsV2: true)
+        // The second time the directory is etcd's, in which nothing would be dropped.
+        for status: Int32 in [0, 128] {
+            let result = try await member.stage.run(migrate + ["--to=etcd", "--drop-v2"])
+            #expect(result.status == status, "\(result.errors)")
+        }
         try await member.start("ternd")
         #expect(try await self.ask(member, "GET", "k").contains("Key not found"))
         #expect(try await member.count() == [3, 4])
