@@ -112,12 +112,12 @@ public final class EtcdClient: Sendable {
                 guard self.mayRetry(error), attempt < attemptsMax,
                     await self.pause(policy, after: attempt, before: deadline)
                 else {
-                    // That the last moment was too short says less than why the attempts before it failed.
-                    let isMoot =
-                        isBrief && error.code == .deadlineExceeded && error.outcome == .definite
-                    throw isMoot ? earlier ?? error : error
+                    throw error.yields(to: earlier, isBrief: isBrief) ? earlier ?? error : error
                 }
-                (attempt, earlier) = (attempt + 1, error)
+                if !error.wantsLogin, !error.yields(to: earlier, isBrief: isBrief) {
+                    earlier = error
+                }
+                attempt += 1
             }
         }
     }
@@ -241,5 +241,15 @@ extension EtcdClientOptions {
         if let bytes = self.maxReceiveBytes { transport.maxReceiveBytes = bytes }
         if let bytes = self.maxSendBytes { transport.maxSendBytes = bytes }
         return transport
+    }
+}
+
+extension EtcdClientError {
+    /// Whether it says less than an earlier attempt's error: that one member was not reached, after another
+    /// gave a reason, or that a last moment was too short.
+    fileprivate func yields(to earlier: EtcdClientError?, isBrief: Bool) -> Bool {
+        guard let earlier, self.origin == .client, self.outcome == .definite else { return false }
+        return self.code == .deadlineExceeded
+            ? isBrief : self.code == .unavailable && earlier.origin == .server
     }
 }

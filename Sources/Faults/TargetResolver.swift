@@ -150,7 +150,8 @@ public struct TargetResolver: Sendable {
 
     private func known(_ name: String) throws(UnfitFault) -> String {
         guard !self.members.contains(name) else { return name }
-        throw UnfitFault(Suggestion.noMember(name, among: self.members))
+        let hint = name == "leader" ? "; the role is written @leader" : ""
+        throw UnfitFault(Suggestion.noMember(name, among: self.members) + hint)
     }
 }
 

@@ -12,9 +12,10 @@ struct Ternctl {
             let invocation = try Program(path: words.first?.text ?? "").read(
                 Array(words.dropFirst())
             )
-            if invocation.api == .v2, invocation.isOn(V2Client.version) {
+            if invocation.path.count == 1, invocation.isOn(.version) {
+                let api = invocation.api == .v2 ? "2" : "3.6"
                 return Console.print(
-                    Program.etcdctl.version(api: "2", calledAs: invocation.program)
+                    Program.etcdctl.version(api: api, calledAs: invocation.program)
                 )
             }
             guard let run = invocation.command.run, !invocation.isOn(.help) else {

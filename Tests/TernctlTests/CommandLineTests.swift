@@ -31,6 +31,9 @@ import Testing
             $ ternctl gte a
             Error: unknown command "gte" for "ternctl"; did you mean "get"?
             [1]
+            $ ternctl delete a
+            Error: unknown command "delete" for "ternctl"; did you mean "del"?
+            [1]
             $ ternctl member lsit
             Error: unknown command "lsit" for "ternctl member"; did you mean "list"?
             [1]

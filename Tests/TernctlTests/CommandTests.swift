@@ -114,6 +114,7 @@ import Testing
     {
         try await Session.withStore(members: 3) { session, store in
             let (pid, lost) = (try #require(store.members[0].pid), store.clientURLs[0])
+            let second = try #require(store.members[1].pid)
             try await session.expect(
                 #"""
                 $ ternctl watch --prefix k --rev 1 -- sh -c 'echo $ETCD_WATCH_KEY' > seen & watch=$!
@@ -126,6 +127,10 @@ import Testing
                 $ ternctl endpoint health --endpoints \#(lost) --command-timeout 100ms 2>&1 | cut -d: -f3-5
                 \#(store.members[0].clientPort) is unhealthy: failed to commit proposal: context deadline exceeded
 
+                $ kill -9 \#(second); until_ 'ternctl member list --command-timeout 1s 2>&1 | grep -q "no leader$"'
+                $ ternctl get k1 --consistency s
+                k1
+                v
                 """#
             )
         }

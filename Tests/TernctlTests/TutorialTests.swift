@@ -25,6 +25,10 @@ import Testing
                 value1
                 $ ETCDCTL_API=3 etcdctl get key; ETCDCTL_API=2 etcdctl get key
                 value1
+                $ etcdctl del key; etcdctl snapshot save s.db > /dev/null
+                0
+                etcdctl: API v2 has a key of that name, which rm removes
+                Warning: the keys of API v2 are in no snapshot; `etcdctl backup` copies them
                 $ quiet() { etcdctl "$@" 2> /dev/null; }
                 $ quiet set key2 {"Name":"Ali:""location:""Riyadh"}
                 {Name:Ali:location:Riyadh}

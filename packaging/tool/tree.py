@@ -63,7 +63,8 @@ def licences():
     """Those of the toolchain and the packages are taken from where they were built from."""
     swift, checkouts = shutil.which("swift"), ROOT / ".build/checkouts"
     if not swift or not checkouts.is_dir():
-        raise PackagingError("the licences of what is linked in come with Swift and a build; run scripts/build")
+        raise PackagingError("the licences of what is linked in are taken from Swift's toolchain and from .build/checkouts,"
+                             " which `swift package resolve` fetches")
     resources = re.search(r'"runtimeResourcePath": "(.*)"', output(swift, "-print-target-info"))[1]
     texts = {path.stem: path for path in (PACKAGING / "licences").iterdir()}
     texts |= {"tern": ROOT / "LICENSE", "swift": pathlib.Path(resources, "../../share/swift/LICENSE.txt")}

@@ -75,7 +75,7 @@ def classes(text):
     errors = [line for line in text if line.startswith("stderr: ") and not line.startswith('stderr: {"level"')]
     found = set()
     for line in errors:
-        if refusal := re.search(r"etcdserver: [^()]*[^() ]", line):
+        if refusal := re.search(r"etcdserver: [^();]*[^(); ]", line):
             found.add(refusal.group())
         elif refusal := re.search(r"Error:  [12]\d\d: .*", line):
             found.add(refusal.group())

@@ -382,6 +382,7 @@ def alarm(s):
     # How many values fit is each store's own affair.
     s.masks.append((r'("[rR]evision"\s?:\s?|"[rR]aft(Applied)?Index"\s?:\s?)\d+', r"\1<number>"))
     s.masks.append((r"true, false, 2, \d+, \d+,", "true, false, 2, <number>, <number>,"))
+    s.masks.append((r"^1\.3: \d+$", "1.3: <number>"))
     s.ctl("put more", stdin=value)
     s.ctl("put small value")
     s.ctl("alarm list", formats=FORMATS)

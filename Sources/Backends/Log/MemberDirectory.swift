@@ -161,7 +161,11 @@ package final class MemberDirectory: Sendable {
         }
         let known = ["member", "fixtures", "proxy", "lost+found"]
         for name in (try? Files.list(dataDirectory)) ?? [] where !known.contains(name) {
-            warnings.append("\(dataDirectory)/\(name) is no file of a member's; it is left alone")
+            let hint =
+                name == "wal" ? ". If it is a member's log, --data-dir is the directory above" : ""
+            warnings.append(
+                "\(dataDirectory)/\(name) is no file of a member's; it is left alone\(hint)"
+            )
         }
         return warnings
     }

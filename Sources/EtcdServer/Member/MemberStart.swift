@@ -131,6 +131,11 @@ struct MemberStart {
             program: self.configuration.compatibility.serverVersion
         )
         self.logger.info("took over the data directory", data, .number("applied-index", index))
+        self.logger.warn(
+            "when etcd's last member has left, the cluster rises to this version, and an older etcd can"
+                + " return only by a downgrade; --compat-version=3.5 keeps it at 3.5",
+            .text("version", self.configuration.compatibility.serverVersion)
+        )
     }
 
     private func restart(_ directory: MemberDirectory) throws -> MemberParts {

@@ -49,7 +49,9 @@ struct CommandLineReader {
         if word == "help" { return invocation.values[Option.help.name] = [Array("true".utf8)] }
         guard let command = invocation.command.command(named: word) else {
             let group = "\(self.program) \(invocation.name)".trimmed
-            let hint = Suggestion.clause(for: word, in: invocation.command.commands.map(\.name))
+            let names = invocation.command.commands.map(\.name)
+            // `delete` is far from `del` by its letters.
+            let hint = Suggestion.clause(for: names.first(where: word.hasPrefix) ?? word, in: names)
             throw Failure(
                 unknown: .command,
                 "unknown command \(GoValue.quoted(word)) for \"\(group)\""

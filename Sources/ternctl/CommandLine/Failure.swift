@@ -72,19 +72,26 @@ extension EtcdClientError {
     fileprivate var sentence: String {
         let doubt = self.mayHaveHappened ? "; the request may have taken effect" : ""
         switch (self.origin, self.code) {
-        case (.server, _) where self.etcdError != nil: return self.message
+        case (.server, _) where self.etcdError != nil: return self.message + doubt
         case (.client, .cancelled): return "context canceled\(doubt)"
         case (_, .deadlineExceeded), (.client, .unavailable):
             let address = "\(self.endpoint.host):\(self.endpoint.port): "
             let cause = self.message.replacing(address + address, with: address)
             let place = cause.contains(self.endpoint.host) ? "" : "\(self.endpoint): "
-            let isPlain = !self.endpoint.isSecure && cause.hasSuffix("closed the connection")
-            let hint = isPlain ? "; if it speaks TLS, name it with https://" : ""
-            return "context deadline exceeded: \(place)\(cause)\(hint)\(doubt)"
+            return "context deadline exceeded: \(place)\(cause)\(self.hint)\(doubt)"
         default:
             let code = self.code == .cancelled ? "Canceled" : "\(self.code)"
             return "rpc error: code = \(code.prefix(1).uppercased())\(code.dropFirst())"
-                + " desc = \(self.message)"
+                + " desc = \(self.message)\(self.hint)\(doubt)"
         }
+    }
+
+    /// For what a port says that is not the one meant.
+    private var hint: String {
+        if self.message.contains("SETTINGS expected") {
+            return "; it may be a member's peer port, or no member's"
+        }
+        let isPlain = !self.endpoint.isSecure && self.message.hasSuffix("closed the connection")
+        return isPlain ? "; if it speaks TLS, name it with https://" : ""
     }
 }

@@ -3,7 +3,7 @@ import Platform
 /// The root's options may also come from `ETCDCTL_NAME`; where both are there, the option counts.
 extension Invocation {
     mutating func addVariables() throws(Failure) {
-        var passed = [API.option, V2Client.version]
+        var passed = [API.option, .version]
         if self.isGiven(.endpoints) { passed.append(.discovery) }
         // The lab's password and its trust are for the lab.
         if self.leavesLab { passed += Option.connection }

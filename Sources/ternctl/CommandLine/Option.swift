@@ -48,5 +48,6 @@ struct Option: Sendable {
         }
     }
 
+    static let version = Option("version", .boolean, "Print the version.", others: ["v"])
     static let help = Option("help", .boolean, "Show this text.", others: ["h"])
 }

@@ -31,7 +31,10 @@ enum Program: String, Sendable {
                 meant.last?.run != nil || error.unknown == .command
             else {
                 guard error.unknown == .option, (try? rival.read(words)) != nil else { throw error }
-                throw Failure("\(error); API \(other) knows it: \(other.setting)")
+                let instead =
+                    api == .v3 && words.contains { ["-o", "--output"].contains($0.text) }
+                    ? "use -w, or " : ""
+                throw Failure("\(error); API \(other) knows it: \(instead)\(other.setting)")
             }
             guard let choice else { return try rival.read(words) }
             throw Failure(

@@ -14,16 +14,22 @@ enum LabCluster {
             case let names = ((try? Files.list(LabState.root())) ?? []).filter(self.isUp),
             !names.isEmpty
         else { return }
+        guard names.count == 1 else {
+            throw Failure(
+                "the lab has \(names.joined(separator: ", ")) up; choose by tern exec --cluster NAME -- ternctl …,"
+                    + " or name --endpoints"
+            )
+        }
         let own = try Executables.current()
         guard
             let lab = Executables.find(Files.parent(of: own) + "/tern") ?? Executables.find("tern")
         else {
             throw Failure(
-                "the lab has \(names.joined(separator: ", ")) up, and tern is not on PATH to tell how it is"
+                "the lab has \(names[0]) up, and tern is not on PATH to tell how it is"
                     + " reached; put it there, or name --endpoints"
             )
         }
-        if names.count == 1, Terminal.isErrorOutput {
+        if Terminal.isErrorOutput {
             Console.note("ternctl: at the lab's cluster \(names[0])")
         }
         let words = [lab, "exec", "--", own].map { Array($0.utf8) }

@@ -6,7 +6,7 @@ extension Command {
         details: "Each option below is also read from a variable, such as ETCDCTL_ENDPOINTS.",
         example: "set /greeting hello",
         options: Option.connection + [
-            V2Printer.form, V2Client.noSync, V2Client.version, API.option,
+            V2Printer.form, V2Client.noSync, .version, API.option,
         ],
         commands: (V2Keys.commands + V2Watching.commands + V2Accounts.commands + [
             V2Members.command, V2Members.health, V2Import.command, V2Backup.command,

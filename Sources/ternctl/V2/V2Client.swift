@@ -10,7 +10,6 @@ struct V2Client: Sendable {
         .boolean,
         "Changes nothing: only the endpoints are ever asked."
     )
-    static let version = Option("version", .boolean, "Print the version.", others: ["v"])
 
     /// A name of a query or a form, and its value; left out when that is nil.
     typealias Field = (name: String, value: [UInt8]?)

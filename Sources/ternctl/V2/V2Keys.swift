@@ -1,5 +1,4 @@
 import Basics
-import Platform
 
 /// The commands that read, write and remove keys and directories of API v2.
 enum V2Keys {
@@ -120,28 +119,6 @@ enum V2Keys {
     static func key(_ invocation: Invocation) throws(Failure) -> [UInt8] {
         guard let key = invocation.operands.first else { throw Failure(v2: "key required", .usage) }
         return key
-    }
-
-    /// The value that v2 has of a key that v3 lacks, unless an API was chosen: tutorials `set`, then `get`.
-    static func standIn(
-        for key: [UInt8],
-        _ invocation: Invocation,
-        _ connection: Connection
-    ) async -> [UInt8]? {
-        guard !invocation.isGiven(API.option), Environment.get("ETCDCTL_API") == nil,
-            // In v2, `a/../b` would be `b`.
-            V2Client.canonical(key).joined(separator: "/".utf8).elementsEqual(
-                key.trimmingPrefix("/".utf8)
-            ),
-            let reply = try? await V2Client(invocation, connection).key(
-                "GET",
-                key,
-                timeout: .seconds(1)
-            ),
-            case .string(let value) = reply.json["node"]["value"]
-        else { return nil }
-        Console.note("\(invocation.program): API v3 has no such key; this is the one of API v2")
-        return Array(value.utf8)
     }
 
     /// A command that writes a key, or a directory if its name says so, and that wants it there or not.

@@ -9,7 +9,7 @@ extension Command {
             The commands of API v2 (set, ls, mkdir, rm ...) work too; --api-version 2 --help lists them.
             """,
         example: "put greeting hello",
-        options: Option.connection + [.writeOut, .hex, API.option],
+        options: Option.connection + [.writeOut, .hex, .version, API.option],
         commands: [
             .alarm, .auth, .check, .compaction, Completion.command(example: "completion bash"),
             .defrag, .del, .downgrade, .elect, .endpoint, .get, .lease, .lock, .makeMirror, .member,

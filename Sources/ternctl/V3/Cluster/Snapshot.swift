@@ -27,12 +27,10 @@ private enum SnapshotSaving {
         example: "snapshot save backup.db"
     ) { invocation in
         let path = try invocation.one("snapshot save expects one argument <filename>")
-        var connection = try Connection(invocation)
+        let connection = try Connection(invocation)
         // All members of a lab's cluster are named without the user's doing.
-        if connection.endpoints == Invocation.labEndpoints {
-            connection.endpoints.removeLast(connection.endpoints.count - 1)
-        }
-        guard connection.endpoints.count == 1 else {
+        guard connection.endpoints.count == 1 || connection.endpoints == Invocation.labEndpoints
+        else {
             let all = connection.endpoints.joined(separator: " ")
             throw Failure(
                 "snapshot must be requested to one selected node, not multiple [\(all)]",
@@ -41,13 +39,18 @@ private enum SnapshotSaving {
         }
         let limit =
             invocation.isGiven(.commandTimeout) ? invocation.duration(.commandTimeout) : .year
-        let version = try await Failure.with(.interrupted) { [connection] in
+        let version = try await Failure.with(.interrupted) {
             try await Interruption.cancelling {
                 try await within(limit) { try await save(from: connection.client(), to: path) }
             }
         }
         Console.print("Snapshot saved at \(path)")
         if !version.isEmpty { Console.print("Server version \(version)") }
+        if await V2Glance(invocation, connection).hasKeys {
+            Console.note(
+                "Warning: the keys of API v2 are in no snapshot; `\(invocation.program) backup` copies them"
+            )
+        }
     }
 
     private static let hashBytes = 32
@@ -67,6 +70,8 @@ private enum SnapshotSaving {
         }
         let digest = Digest(.sha256)
         var (version, size, tail) = ("", 0, [UInt8]())
+        // A stream is not tried again elsewhere; this moves on to a member that has a leader.
+        if client.endpoints.count > 1 { _ = try await client.status() }
         var pieces = try await client.snapshot().makeAsyncIterator()
         while let piece = try await pieces.next() {
             try Files.write(piece.blob, to: file, path: part)

@@ -20,8 +20,13 @@ extension Command {
             )
             try await Task.sleep(for: .seconds(2))
         }
-        let (client, printer) = try await invocation.connect()
-        try printer.show(Delete.answer(await client.deleteRange(request)))
+        let (printer, connection) = (try Printer(invocation), try Connection(invocation))
+        let response = try await connection.client().deleteRange(request)
+        try printer.show(Delete.answer(response))
+        if response.deleted == 0, request.rangeEnd.isEmpty {
+            let notice = "API v2 has a key of that name, which rm removes"
+            await V2Glance(invocation, connection).value(of: request.key, notice: notice)
+        }
     }
 }
 

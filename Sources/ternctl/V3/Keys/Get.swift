@@ -54,7 +54,10 @@ enum Get {
         }
         var found = try await connection.client().range(request)
         if found.kvs.isEmpty, printer.form == .simple, request == RangeRequest(key: request.key),
-            let value = await V2Keys.standIn(for: request.key, invocation, connection)
+            let value = await V2Glance(invocation, connection).value(
+                of: request.key,
+                notice: "API v3 has no such key; this is the one of API v2"
+            )
         {
             found.kvs = [KeyValue(key: request.key, value: value)]
         }

@@ -28,6 +28,8 @@ extension Command {
             return try await Watch.converse(client, printer, invocation.program)
         }
         if let stream = try await single.open(at: client) {
+            let notice = "this watches API v3; for v2's key of that name, set ETCDCTL_API=2"
+            await V2Glance(invocation, connection).value(of: single.request.key, notice: notice)
             try await single.follow(stream, printer)
         }
         throw Failure("watch is canceled by the server", .interrupted)
