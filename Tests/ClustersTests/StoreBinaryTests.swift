@@ -49,6 +49,14 @@ import Testing
         #expect(try self.find(nil, environment).version == "4.0.0")
     }
 
+    @Test func `a link to ternd on PATH does not pass for etcd`() throws {
+        let path = Files.parent(of: try self.program("path/ternd", "etcd Version: 3.6.14"))
+        try Files.makeLink("\(path)/etcd", to: "ternd")
+        _ = try self.program("cache/tern/etcd/usr/bin/etcd", "etcd Version: 3.4.23")
+        let environment = ["PATH": path, "XDG_CACHE_HOME": "\(self.directory.path)/cache"]
+        #expect(try self.find(nil, environment).version == "3.4.23")
+    }
+
     @Test func `what is missing is one sentence that says what to do`() throws {
         let cache = ["XDG_CACHE_HOME": "/nowhere", "PATH": "/nowhere"]
         let cases: [(String?, [String: String], String)] = [

@@ -98,8 +98,8 @@ package struct StoreBinary: Sendable, Hashable {
             return Self.absolute(found)
         }
         let candidates = Self.candidates(kind, name, in: search)
-        if let found = candidates.lazy.compactMap({ Executables.find($0, path: search.path) }).first
-        {
+        let all = candidates.compactMap { Executables.find($0, path: search.path) }
+        if let found = all.first(where: { kind == .tern || !Self.leadsToOwnStore($0) }) {
             return Self.absolute(found)
         }
         let place = candidates.first { $0.contains("/") }.map { "neither in PATH nor at \($0)" }
@@ -114,6 +114,17 @@ package struct StoreBinary: Sendable, Hashable {
             "it is \(place ?? "not in PATH"); \(advice), set $\(variable), or name it as"
                 + " store.binary"
         )
+    }
+
+    /// Whether it is a link to `ternd`, as where that has taken etcd's place: its verdict would be no
+    /// verdict on etcd.
+    private static func leadsToOwnStore(_ path: String) -> Bool {
+        sequence(first: path) { link in
+            (try? Files.destination(ofLink: link)).map {
+                Self.absolute($0, in: Files.parent(of: link))
+            }
+        }
+        .prefix(40).contains { $0.hasSuffix("/ternd") }
     }
 
     private static func candidates(

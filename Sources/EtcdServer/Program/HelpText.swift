@@ -18,7 +18,9 @@ enum HelpText {
         """
 
     static var help: String {
-        var text = self.usage + "\n\nExample:\n  ternd --name n1 --data-dir /var/lib/tern/n1\n"
+        var text =
+            self.usage + "\n\nEvery flag is a variable too: --data-dir is ETCD_DATA_DIR."
+            + "\n\nExample:\n  ternd --name n1 --data-dir /var/lib/tern/n1\n"
         for section in FlagTable.sections {
             text += "\n\(section.title):\n"
             for flag in section.flags {

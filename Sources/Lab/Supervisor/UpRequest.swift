@@ -48,7 +48,8 @@ package struct UpRequest: Sendable {
         }
         guard case .spec(let spec) = self.definition else {
             throw ControlError(
-                "cluster \(self.source) keeps the store it has; give --store with its file",
+                "cluster \(self.source) keeps the store it has; give --store with its file, or first"
+                    + " delete it with tern down \(self.source) -v",
                 exitCode: 64
             )
         }
