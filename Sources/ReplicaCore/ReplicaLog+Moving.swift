@@ -1,8 +1,8 @@
 import Basics
 import EtcdAPI
-package import MVCC
+public import MVCC
 import Raft
-package import Storage
+public import Storage
 
 /// A log beside rows that another program wrote, or is to read.
 extension ReplicaLog {
@@ -10,7 +10,7 @@ extension ReplicaLog {
     ///
     /// The founding entries are covered by a snapshot at once, so that whoever joins later is sent the
     /// database: the log alone has none of its keys.
-    package static func restore<Store: Backend>(
+    public static func restore<Store: Backend>(
         _ metadata: WALMetadata,
         members: [ClusterMember],
         rows: inout Store,
@@ -50,7 +50,7 @@ extension ReplicaLog {
     ///   - learnersMax: How many learners the cluster takes, as far as is known.
     /// - Throws: `ClusterError` when the snapshot or an entry cannot be read, or the rows are another
     ///   cluster's.
-    package func adopt<Store: Backend>(_ rows: inout Store, learnersMax: Int) throws(ClusterError) {
+    public func adopt<Store: Backend>(_ rows: inout Store, learnersMax: Int) throws(ClusterError) {
         let index = MemberRows.consistentIndex(rows)
         let cluster = try self.cluster(asOf: rows, learnersMax: learnersMax)
         let applied = self.entries.prefix { $0.index <= index }
@@ -69,7 +69,7 @@ extension ReplicaLog {
     }
 
     /// Refuses the rows of another cluster.
-    package func check<Store: Backend>(belongsTo rows: Store) throws(ClusterError) {
+    public func check<Store: Backend>(belongsTo rows: Store) throws(ClusterError) {
         _ = try self.cluster(asOf: rows, learnersMax: 1)
     }
 
@@ -111,7 +111,7 @@ extension ReplicaLog {
     /// The newest version of the cluster that a program comes by when it starts on this log.
     ///
     /// - Throws: `ClusterError` when the snapshot cannot be read.
-    package func newestVersion() throws(ClusterError) -> ClusterVersion? {
+    public func newestVersion() throws(ClusterError) -> ClusterVersion? {
         var cluster = try self.snapshotCluster
         var newest = cluster.version
         for entry in self.entries {

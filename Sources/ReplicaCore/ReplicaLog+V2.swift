@@ -1,7 +1,7 @@
 import EtcdAPI
-package import MVCC
+public import MVCC
 import Raft
-package import Storage
+public import Storage
 import V2
 
 /// The v2 keys of a member that does not run, on their way to etcd.
@@ -15,7 +15,7 @@ extension ReplicaLog {
     ///   - rows: The database, at or above the log's snapshot.
     ///   - steps: Receives what must be performed.
     /// - Throws: `ClusterError` when that etcd would not start, or would come to other keys.
-    package mutating func settleV2<Store: Backend>(
+    public mutating func settleV2<Store: Backend>(
         for version: ClusterVersion,
         dropsKeys: Bool,
         rows: borrowing Store,
