@@ -71,4 +71,7 @@ public struct V2Change: Sendable {
     public let event: V2Event
     /// The nodes that went, those within a directory included.
     var removed: [V2Path] = []
+
+    /// Whether it is about users or roles.
+    public var concernsAccounts: Bool { self.event.node.path.isWithin(.accounts) }
 }

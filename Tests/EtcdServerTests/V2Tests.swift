@@ -1,4 +1,5 @@
 import Glibc
+import Platform
 import TestSupport
 import Testing
 
@@ -125,6 +126,51 @@ import Testing
         #expect(try await server.ask("GET", "/v2/keys/k").suffix(3) == "401")
         #expect(try await server.ask("DELETE", "/v2/members/1", "-uroot:2").suffix(3) == "401")
         #expect(try await server.ask("DELETE", "/v2/members/1", "-uroot:r").suffix(3) == "404")
+    }
+
+    @Test func `a watch lasts as long as its user's right and password`() async throws {
+        let server = try await Server(try Stage())
+        func put(_ path: String, _ body: String) async throws {
+            let answer = try await server.ask("PUT", "/v2/" + path, "-uroot:r", "-d" + body)
+            #expect(answer.suffix(3).hasPrefix("20"), "\(path): \(answer)")
+        }
+        func watch(_ name: String, as login: String) throws {
+            let url = server.url + "/v2/keys/k?wait=true&stream=true&waitIndex=1"
+            try server.stage.start(
+                name,
+                ["curl", "--noproxy", "*", "-sN", "-w%{http_code}.", login, url]
+            )
+        }
+        try await put("keys/k", "value=first")
+        try await put("auth/users/root", #"{"user":"root","password":"r"}"#)
+        try await put("auth/roles/k", #"{"role":"k","permissions":{"kv":{"read":["/k"]}}}"#)
+        let users = ["kept", "revoked", "changed", "removed"]
+        for name in users {
+            try await put(
+                "auth/users/\(name)",
+                #"{"user":"\#(name)","password":"p","roles":["k"]}"#
+            )
+        }
+        try watch("guest", as: "-HAccept:")
+        try await server.stage.hear("guest", "first")
+        try await put("auth/enable", "{}")
+        for name in users {
+            try watch(name, as: "-u\(name):p")
+            try await server.stage.hear(name, "first")
+        }
+        try await put("keys/k", "value=second")
+        for name in users + ["guest"] { try await server.stage.hear(name, "second") }
+
+        try await put("auth/roles/guest", #"{"role":"guest","revoke":{"kv":{"read":["/*"]}}}"#)
+        try await put("auth/users/revoked", #"{"user":"revoked","revoke":["k"]}"#)
+        try await put("auth/users/changed", #"{"user":"changed","password":"q"}"#)
+        try await server.ask("DELETE", "/v2/auth/users/removed", "-uroot:r")
+        try await put("keys/k", "value=third")
+        try await server.stage.hear("kept", "third")
+        for name in users.dropFirst() + ["guest"] {
+            try await server.stage.hear(name, "\n200.")
+            #expect(try !Files.readText("\(server.stage.path)/\(name).log").contains("third"))
+        }
     }
 
     @Test func `a certificate is demanded as of v3, and its common name is a user`() async throws {

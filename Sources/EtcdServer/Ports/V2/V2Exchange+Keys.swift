@@ -18,7 +18,8 @@ extension V2Exchange {
             return self.send(V2Answer(error))
         }
         let writes = self.request.method != .GET && self.request.method != .HEAD
-        self.admit(.key(key, writes: writes, isRecursive: asked.isRecursive)) { self.serve(asked) }
+        let need = Need.key(key, writes: writes, isRecursive: asked.isRecursive)
+        self.admit(need) { self.serve(asked, need) }
     }
 
     /// What the Content-Type says before its parameters.
@@ -32,7 +33,7 @@ extension V2Exchange {
             && self.mediaType == "application/x-www-form-urlencoded"
     }
 
-    private func serve(_ asked: V2KeyRequest) {
+    private func serve(_ asked: V2KeyRequest, _ need: Need) {
         switch asked.wish {
         case .write(let command):
             self.write(command) { result in
@@ -50,7 +51,7 @@ extension V2Exchange {
             }
         case .watch(let since, let isStream):
             let watch = V2Watch(asked.path, isRecursive: asked.isRecursive, since: since)
-            self.member.v2.begin(watch, isStream: isStream, for: self)
+            self.member.v2.begin(watch, isStream: isStream, need, for: self)
         }
     }
 

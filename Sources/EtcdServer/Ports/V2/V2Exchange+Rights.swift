@@ -22,15 +22,21 @@ extension V2Exchange {
         case changeMembers
     }
 
+    /// What a caller has shown of who it is.
+    enum Proof {
+        case caller(Caller)
+        /// With the hashes that its password was found to match.
+        case password(name: String, hashes: [[UInt8]])
+    }
+
     /// Calls `body` if the caller may, and refuses it otherwise.
     func admit(_ need: Need, _ body: @escaping () -> Void) {
-        let core = self.member.core
-        if !core.accounts.isEnabled {
-            if case .look = need { return body() }
-            guard self.accounts.isEnabled else { return body() }
-        }
-        func decide(_ may: Bool) {
-            if may { return body() }
+        guard !self.isFree(need) else { return body() }
+        func decide(_ proof: Proof?) {
+            if let proof {
+                self.proof = proof
+                if self.may(need) { return body() }
+            }
             guard case .key = need else { return self.send(.unauthorized) }
             self.send(V2Answer(V2Error(.unauthorized, V2Refusal.unauthorized.message)))
         }
@@ -49,8 +55,25 @@ extension V2Exchange {
                 commonName: self.commonName
             )
         )
-        guard core.isBehind(caller) else { return decide(self.may(caller, need)) }
-        self.ask(.readBarrier) { _ in decide(self.may(caller, need)) }
+        guard self.member.core.isBehind(caller) else { return decide(.caller(caller)) }
+        self.ask(.readBarrier) { _ in decide(.caller(caller)) }
+    }
+
+    /// Whether the caller may by the users and roles as they are now, which may have changed since its proof.
+    func may(_ need: Need) -> Bool {
+        if self.isFree(need) { return true }
+        switch self.proof {
+        case .caller(let caller): return self.may(caller, need)
+        case .password(let name, let hashes):
+            return self.hashes(of: name, need).contains(where: hashes.contains)
+        }
+    }
+
+    /// Whether nobody is asked who it is.
+    private func isFree(_ need: Need) -> Bool {
+        guard !self.member.core.accounts.isEnabled else { return false }
+        if case .look = need { return true }
+        return !self.accounts.isEnabled
     }
 
     /// Not to be kept: see `V2Accounts`.
@@ -103,17 +126,16 @@ extension V2Exchange {
         _ name: String,
         _ password: String,
         _ need: Need,
-        _ decide: @escaping (Bool) -> Void
+        _ decide: @escaping (Proof?) -> Void
     ) {
         let hashes = self.hashes(of: name, need)
-        guard !hashes.isEmpty, let phrase = Bcrypt.phrase(password) else { return decide(false) }
+        guard !hashes.isEmpty, let phrase = Bcrypt.phrase(password) else { return decide(nil) }
         self.member.passwordWork.run(
             while: { self.isOpen },
             { hashes.filter { Bcrypt.matches(phrase, $0) } }
         ) { right in
             guard let right else { return self.send(V2Answer(V2Error(.tooManyRequests))) }
-            // Password and rights may have changed meanwhile.
-            decide(self.hashes(of: name, need).contains(where: right.contains))
+            decide(.password(name: name, hashes: right))
         }
     }
 

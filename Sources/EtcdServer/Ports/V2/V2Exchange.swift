@@ -17,6 +17,8 @@ final class V2Exchange: HTTPReader {
     private(set) var body: [UInt8] = []
     /// Whether somebody still waits for the answer.
     private(set) var isOpen = true
+    /// One that came while no users were enabled was not asked, and stays nobody.
+    var proof = Proof.caller(.nobody)
     /// The number of its watch, while it has one.
     var watch: UInt64?
 

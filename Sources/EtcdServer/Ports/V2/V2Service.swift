@@ -12,15 +12,24 @@ final class V2Service {
         let watch: V2Watch
         let isStream: Bool
         let exchange: V2Exchange
-        /// The revision of v3's users under which it was admitted; nil when they were not enabled.
-        let admission: UInt64?
+        let need: V2Exchange.Need
+        /// Under which it was last found to have its right.
+        var accounts: AccountsVersion
         /// What was written since its client stopped to take it.
         var backlog = 0
+    }
+
+    /// Changes with the users and roles of either API; looking a right up for each event would parse them.
+    private struct AccountsVersion: Equatable {
+        let v2: UInt64
+        /// Nil while they are not enabled.
+        let v3: UInt64?
     }
 
     private var index = V2Watchers()
     private var watchers: [UInt64: Watcher] = [:]
     private var lastID: UInt64 = 0
+    private var accountChanges: UInt64 = 0
     private var gets = (succeeded: UInt64(0), failed: UInt64(0))
     /// Writes long answers, which would keep the member from its peers.
     private lazy var thread = WorkThread()
@@ -68,7 +77,8 @@ final class V2Service {
 
     // Watches.
 
-    func begin(_ watch: V2Watch, isStream: Bool, for exchange: V2Exchange) {
+    func begin(_ watch: V2Watch, isStream: Bool, _ need: V2Exchange.Need, for exchange: V2Exchange)
+    {
         guard exchange.isOpen else { return }
         let core = exchange.member.core
         let missed: [V2Event]
@@ -86,7 +96,8 @@ final class V2Service {
             watch: watch,
             isStream: isStream,
             exchange: exchange,
-            admission: Self.admission(core.accounts)
+            need: need,
+            accounts: self.accountsVersion(of: exchange.member)
         )
         for event in missed where self.watchers[id] != nil {
             self.send(event.line(at: Self.wallTime), to: id)
@@ -95,6 +106,7 @@ final class V2Service {
 
     func tell(_ changes: [V2Change]) {
         guard !self.watchers.isEmpty else { return }
+        if changes.contains(where: \.concernsAccounts) { self.accountChanges += 1 }
         for change in changes {
             let ids = self.index.concerned(by: change)
             guard !ids.isEmpty else { continue }
@@ -105,16 +117,20 @@ final class V2Service {
 
     private func send(_ line: [UInt8], to id: UInt64) {
         guard let watcher = self.watchers[id] else { return }
-        let admission = Self.admission(watcher.exchange.member.core.accounts)
-        guard admission == nil || admission == watcher.admission, watcher.backlog <= Self.backlogMax
-        else { return self.end(id) }
+        guard watcher.backlog <= Self.backlogMax else { return self.end(id) }
+        let accounts = self.accountsVersion(of: watcher.exchange.member)
+        if accounts != watcher.accounts {
+            guard watcher.exchange.may(watcher.need) else { return self.end(id) }
+            self.watchers[id]?.accounts = accounts
+        }
         watcher.exchange.reply.write(line)
         guard watcher.isStream else { return self.end(id) }
         if !watcher.exchange.reply.isWritable { self.watchers[id]?.backlog += line.count }
     }
 
-    private static func admission(_ accounts: Accounts) -> UInt64? {
-        accounts.isEnabled ? accounts.revision : nil
+    private func accountsVersion(of member: Member) -> AccountsVersion {
+        let v3 = member.core.accounts
+        return AccountsVersion(v2: self.accountChanges, v3: v3.isEnabled ? v3.revision : nil)
     }
 
     func noteWritable(_ id: UInt64) { self.watchers[id]?.backlog = 0 }
