@@ -86,6 +86,8 @@ extension ReplicaCore {
         guard command.method != .delete else { return true }
         // What is on its way will be in the store before this is.
         let bytes = self.v2.store.bytes + command.bytes + self.proposals.bytes
+        // Root must be able to take the right to write from whoever has filled the store.
+        if command.path.isWithin(.accounts) { return bytes <= V2Keys.bytesMax + V2Keys.reserve }
         let quota = self.options.quotaBytes
         return !self.cluster.hasAlarm(.noSpace) && bytes <= V2Keys.bytesMax
             && (quota <= 0 || self.commits.size.all + bytes < quota)
