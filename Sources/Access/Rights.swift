@@ -9,7 +9,7 @@ public struct Rights {
     private let user: User?
     private let isRoot: Bool
     /// Whether users or roles changed since it was found out who this is.
-    private let isOutdated: Bool
+    public let isOutdated: Bool
     private let reads: [KeySet]
     private let writes: [KeySet]
 

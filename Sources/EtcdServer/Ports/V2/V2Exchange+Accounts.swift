@@ -85,9 +85,8 @@ extension V2Exchange {
 
     /// Plans a change when all that was agreed on before is applied, and makes it.
     private func carryOut(_ plan: @escaping (V2Accounts) throws(V2Refusal) -> V2Plan) {
-        self.ask(.readBarrier) { result in
+        self.confirm {
             do throws(V2Refusal) {
-                if case .failure(let error) = result { throw V2Refusal(error) }
                 self.goOn(with: try plan(self.accounts))
             } catch {
                 self.send(error)

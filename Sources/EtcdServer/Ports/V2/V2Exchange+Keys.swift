@@ -18,8 +18,7 @@ extension V2Exchange {
             return self.send(V2Answer(error))
         }
         let writes = self.request.method != .GET && self.request.method != .HEAD
-        let need = Need.key(key, writes: writes, isRecursive: asked.isRecursive)
-        self.admit(need) { self.serve(asked, need) }
+        self.admit(.key(key, writes: writes, isRecursive: asked.isRecursive)) { self.serve(asked) }
     }
 
     /// What the Content-Type says before its parameters.
@@ -33,25 +32,23 @@ extension V2Exchange {
             && self.mediaType == "application/x-www-form-urlencoded"
     }
 
-    private func serve(_ asked: V2KeyRequest, _ need: Need) {
+    private func serve(_ asked: V2KeyRequest) {
         switch asked.wish {
         case .write(let command):
-            self.write(command) { result in
-                switch result {
-                case .success(let answer): self.send(answer)
-                case .failure(let error): self.send(V2Answer(V2Error(error)))
+            self.confirm {
+                self.write(command) { result in
+                    switch result {
+                    case .success(let answer): self.send(answer)
+                    case .failure(let error): self.send(V2Answer(V2Error(error)))
+                    }
                 }
             }
         case .read(isQuorum: false): self.read(asked)
-        case .read(isQuorum: true):
-            // etcd puts such a read into the log.
-            self.ask(.readBarrier) { result in
-                guard case .failure(let error) = result else { return self.read(asked) }
-                self.send(V2Answer(V2Error(error)))
-            }
+        // etcd puts such a read into the log.
+        case .read(isQuorum: true): self.confirm { self.read(asked) }
         case .watch(let since, let isStream):
             let watch = V2Watch(asked.path, isRecursive: asked.isRecursive, since: since)
-            self.member.v2.begin(watch, isStream: isStream, need, for: self)
+            self.member.v2.begin(watch, isStream: isStream, for: self)
         }
     }
 

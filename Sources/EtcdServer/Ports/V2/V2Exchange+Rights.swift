@@ -29,16 +29,16 @@ extension V2Exchange {
         case password(name: String, hashes: [[UInt8]])
     }
 
-    /// Calls `body` if the caller may, and refuses it otherwise.
+    /// Calls `body` if the caller may by what this member knows, and refuses it otherwise.
     func admit(_ need: Need, _ body: @escaping () -> Void) {
+        self.need = need
         guard !self.isFree(need) else { return body() }
         func decide(_ proof: Proof?) {
             if let proof {
                 self.proof = proof
-                if self.may(need) { return body() }
+                if self.isAllowed { return body() }
             }
-            guard case .key = need else { return self.send(.unauthorized) }
-            self.send(V2Answer(V2Error(.unauthorized, V2Refusal.unauthorized.message)))
+            self.refuse(V2Error(.unauthorized, V2Refusal.unauthorized.message), or: .unauthorized)
         }
         let said = self.request.headers.first(name: "Authorization") ?? ""
         if let (name, password) = Self.basic(said) {
@@ -59,14 +59,35 @@ extension V2Exchange {
         self.ask(.readBarrier) { _ in decide(.caller(caller)) }
     }
 
-    /// Whether the caller may by the users and roles as they are now, which may have changed since its proof.
-    func may(_ need: Need) -> Bool {
-        if self.isFree(need) { return true }
-        switch self.proof {
-        case .caller(let caller): return self.may(caller, need)
-        case .password(let name, let hashes):
-            return self.hashes(of: name, need).contains(where: hashes.contains)
+    /// Calls `body` when all that was agreed on before is applied here, if the admitted caller may then too.
+    ///
+    /// A v2 entry names no user, so nobody asks when it is applied; and a member that is behind admits by
+    /// rights that are gone.
+    func confirm(_ body: @escaping () -> Void) {
+        self.ask(.readBarrier) { result in
+            switch result {
+            case .failure(.leaderChanged) where self.isOpen: self.confirm(body)
+            case .failure(let error): self.refuse(V2Error(error), or: V2Refusal(error))
+            case .success where self.isAllowed: body()
+            // It may have a login that nobody asked for.
+            case .success: self.admit(self.need, body)
+            }
         }
+    }
+
+    /// Whether the caller may by the users and roles as they are, which may have changed since its proof.
+    var isAllowed: Bool {
+        if self.isFree(self.need) { return true }
+        switch self.proof {
+        case .caller(let caller): return self.may(caller, self.need)
+        case .password(let name, let hashes):
+            return self.hashes(of: name, self.need).contains(where: hashes.contains)
+        }
+    }
+
+    /// Keys have errors of their own.
+    private func refuse(_ error: V2Error, or refusal: V2Refusal) {
+        if case .key = self.need { self.send(V2Answer(error)) } else { self.send(refusal) }
     }
 
     /// Whether nobody is asked who it is.
@@ -91,8 +112,12 @@ extension V2Exchange {
     /// v3's permissions are about other keys, so that only its root has any here.
     private func mayByV3(_ caller: Caller, _ need: Need) -> Bool {
         guard let rights = try? self.member.core.rights(of: caller) else { return false }
-        if case .look = need { return (try? rights.beSomebody()) != nil }
-        return (try? rights.beRoot()) != nil
+        switch need {
+        case .look: return (try? rights.beSomebody()) != nil
+        // A signed token from before a change of users administers, and is refused for keys.
+        case .key where rights.isOutdated: return false
+        default: return (try? rights.beRoot()) != nil
+        }
     }
 
     /// Without a user, whether a guest may.

@@ -17,6 +17,8 @@ final class V2Exchange: HTTPReader {
     private(set) var body: [UInt8] = []
     /// Whether somebody still waits for the answer.
     private(set) var isOpen = true
+    /// What it was admitted for.
+    var need = Need.look
     /// One that came while no users were enabled was not asked, and stays nobody.
     var proof = Proof.caller(.nobody)
     /// The number of its watch, while it has one.
@@ -119,7 +121,7 @@ final class V2Exchange: HTTPReader {
         self.send(response)
     }
 
-    /// Has a write agreed on; its caller was admitted.
+    /// Has a write agreed on; its caller was confirmed.
     func write(_ command: V2Command, _ body: @escaping (Result<V2Answer, EtcdError>) -> Void) {
         var command = command
         if command.time == 0 { command.time = V2Service.wallTime }

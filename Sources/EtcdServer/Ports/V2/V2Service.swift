@@ -12,7 +12,6 @@ final class V2Service {
         let watch: V2Watch
         let isStream: Bool
         let exchange: V2Exchange
-        let need: V2Exchange.Need
         /// Under which it was last found to have its right.
         var accounts: AccountsVersion
         /// What was written since its client stopped to take it.
@@ -77,8 +76,7 @@ final class V2Service {
 
     // Watches.
 
-    func begin(_ watch: V2Watch, isStream: Bool, _ need: V2Exchange.Need, for exchange: V2Exchange)
-    {
+    func begin(_ watch: V2Watch, isStream: Bool, for exchange: V2Exchange) {
         guard exchange.isOpen else { return }
         let core = exchange.member.core
         let missed: [V2Event]
@@ -96,7 +94,6 @@ final class V2Service {
             watch: watch,
             isStream: isStream,
             exchange: exchange,
-            need: need,
             accounts: self.accountsVersion(of: exchange.member)
         )
         for event in missed where self.watchers[id] != nil {
@@ -120,7 +117,7 @@ final class V2Service {
         guard watcher.backlog <= Self.backlogMax else { return self.end(id) }
         let accounts = self.accountsVersion(of: watcher.exchange.member)
         if accounts != watcher.accounts {
-            guard watcher.exchange.may(watcher.need) else { return self.end(id) }
+            guard watcher.exchange.isAllowed else { return self.end(id) }
             self.watchers[id]?.accounts = accounts
         }
         watcher.exchange.reply.write(line)
