@@ -3,8 +3,12 @@ import Testing
 
 /// What `scripts/bench-store` makes of figures; the figures themselves are no test's matter.
 @Suite struct BenchTableTests {
-    /// The table's words for two stores' values, round by round, of which less is better.
-    private func table(_ first: [Double], _ second: [Double]) async throws -> String {
+    /// The table's words for two stores' values, round by round.
+    private func table(
+        _ first: [Double],
+        _ second: [Double],
+        better: String = "less"
+    ) async throws -> String {
         let program = """
             import sys
             sys.path.insert(0, sys.argv[1])
@@ -12,7 +16,7 @@ import Testing
             measured = [Figures(), Figures()]
             for figures, values in zip(measured, (\(first), \(second))):
                 for value in values:
-                    figures.add("put", value, "less", "ms")
+                    figures.add("put", value, "\(better)", "ms")
             table(["a", "b"], measured)
             """
         let result = try await BuiltTool.run(
@@ -40,11 +44,13 @@ import Testing
         #expect(said.contains("0 of 1 lines are ahead and \(count)"))
     }
 
-    @Test func `seven rounds give no bounds`() async throws {
+    @Test(arguments: [("less", "2.00 1 of 1"), ("more", "0.50 0 of 1")])
+    func `seven rounds give a ratio without bounds`(better: String, words: String) async throws {
         let said = try await self.table(
             Array(repeating: 2, count: 7),
-            Array(repeating: 1, count: 7)
+            Array(repeating: 1, count: 7),
+            better: better
         )
-        #expect(said.contains("put ms 2.00 1.00 2.00 1 of 1 lines are ahead"))
+        #expect(said.contains("put ms 2.00 1.00 \(words) lines are ahead"))
     }
 }

@@ -19,12 +19,12 @@ class Line:
         return statistics.median(self.values)
 
     def ratios(self, other):
-        """How many times better the other is, round by round."""
+        """How many times better the other is, round by round; a round with a zero says nothing."""
         pairs = zip(other.values, self.values) if self.better == "more" else zip(self.values, other.values)
-        return [above / below if above and below else math.nan for above, below in pairs]
+        return [above / below for above, below in pairs if above and below]
 
     def ratio(self, other):
-        return statistics.median(self.ratios(other))
+        return statistics.median(self.ratios(other) or [math.nan])
 
 
 class Figures(dict):
@@ -59,7 +59,7 @@ def cell(value, width):
 def table(names, measured):
     """One line a figure; of two stores, with how much better the second is than the first."""
     is_pair = len(names) == 2
-    print(f"{'':60}" + "".join(f"{name[-13:]:>14}" for name in names) + (f"{'ratio':>10}" if is_pair else ""))
+    print(f"{'':60}" + "".join(f"{name:>14}" for name in names) + (f"{'ratio':>10}" if is_pair else ""))
     ratios, spans = [], []
     for title in measured[0]:
         lines = [figures[title] for figures in measured]
@@ -81,7 +81,7 @@ def table(names, measured):
 
 def table_tls(names, plain, secured):
     """Two stores without TLS and with it, and how much of the ratio between them TLS leaves."""
-    heads = "".join(f"{name[-8:]:>9}" for name in names) + f"{'ratio':>7}"
+    heads = "".join(f"{name:>9}" for name in names) + f"{'ratio':>7}"
     print(f"{'':43}{'plain text':>25}{'mutual TLS':>25}\n{'':43}{heads}{heads}{'kept':>7}")
     titles = list(plain[0])
     short = beyond = 0
