@@ -1,5 +1,4 @@
 import Glibc
-import Platform
 import TestSupport
 import Testing
 
@@ -111,7 +110,7 @@ import Testing
             try await server.ask("PUT", "/v2/keys/k", "-uroot:r", "-dvalue=secret").suffix(3)
                 == "201"
         )
-        // The watch from before ends without the event.
+        // The watch from before has ended without an event.
         try await server.stage.hear("w", "\r\n\r\n200.")
 
         // v2's own users keep their keys, but there are no guests, and members stay v3's matter.
@@ -165,12 +164,9 @@ import Testing
         try await put("auth/users/revoked", #"{"user":"revoked","revoke":["k"]}"#)
         try await put("auth/users/changed", #"{"user":"changed","password":"q"}"#)
         try await server.ask("DELETE", "/v2/auth/users/removed", "-uroot:r")
+        for name in users.dropFirst() + ["guest"] { try await server.stage.hear(name, "\n200.") }
         try await put("keys/k", "value=third")
         try await server.stage.hear("kept", "third")
-        for name in users.dropFirst() + ["guest"] {
-            try await server.stage.hear(name, "\n200.")
-            #expect(try !Files.readText("\(server.stage.path)/\(name).log").contains("third"))
-        }
     }
 
     @Test func `a certificate is demanded as of v3, and its common name is a user`() async throws {

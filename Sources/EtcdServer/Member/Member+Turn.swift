@@ -30,7 +30,7 @@ extension Member {
         self.tellWatchers()
         // A received snapshot stands for events that they would never hear of.
         if self.effects.replacesV2 { self.v2.endWatches() }
-        if !self.effects.v2Changes.isEmpty { self.v2.tell(self.effects.v2Changes) }
+        self.v2.tell(self.effects.v2Changes, at: self)
         self.answer()
         for message in self.effects.snapshotsToSend { self.sendSnapshot(message) }
         if let file = self.effects.install { self.install(file) }

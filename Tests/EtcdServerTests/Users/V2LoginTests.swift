@@ -62,9 +62,8 @@ import Testing
         try await self.send(stage, "w", to: member, watch, ["-HAuthorization: \(old.token ?? "")"])
         try await stage.hear("w", "first")
         #expect(old.post("auth/user/changepw", #"{"name":"root","password":"new"}"#) == "ok")
+        try await stage.hear("w", "\n=200")
         #expect(put("second", as: old) == "401")
         #expect(put("third", as: try Login(member, as: "root", password: "new")) == "200")
-        try await stage.hear("w", "\n=200")
-        #expect(try !Files.readText("\(stage.path)/w.log").contains("third"))
     }
 }

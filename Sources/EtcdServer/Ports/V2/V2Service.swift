@@ -12,23 +12,15 @@ final class V2Service {
         let watch: V2Watch
         let isStream: Bool
         let exchange: V2Exchange
-        /// Under which it was last found to have its right.
-        var accounts: AccountsVersion
         /// What was written since its client stopped to take it.
         var backlog = 0
-    }
-
-    /// Changes with the users and roles of either API; looking a right up for each event would parse them.
-    private struct AccountsVersion: Equatable {
-        let v2: UInt64
-        /// Nil while they are not enabled.
-        let v3: UInt64?
     }
 
     private var index = V2Watchers()
     private var watchers: [UInt64: Watcher] = [:]
     private var lastID: UInt64 = 0
-    private var accountChanges: UInt64 = 0
+    /// The revision of v3's users under which all watchers have their right; nil while they are not enabled.
+    private var admission: UInt64?
     private var gets = (succeeded: UInt64(0), failed: UInt64(0))
     /// Writes long answers, which would keep the member from its peers.
     private lazy var thread = WorkThread()
@@ -90,20 +82,22 @@ final class V2Service {
         let id = self.lastID
         exchange.watch = id
         self.index.add(id, watch)
-        self.watchers[id] = Watcher(
-            watch: watch,
-            isStream: isStream,
-            exchange: exchange,
-            accounts: self.accountsVersion(of: exchange.member)
-        )
+        if self.watchers.isEmpty { self.admission = Self.admission(core.accounts) }
+        self.watchers[id] = Watcher(watch: watch, isStream: isStream, exchange: exchange)
         for event in missed where self.watchers[id] != nil {
             self.send(event.line(at: Self.wallTime), to: id)
         }
     }
 
-    func tell(_ changes: [V2Change]) {
+    /// Hears what a turn has come to.
+    func tell(_ changes: [V2Change], at member: Member) {
         guard !self.watchers.isEmpty else { return }
-        if changes.contains(where: \.concernsAccounts) { self.accountChanges += 1 }
+        // At once, not at the next event: who may still read asks again, and might miss that one.
+        let admission = Self.admission(member.core.accounts)
+        if admission != self.admission || changes.contains(where: \.concernsAccounts) {
+            self.admission = admission
+            self.watchers.filter { !$0.value.exchange.isAllowed }.keys.sorted().forEach(self.end)
+        }
         for change in changes {
             let ids = self.index.concerned(by: change)
             guard !ids.isEmpty else { continue }
@@ -115,19 +109,13 @@ final class V2Service {
     private func send(_ line: [UInt8], to id: UInt64) {
         guard let watcher = self.watchers[id] else { return }
         guard watcher.backlog <= Self.backlogMax else { return self.end(id) }
-        let accounts = self.accountsVersion(of: watcher.exchange.member)
-        if accounts != watcher.accounts {
-            guard watcher.exchange.isAllowed else { return self.end(id) }
-            self.watchers[id]?.accounts = accounts
-        }
         watcher.exchange.reply.write(line)
         guard watcher.isStream else { return self.end(id) }
         if !watcher.exchange.reply.isWritable { self.watchers[id]?.backlog += line.count }
     }
 
-    private func accountsVersion(of member: Member) -> AccountsVersion {
-        let v3 = member.core.accounts
-        return AccountsVersion(v2: self.accountChanges, v3: v3.isEnabled ? v3.revision : nil)
+    private static func admission(_ accounts: Accounts) -> UInt64? {
+        accounts.isEnabled ? accounts.revision : nil
     }
 
     func noteWritable(_ id: UInt64) { self.watchers[id]?.backlog = 0 }
