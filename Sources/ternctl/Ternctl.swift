@@ -26,7 +26,7 @@ struct Ternctl {
                 try API.choice(in: words) == nil
             {
                 Console.note(
-                    "\(invocation.program): \(invocation.name) uses API v2, whose keys are apart from v3's"
+                    "\(invocation.program): \(invocation.name) uses API v2, whose keys and users are apart from v3's"
                 )
             }
             try await run(invocation)

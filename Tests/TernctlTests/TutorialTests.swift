@@ -17,7 +17,7 @@ import Testing
                 $ up; ls -d *.etcd
                 default.etcd
                 $ etcdctl set key value1
-                etcdctl: set uses API v2, whose keys are apart from v3's
+                etcdctl: set uses API v2, whose keys and users are apart from v3's
                 value1
                 $ etcdctl get key
                 etcdctl: API v3 has no such key; this is the one of API v2
