@@ -86,11 +86,13 @@ extension ReplicaCore {
         guard command.method != .delete else { return true }
         // What is on its way will be in the store before this is.
         let bytes = self.v2.store.bytes + command.bytes + self.proposals.bytes
-        // Root must be able to take the right to write from whoever has filled the store.
-        if command.path.isWithin(.accounts) { return bytes <= V2Keys.bytesMax + V2Keys.reserve }
-        let quota = self.options.quotaBytes
+        let quota = self.options.quotaBytes > 0 ? self.options.quotaBytes : .max
+        // Root must be able to take the right to write from whoever has filled the store, or the database.
+        guard !command.path.isWithin(.accounts) else {
+            return bytes <= min(quota, V2Keys.bytesMax) + V2Keys.reserve
+        }
         return !self.cluster.hasAlarm(.noSpace) && bytes <= V2Keys.bytesMax
-            && (quota <= 0 || self.commits.size.all + bytes < quota)
+            && self.commits.size.all + bytes < quota
     }
 
     /// What the first write says to make all members count from the same index; 0 for nothing.

@@ -209,13 +209,18 @@ import V2
         let value = String(repeating: "x", count: 60_000)
         #expect(try self.write(simulation, 1, self.command(.put, "a", value)).isSuccess)
         #expect(try simulation.call(1, .v2(self.command(.put, "b", value))) == .failed(.noSpace))
-        let user = V2Command(.put, V2Path("/2/users/u"), Array(value.utf8))
-        #expect(try self.write(simulation, 1, user).isSuccess)
-        #expect(try self.write(simulation, 1, V2Command(.delete, user.path)).isSuccess)
         let huge = self.command(.put, "b", String(repeating: value, count: 27))
         #expect(try simulation.call(1, .v2(huge)) == .failed(.requestTooLarge))
         #expect(try self.write(simulation, 1, self.command(.delete, "a")).isSuccess)
         #expect(try self.write(simulation, 1, self.command(.put, "b", value)).isSuccess)
         #expect(try self.write(simulation, 1, V2Command(.put, V2Path("/0/version"))).isRefusal)
+    }
+
+    @Test func `users have a reserve beyond the quota, and no more`() throws {
+        let simulation = try self.started(seed: 10, .init(quotaBytes: 100_000))
+        let value = [UInt8](repeating: UInt8(ascii: "x"), count: 600_000)
+        let users = (1...2).map { V2Command(.put, V2Path("/2/users/\($0)"), value) }
+        #expect(try self.write(simulation, 1, users[0]).isSuccess)
+        #expect(try simulation.call(1, .v2(users[1])) == .failed(.noSpace))
     }
 }

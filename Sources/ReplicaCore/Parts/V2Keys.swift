@@ -28,8 +28,8 @@ struct V2Keys {
 
     /// How large the store may be, whatever the quota: a snapshot's data has to fit one message.
     static let bytesMax = 256 << 20
-    /// What users and roles may add to that.
-    static let reserve = 16 << 20
+    /// What users and roles may add to that, or to the quota.
+    static let reserve = 1 << 20
 
     /// The store of a snapshot, and the members that it tells of.
     static func read(_ snapshot: Snapshot) throws(ClusterError) -> (V2Store, ClusterModel) {

@@ -35,17 +35,19 @@ extension V2Exchange {
     private func serve(_ asked: V2KeyRequest) {
         switch asked.wish {
         case .write(let command):
-            self.confirm {
-                self.write(command) { result in
-                    switch result {
-                    case .success(let answer): self.send(answer)
-                    case .failure(let error): self.send(V2Answer(V2Error(error)))
-                    }
+            self.write(command) { result in
+                switch result {
+                case .success(let answer): self.send(answer)
+                case .failure(let error): self.send(V2Answer(V2Error(error)))
                 }
             }
         case .read(isQuorum: false): self.read(asked)
-        // etcd puts such a read into the log.
-        case .read(isQuorum: true): self.confirm { self.read(asked) }
+        case .read(isQuorum: true):
+            // etcd puts such a read into the log.
+            self.ask(.readBarrier) { result in
+                guard case .failure(let error) = result else { return self.read(asked) }
+                self.send(V2Answer(V2Error(error)))
+            }
         case .watch(let since, let isStream):
             let watch = V2Watch(asked.path, isRecursive: asked.isRecursive, since: since)
             self.member.v2.begin(watch, isStream: isStream, for: self)

@@ -76,24 +76,18 @@ extension V2Exchange {
     }
 
     private func change(_ id: UInt64, _ request: ReplicaRequest, _ done: @escaping () -> Void) {
-        self.confirm {
-            self.ask(request) { result in
-                guard case .failure(let error) = result else { return done() }
-                self.send(self.refusal(error, about: id))
+        self.ask(request) { result in
+            guard case .failure(let error) = result else { return done() }
+            let name = String(id, radix: 16)
+            switch error {
+            case .peerURLExist: self.send(V2Refusal(409, "membership: peerURL exists"))
+            case .memberExist: self.send(V2Refusal(409, "membership: ID exists"))
+            case .memberNotFound where self.member.core.cluster.isRemoved(id):
+                self.send(V2Refusal(410, "Member permanently removed: \(name)"))
+            case .memberNotFound: self.send(V2Refusal(404, "No such member: \(name)"))
+            case .memberBadURLs: self.send(V2Refusal(400, error.message))
+            default: self.send(V2Refusal(error))
             }
-        }
-    }
-
-    private func refusal(_ error: EtcdError, about id: UInt64) -> V2Refusal {
-        let name = String(id, radix: 16)
-        return switch error {
-        case .peerURLExist: V2Refusal(409, "membership: peerURL exists")
-        case .memberExist: V2Refusal(409, "membership: ID exists")
-        case .memberNotFound where self.member.core.cluster.isRemoved(id):
-            V2Refusal(410, "Member permanently removed: \(name)")
-        case .memberNotFound: V2Refusal(404, "No such member: \(name)")
-        case .memberBadURLs: V2Refusal(400, error.message)
-        default: V2Refusal(error)
         }
     }
 
