@@ -17,7 +17,8 @@ import Testing
         try await stage.hear(name, "> \r\n")
     }
 
-    @Test func `a member that is behind does not serve by rights that are gone`() async throws {
+    @Test func `a member that is behind judges changes by the rights of the cluster`() async throws
+    {
         let (stage, fixture) = (try Stage(), try await ternd(3, flags: Login.flags))
         let leader = try await EtcdMember.leader(of: fixture.members)
         let late = try #require(fixture.members.first { $0 !== leader })

@@ -83,15 +83,9 @@ extension V2Exchange {
         }
     }
 
-    /// Plans a change when all that was agreed on before is applied, and makes it.
-    private func carryOut(_ plan: @escaping (V2Accounts) throws(V2Refusal) -> V2Plan) {
-        self.confirm {
-            do throws(V2Refusal) {
-                self.goOn(with: try plan(self.accounts))
-            } catch {
-                self.send(error)
-            }
-        }
+    /// Plans a change, and makes it; its admission has waited for all that was agreed on before.
+    private func carryOut(_ plan: (V2Accounts) throws(V2Refusal) -> V2Plan) {
+        do { self.goOn(with: try plan(self.accounts)) } catch { self.send(error) }
     }
 
     private func goOn(with plan: V2Plan) {

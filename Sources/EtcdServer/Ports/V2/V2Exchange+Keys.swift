@@ -17,8 +17,10 @@ extension V2Exchange {
         } catch {
             return self.send(V2Answer(error))
         }
-        let writes = self.request.method != .GET && self.request.method != .HEAD
-        self.admit(.key(key, writes: writes, isRecursive: asked.isRecursive)) { self.serve(asked) }
+        let need = Need.key(key, writes: self.isChange, isRecursive: asked.isRecursive)
+        // etcd puts a read with `quorum` into the log.
+        let isQuorum = if case .read(let isQuorum) = asked.wish { isQuorum } else { false }
+        self.admit(need, isQuorum: isQuorum) { self.serve(asked) }
     }
 
     /// What the Content-Type says before its parameters.
@@ -41,20 +43,10 @@ extension V2Exchange {
                 case .failure(let error): self.send(V2Answer(V2Error(error)))
                 }
             }
-        case .read(isQuorum: false): self.read(asked)
-        case .read(isQuorum: true):
-            // etcd puts such a read into the log.
-            self.ask(.readBarrier) { result in
-                guard case .failure(let error) = result else { return self.read(asked) }
-                self.send(V2Answer(V2Error(error)))
-            }
+        case .read: self.member.v2.read(asked.path, isRecursive: asked.isRecursive, for: self)
         case .watch(let since, let isStream):
             let watch = V2Watch(asked.path, isRecursive: asked.isRecursive, since: since)
             self.member.v2.begin(watch, isStream: isStream, for: self)
         }
-    }
-
-    private func read(_ asked: V2KeyRequest) {
-        self.member.v2.read(asked.path, isRecursive: asked.isRecursive, for: self)
     }
 }

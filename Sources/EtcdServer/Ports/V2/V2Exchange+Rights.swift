@@ -29,10 +29,29 @@ extension V2Exchange {
         case password(name: String, hashes: [[UInt8]])
     }
 
-    /// Calls `body` if the caller may by what this member knows, and refuses it otherwise.
-    func admit(_ need: Need, _ body: @escaping () -> Void) {
+    /// Calls `body` if the caller may, and refuses it otherwise.
+    ///
+    /// A change, like a read with `quorum`, first waits until all that was agreed on before it is applied
+    /// here: a v2 entry names no user, so nobody would notice that a late member has judged it by old rights.
+    func admit(_ need: Need, isQuorum: Bool = false, _ body: @escaping () -> Void) {
         self.need = need
-        guard !self.isFree(need) else { return body() }
+        guard self.isChange || isQuorum else { return self.judge(body) }
+        self.catchUp(tries: 3) { self.judge(body) }
+    }
+
+    /// Nothing is proposed yet, so that a new leader may be asked again.
+    private func catchUp(tries: Int, _ body: @escaping () -> Void) {
+        self.ask(.readBarrier) { result in
+            switch result {
+            case .success: body()
+            case .failure(.leaderChanged) where tries > 1: self.catchUp(tries: tries - 1, body)
+            case .failure(let error): self.refuse(V2Error(error), or: V2Refusal(error))
+            }
+        }
+    }
+
+    private func judge(_ body: @escaping () -> Void) {
+        guard !self.isFree else { return body() }
         func decide(_ proof: Proof?) {
             if let proof {
                 self.proof = proof
@@ -42,7 +61,7 @@ extension V2Exchange {
         }
         let said = self.request.headers.first(name: "Authorization") ?? ""
         if let (name, password) = Self.basic(said) {
-            return self.logIn(name, password, need, decide)
+            return self.logIn(name, password, decide)
         }
         var metadata = GRPCMetadata()
         if !said.isEmpty { metadata.append("authorization", said) }
@@ -59,29 +78,13 @@ extension V2Exchange {
         self.ask(.readBarrier) { _ in decide(.caller(caller)) }
     }
 
-    /// Calls `body` when all that was agreed on before is applied here, if the admitted caller may then too.
-    ///
-    /// A v2 entry names no user, so nobody asks when it is applied; and a member that is behind admits by
-    /// rights that are gone.
-    func confirm(_ body: @escaping () -> Void) {
-        self.ask(.readBarrier) { result in
-            switch result {
-            case .failure(.leaderChanged) where self.isOpen: self.confirm(body)
-            case .failure(let error): self.refuse(V2Error(error), or: V2Refusal(error))
-            case .success where self.isAllowed: body()
-            // It may have a login that nobody asked for.
-            case .success: self.admit(self.need, body)
-            }
-        }
-    }
-
     /// Whether the caller may by the users and roles as they are, which may have changed since its proof.
     var isAllowed: Bool {
-        if self.isFree(self.need) { return true }
+        if self.isFree { return true }
         switch self.proof {
-        case .caller(let caller): return self.may(caller, self.need)
+        case .caller(let caller): return self.may(caller)
         case .password(let name, let hashes):
-            return self.hashes(of: name, self.need).contains(where: hashes.contains)
+            return self.hashes(of: name).contains(where: hashes.contains)
         }
     }
 
@@ -91,28 +94,28 @@ extension V2Exchange {
     }
 
     /// Whether nobody is asked who it is.
-    private func isFree(_ need: Need) -> Bool {
+    private var isFree: Bool {
         guard !self.member.core.accounts.isEnabled else { return false }
-        if case .look = need { return true }
+        if case .look = self.need { return true }
         return !self.accounts.isEnabled
     }
 
     /// Not to be kept: see `V2Accounts`.
     var accounts: V2Accounts { V2Accounts(self.member.core.v2Store) }
 
-    private func may(_ caller: Caller, _ need: Need) -> Bool {
-        if self.mayByV3(caller, need) { return true }
+    private func may(_ caller: Caller) -> Bool {
+        if self.mayByV3(caller) { return true }
         switch caller {
-        case .certificate(let name): return self.mayByV2(self.accounts.user(name), need)
-        case .nobody: return self.mayByV2(nil, need)
+        case .certificate(let name): return self.mayByV2(self.accounts.user(name))
+        case .nobody: return self.mayByV2(nil)
         default: return false
         }
     }
 
     /// v3's permissions are about other keys, so that only its root has any here.
-    private func mayByV3(_ caller: Caller, _ need: Need) -> Bool {
+    private func mayByV3(_ caller: Caller) -> Bool {
         guard let rights = try? self.member.core.rights(of: caller) else { return false }
-        switch need {
+        switch self.need {
         case .look: return (try? rights.beSomebody()) != nil
         // A signed token from before a change of users administers, and is refused for keys.
         case .key where rights.isOutdated: return false
@@ -121,10 +124,10 @@ extension V2Exchange {
     }
 
     /// Without a user, whether a guest may.
-    private func mayByV2(_ user: V2User?, _ need: Need) -> Bool {
+    private func mayByV2(_ user: V2User?) -> Bool {
         let isLocked = self.member.core.accounts.isEnabled
         guard self.accounts.isEnabled, user != nil || !isLocked else { return false }
-        switch need {
+        switch self.need {
         case .key(let key, let writes, let isRecursive):
             return self.accounts.allow(user, key, writing: writes, isRecursive: isRecursive)
         case .look: return true
@@ -134,13 +137,13 @@ extension V2Exchange {
     }
 
     /// The hashes of those users of both kinds who have a name, and may.
-    private func hashes(of name: String, _ need: Need) -> [[UInt8]] {
+    private func hashes(of name: String) -> [[UInt8]] {
         var hashes: [[UInt8]] = []
-        if let user = self.accounts.user(name), self.mayByV2(user, need) {
+        if let user = self.accounts.user(name), self.mayByV2(user) {
             hashes.append(Array(user.password.utf8))
         }
         if let user = self.member.core.accounts.user(name), user.options?.noPassword != true,
-            self.mayByV3(.certificate(commonName: name), need)
+            self.mayByV3(.certificate(commonName: name))
         {
             hashes.append(user.password)
         }
@@ -150,10 +153,9 @@ extension V2Exchange {
     private func logIn(
         _ name: String,
         _ password: String,
-        _ need: Need,
         _ decide: @escaping (Proof?) -> Void
     ) {
-        let hashes = self.hashes(of: name, need)
+        let hashes = self.hashes(of: name)
         guard !hashes.isEmpty, let phrase = Bcrypt.phrase(password) else { return decide(nil) }
         self.member.passwordWork.run(
             while: { self.isOpen },

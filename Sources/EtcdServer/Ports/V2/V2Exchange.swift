@@ -17,7 +17,7 @@ final class V2Exchange: HTTPReader {
     private(set) var body: [UInt8] = []
     /// Whether somebody still waits for the answer.
     private(set) var isOpen = true
-    /// What it was admitted for.
+    /// What its caller asks to be admitted for.
     var need = Need.look
     /// One that came while no users were enabled was not asked, and stays nobody.
     var proof = Proof.caller(.nobody)
@@ -30,6 +30,8 @@ final class V2Exchange: HTTPReader {
         self.commonName = commonName
         self.reply = reply
     }
+
+    var isChange: Bool { self.request.method != .GET && self.request.method != .HEAD }
 
     func received(_ piece: ByteBuffer) {
         guard self.isOpen else { return }
@@ -121,7 +123,7 @@ final class V2Exchange: HTTPReader {
         self.send(response)
     }
 
-    /// Has a write agreed on; its caller was confirmed.
+    /// Has a write agreed on; its caller was admitted.
     func write(_ command: V2Command, _ body: @escaping (Result<V2Answer, EtcdError>) -> Void) {
         var command = command
         if command.time == 0 { command.time = V2Service.wallTime }
