@@ -33,6 +33,10 @@ class Figures(dict):
     def add(self, name, value, better, unit):
         self.setdefault(name, Line(better, unit)).values.append(value)
 
+    def keep(self, rounds):
+        for line in self.values():
+            del line.values[rounds:]
+
     @property
     def record(self):
         """For JSON; the values of several rounds follow their median."""
