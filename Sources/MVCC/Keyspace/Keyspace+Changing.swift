@@ -29,10 +29,10 @@ extension Keyspace {
     /// Checks a put before anything is changed.
     ///
     /// `lives` says whether the key lives when its turn comes, if earlier operations of the
-    /// transaction touch it.
-    func check(_ request: PutRequest, lives: Bool?) throws(EtcdError) {
+    /// transaction touch it. That takes a search of them all, so it is asked only where it matters.
+    func check(_ request: PutRequest, lives: @autoclosure () -> Bool?) throws(EtcdError) {
         if request.ignoreValue || request.ignoreLease {
-            guard lives ?? (self.liveState(request.key) != nil) else { throw .keyNotFound }
+            guard lives() ?? (self.liveState(request.key) != nil) else { throw .keyNotFound }
         }
         try self.checkLease(request)
     }
