@@ -228,13 +228,17 @@ class Member:
 
 
 class Cluster:
-    """Members that start as one new cluster; with `Certificates` as `tls`, they demand one of clients and peers."""
+    """Members that start as one new cluster; with `Certificates` as `tls`, they demand one of clients and peers.
 
-    def __init__(self, binary, directory, size=1, flags=(), token="acceptance", ports=None, tls=None):
+    With `processors`, a list of their numbers, the members run on those alone.
+    """
+
+    def __init__(self, binary, directory, size=1, flags=(), token="acceptance", ports=None, tls=None, processors=()):
         self.binary = find(binary)
         self.flags = list(flags)
         self.token = token
         self.tls = tls
+        self.pinning = ["taskset", "-c", ",".join(map(str, processors))] if processors else []
         self.ports = ports or free_ports(2 * size)
         self.members = [
             Member(f"m{number + 1}", directory, self.ports[2 * number], self.ports[2 * number + 1], tls)
@@ -262,7 +266,7 @@ class Cluster:
         command = member.command(
             self.binary, initial or self.initial, self.token, [*self.flags, *flags], state
         )
-        return member.start(command, wrapper)
+        return member.start([*self.pinning, *command], wrapper)
 
     def wait(self, seconds=60):
         """Until every running member answers a linearizable read."""
