@@ -12,20 +12,9 @@ public struct MajorityGap: Hashable, Sendable {
     /// They follow from the faults alone. A member that ended by itself makes none: that is the store's
     /// own doing.
     public static func all(members: [String], under faults: [FaultRecord]) -> [MajorityGap] {
-        let faults = faults.map(\.fromFirstLoss)
         var gaps: [MajorityGap] = []
-        // The next to begin is the last.
-        var coming = faults.sorted { $0.start > $1.start }
-        var begun: [FaultRecord] = []
-        let times = Set(faults.flatMap { [$0.start, $0.end ?? $0.start] })
-        for time in times.sorted() {
-            // A run of days has tens of thousands of faults, of which a few are in force at a time.
-            while let next = coming.last, next.start <= time {
-                begun.append(next)
-                coming.removeLast()
-            }
-            begun.removeAll { fault in fault.end.map { $0 <= time } ?? false }
-            let cluster = Reachability(members: members, under: begun, at: time)
+        let changes = Reachability.changes(under: faults.map(\.fromFirstLoss)) { _ in members }
+        for (time, cluster) in changes {
             let isOpen = gaps.last.map { $0.end == nil } ?? false
             switch (cluster.possibleLeaders.isEmpty, isOpen) {
             case (true, false):

@@ -239,7 +239,7 @@ package enum ExperimentDescription {
             YAMLField(
                 "newLeaderWithin",
                 .duration,
-                "The longest time from a fault that hit the leader to the next leader."
+                "The longest time from the loss of a leader to a leader in a higher term."
             ),
             YAMLField(
                 "writeOutage",

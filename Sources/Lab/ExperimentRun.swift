@@ -24,10 +24,11 @@ package struct ExperimentRun: Sendable {
     package init(_ plan: RunPlan) throws {
         self.plan = plan
         try plan.write()
+        let clock = RunClock()
         self.recorder = try RunRecorder(
             path: plan.directory.history,
-            clock: RunClock(),
-            header: plan.header,
+            clock: clock,
+            header: plan.header + [.init("epoch", "\(clock.epoch)")],
             members: plan.cluster.members.map(\.name),
             workload: plan.experiment.workload.workload(
                 clients: plan.experiment.clients,

@@ -4,6 +4,8 @@ import Platform
 package struct RunClock: Sendable {
     /// The monotonic clock's reading at the run's start.
     package let origin: Int64
+    /// The wall clock's reading at the run's start, in seconds since 1970.
+    package let epoch = MonotonicClock.wallSeconds()
 
     package init() {
         self.origin = MonotonicClock.now()

@@ -69,9 +69,8 @@ extension Expectations {
         )
     }
 
-    /// Counts from the start of a fault that hit the leader to the next `leader` event with a higher
-    /// term; a leader that stays in spite of the fault needs no successor, and one that could not be
-    /// replaced in so short a time has none yet.
+    /// Judges the elections after faults that hit the leader. A leader that stays needs no successor,
+    /// and a vacancy that the end of the run cut short counts only if it was too long already.
     private static func newLeader(_ limit: Int64, _ course: RunCourse) -> ExpectationResult {
         let waits = course.outages.compactMap { outage -> Wait? in
             guard let vacancy = outage.vacancy else { return nil }

@@ -12,7 +12,7 @@ package struct Expectations: Sendable, Hashable {
     package var users = false
     /// The most acknowledged writes that the final reads may miss; nil for no promise.
     package var lostAcks: Int? = 0
-    /// The longest time from a fault that hit the leader to a leader of a higher term, in
+    /// The longest time from the loss of a leader to a fault until a leader of a higher term, in
     /// nanoseconds; nil for no promise.
     package var newLeaderWithin: Int64?
     /// The longest time without an acknowledged write around a fault, in nanoseconds; nil for no

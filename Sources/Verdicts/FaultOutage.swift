@@ -8,9 +8,8 @@ package struct FaultOutage: Sendable, Hashable {
         case notHit
         /// It hit the leader, who stayed.
         case kept(member: String)
-        /// A leader with a higher term was seen, this long after the cluster had lost the old one: when
-        /// the fault took effect, or, where the old one went on leading, when that was seen to end.
-        /// Time without a majority does not count.
+        /// A leader with a higher term was seen, this long after the loss of the old one; it may be the
+        /// same member. Time without a majority does not count.
         case changed(after: Int64, member: String, term: Int64)
         /// Nobody led any more within the fault's reach, although for so long somebody could have.
         case lost(after: Int64)

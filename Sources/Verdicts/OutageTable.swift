@@ -5,6 +5,7 @@ import Histories
 struct OutageTable {
     private let history: History
     private let timeline: RunTimeline
+    private let leaderships: Leaderships
     private let faults: [FaultRecord]
     /// When the faults took effect, ascending.
     private let starts: [Int64]
@@ -29,6 +30,12 @@ struct OutageTable {
         self.majority = majority
         self.history = history
         self.timeline = timeline
+        self.leaderships = Leaderships(
+            history: history,
+            timeline: timeline,
+            faults: faults,
+            end: end
+        )
         self.faults = faults
         self.starts = faults.map(\.start).sorted()
         self.unacknowledged = faults.isEmpty ? [] : history.operations.filter { $0.outcome != .ok }
@@ -67,7 +74,7 @@ struct OutageTable {
         let fault = self.faults[index]
         let window = fault.window(until: self.end)
         let reach = window.lowerBound..<self.reachEnd(of: window)
-        let (leadership, vacancy) = self.leadership(of: fault, within: reach)
+        let (leadership, vacancy) = self.leadership(of: fault, window: window)
         return FaultOutage(
             fault: index,
             window: window,
@@ -89,73 +96,20 @@ struct OutageTable {
 
     private func leadership(
         of fault: FaultRecord,
-        within reach: Range<Int64>
+        window: Range<Int64>
     ) -> (FaultOutage.Leadership, vacancy: Range<Int64>?) {
-        // The request, not the effect, tells who was aimed at: by the time a cut bites, the leader
-        // may already have been replaced because of it. But a fault that is meant for the leader, and
-        // finds none, waits for the next.
-        let hasWaited =
-            fault.fault.needsLeader && self.timeline.leader(at: fault.requestedStart) == nil
-        let start = hasWaited ? reach.lowerBound : min(fault.requestedStart, reach.lowerBound)
-        guard let before = self.timeline.lastLeader(upTo: start),
-            fault.hit.contains(before.member)
-        else { return (.notHit, nil) }
-        let last = self.lastMoment(of: reach)
-        let successor = self.timeline.leaders(from: start)
-            .prefix { $0.time.lowerBound <= max(last, reach.upperBound) }
-            .first { !$0.member.isEmpty && $0.term > before.term }
-        if let successor {
-            let origin = self.lossOfLeader(before, fault, before: successor.time.lowerBound)
-            // The member that led goes on under a higher term it won without having been missed.
-            if successor.member == before.member, successor.time.lowerBound <= origin {
-                return (.kept(member: before.member), nil)
-            }
-            let start = max(origin, reach.lowerBound)
-            let vacancy = start..<max(start, successor.time.lowerBound)
-            let length = self.majority.length(within: vacancy)
-            let (member, term) = (successor.member, successor.term)
-            return (.changed(after: length, member: member, term: term), vacancy)
+        guard let index = self.leaderships.index(hitBy: fault) else { return (.notHit, nil) }
+        let leader = self.leaderships.all[index]
+        // A loss from the request for the next fault on is that fault's.
+        let next = self.leaderships.nextRequest(from: max(window.upperBound, window.lowerBound + 1))
+        guard let vacancy = leader.vacancy, vacancy.lowerBound < next ?? .max else {
+            return (.kept(member: leader.member), nil)
         }
-        if self.timeline.leader(at: last) != nil { return (.kept(member: before.member), nil) }
-        let loss = self.lossOfLeader(before, fault, before: reach.upperBound)
-        let vacancy = max(loss, reach.lowerBound)..<max(loss, reach.upperBound, last)
-        return (.lost(after: self.majority.length(within: vacancy)), vacancy)
-    }
-
-    /// Until when a successor is looked for: a vacancy does not end because another fault begins.
-    private func lastMoment(of reach: Range<Int64>) -> Int64 {
-        let last = max(reach.lowerBound, reach.upperBound - 1)
-        guard self.timeline.leader(at: last) == nil else { return last }
-        return self.timeline.leaders(from: last).first { !$0.member.isEmpty }?.time.lowerBound
-            ?? self.end
-    }
-
-    /// When the cluster lost its leader to a fault.
-    ///
-    /// A fault that takes the leader from the majority does so when it takes effect, even while the
-    /// leader, which cannot know, still calls itself one. A leader that only loses some links goes on
-    /// leading until it is seen no more, and so does one that outlives the fault.
-    private func lossOfLeader(
-        _ leader: LeaderSpan,
-        _ fault: FaultRecord,
-        before successor: Int64
-    ) -> Int64 {
-        let window = fault.window(until: self.end)
-        let lastSeen = self.timeline.leaders(before: successor).last {
-            $0.member == leader.member && $0.term == leader.term
+        let length = self.majority.length(within: vacancy)
+        guard let successor = self.leaderships.all[(index + 1)...].first else {
+            return (.lost(after: length), vacancy)
         }
-        let end = min(lastSeen?.time.upperBound ?? window.lowerBound, successor)
-        return self.deposes(fault, leader.member) && end <= window.upperBound
-            ? window.lowerBound : end
-    }
-
-    /// Whether a fault takes a member from the majority; a partition leaves those on its larger side.
-    private func deposes(_ fault: FaultRecord, _ member: String) -> Bool {
-        guard fault.fault.severs else { return false }
-        guard case .links = fault.fault.meaning else { return true }
-        let voters = self.timeline.voters(at: fault.start)
-        let cluster = Reachability(members: voters, under: [fault], at: fault.start)
-        return !cluster.possibleLeaders.contains(member)
+        return (.changed(after: length, member: successor.member, term: successor.term), vacancy)
     }
 
     private func termsBurnt(within reach: Range<Int64>) -> Int64 {

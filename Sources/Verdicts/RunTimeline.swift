@@ -1,16 +1,6 @@
 import Checkers
 package import Histories
 
-/// A stretch of time in which one member led, or nobody did.
-package struct LeaderSpan: Sendable, Hashable {
-    /// When, in nanoseconds since the run's start.
-    package var time: Range<Int64>
-    /// Who led; "" when nobody was seen to lead.
-    package var member: String
-    /// The term; 0 when unknown.
-    package var term: Int64
-}
-
 package struct MemberSpan: Sendable, Hashable {
     package enum State: String, Sendable {
         /// Started, not yet serving.
@@ -33,13 +23,13 @@ package struct RunTimeline: Sendable {
     package var phases: [(name: String, time: Int64)] = []
     /// Who had a vote from when on, ascending; the first also before.
     package var voters: [(time: Int64, members: [String])] = []
+    /// For each member, the times at which its process ended, ascending.
+    private var deaths: [String: [Int64]] = [:]
 
     /// Reads the `leader`, `member`, `phase` and `voters` events of a history that ends at `end`.
     package init(of history: History, until end: Int64) {
-        var leader: LeaderSpan?
         for event in history.events where event.time <= end {
             switch event.name {
-            case "leader": self.note(event, replacing: &leader)
             case "phase": self.phases.append((event["name"] ?? "", event.time))
             case "voters":
                 let names = (event["members"] ?? "").split(separator: ",").map(String.init)
@@ -47,18 +37,12 @@ package struct RunTimeline: Sendable {
             default: continue
             }
         }
-        if let leader, leader.time.lowerBound < end {
-            self.leaders.append(
-                LeaderSpan(
-                    time: leader.time.lowerBound..<end,
-                    member: leader.member,
-                    term: leader.term
-                )
-            )
-        }
         for name in Self.memberNames(history) {
-            self.members.append((name, Self.spans(of: name, in: history, until: end)))
+            let spans = Self.spans(of: name, in: history, until: end)
+            self.members.append((name, spans))
+            self.deaths[name] = spans.filter { $0.state == .down }.map(\.time.lowerBound)
         }
+        self.leaders = LeaderSpan.all(in: history.events, deaths: self.deaths, end: end)
         // Where nothing else is said, everybody has a vote for the whole run.
         if self.voters.isEmpty { self.voters = [(0, self.members.map(\.name))] }
     }
@@ -67,10 +51,10 @@ package struct RunTimeline: Sendable {
         (self.voters.last { $0.time <= time } ?? self.voters.first)?.members ?? []
     }
 
-    /// Who led at a moment; nil when nobody is known to have.
-    package func leader(at time: Int64) -> LeaderSpan? {
-        let last = self.leaders(before: time + 1).last
-        return last.flatMap { !$0.member.isEmpty && time < $0.time.upperBound ? $0 : nil }
+    /// Whether a member's process ended at exactly that time.
+    func dies(_ member: String, at time: Int64) -> Bool {
+        let times = self.deaths[member] ?? []
+        return times[times.countInFront { $0 < time }...].first == time
     }
 
     /// Who was last seen leading, up to and including a moment.
@@ -86,26 +70,6 @@ package struct RunTimeline: Sendable {
     /// The spans that began at a moment or later.
     func leaders(from time: Int64) -> ArraySlice<LeaderSpan> {
         self.leaders[self.leaders.countInFront { $0.time.lowerBound < time }...]
-    }
-
-    private mutating func note(_ event: LabEvent, replacing open: inout LeaderSpan?) {
-        let member = event["member"] ?? ""
-        let term = event["term"].flatMap { Int64($0) } ?? 0
-        // Spans ascend, whatever a history says.
-        let time = max(event.time, open?.time.lowerBound ?? event.time)
-        if let span = open {
-            if span.member == member, span.term == term { return }
-            if span.time.lowerBound < time {
-                self.leaders.append(
-                    LeaderSpan(
-                        time: span.time.lowerBound..<time,
-                        member: span.member,
-                        term: span.term
-                    )
-                )
-            }
-        }
-        open = LeaderSpan(time: time..<time, member: member, term: term)
     }
 
     private static func memberNames(_ history: History) -> [String] {

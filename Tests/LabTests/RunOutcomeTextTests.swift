@@ -9,6 +9,7 @@ import Verdicts
     /// n1 leads and is killed at 1 s; n2 leads from 3 s on.
     private var history: History {
         var history = History()
+        for name in ["n1", "n2", "n3"] { _ = history.member(name) }
         let second: Int64 = 1_000_000_000
         let record = FaultRecord(
             id: 1,

@@ -101,8 +101,10 @@ import Verdicts
 
     @Test func `a leader that is hit and stays is said to stay`() throws {
         var history = SmallRun.history()
-        history.events.removeAll { $0.name == "leader" && $0.time > SmallRun.nanoseconds(1) }
-        let outage = try #require(Self.report(history).outages.first)
+        history.events.removeAll { $0.name != "agreement" && $0.time > SmallRun.nanoseconds(1) }
+        var pause = SmallRun.report().faults[0]
+        pause.fault = .pause(.leader)
+        let outage = try #require(RunCourse(of: history, faults: [pause]).outages.first)
         #expect(outage.leadership == .kept(member: "n1"))
         #expect(outage.termsBurnt == 0)
     }
@@ -112,12 +114,9 @@ import Verdicts
         var fault = small.faults[0]
         fault.fault = .cut(.member("n1"), .member("n3"), oneWay: false)
         fault.resolved = ["n1>n3", "n3>n1"]
-        let report = RunReport(
-            history: small.history,
-            outcome: CheckOutcome(),
-            faults: [fault],
-            details: RunDetails()
-        )
+        var history = small.history
+        history.events.removeAll { $0.name == "member" }
+        let report = RunCourse(of: history, faults: [fault])
         // The leader's reign is seen to end at 2.05 s.
         let expected = FaultOutage.Leadership.changed(
             after: SmallRun.nanoseconds(0.95),

@@ -69,7 +69,8 @@ import Verdicts
         }
         let report = try RunFiles(path: self.directory.path).report()
         #expect(report.sentence.hasPrefix("Holds: all 4 expectations were met over 94 operations"))
-        #expect(report.expectations.map(\.observed) == ["yes", "0", "1.466s", "1.51s"])
+        // A write in the new term was answered before the poll that found the leader, at 1.466s.
+        #expect(report.expectations.map(\.observed) == ["yes", "0", "1.449s", "1.51s"])
         #expect(report.details.rerunCommand == "tern run small.yaml --seed 7")
         #expect(report.details.store == "etcd 3.4.23")
 

@@ -1,0 +1,79 @@
+/// Works out the cluster's leader from its members' answers to status requests.
+///
+/// Raft has at most one leader a term, so only the highest term with a known leader counts. A claim
+/// about an older term is no evidence, and neither is the higher term of a candidate.
+public struct LeaderTracker: Sendable {
+    public enum Answer: Hashable, Sendable {
+        /// The member's term, and the leader that it follows, if any.
+        case status(leader: String?, term: UInt64)
+        /// No answer in time: the process may be frozen, slow or starting.
+        case silent
+        /// No process listens.
+        case down
+    }
+
+    /// How often the lab asks each member, in nanoseconds.
+    public static let pollInterval: Int64 = 50_000_000
+
+    private let members: [String]
+    /// Each member's last answer since the newest election; nil when it is unknown.
+    private var answers: [Answer?]
+    /// The winner of the newest election.
+    private var elected: (member: String, term: UInt64)?
+
+    public init(members: [String]) {
+        self.members = members
+        self.answers = members.map { _ in nil }
+    }
+
+    /// The winner of the newest election while it still leads.
+    ///
+    /// It has stopped leading when it is down, says so, or has lost its majority to members that no
+    /// longer follow it. A silent leader may still answer.
+    public var leader: String? {
+        guard let leader = self.elected?.member else { return nil }
+        var (down, deserted) = (0, 0)
+        for (member, answer) in zip(self.members, self.answers) {
+            switch answer {
+            case .status(leader, _), .silent, nil: continue
+            case .status: deserted += 1
+            case .down: down += 1
+            }
+            if member == leader { return nil }
+        }
+        let hasMajority = (self.members.count - down - deserted) * 2 > self.members.count
+        return deserted == 0 || hasMajority ? leader : nil
+    }
+
+    /// The leader's term; without a leader, the highest term of any member.
+    public var term: UInt64 {
+        let elected = self.elected?.term ?? 0
+        return self.leader == nil ? max(elected, self.highestTerm) : elected
+    }
+
+    private var highestTerm: UInt64 {
+        self.answers.map { if case .status(_, let term) = $0 { term } else { 0 } }.max() ?? 0
+    }
+
+    public mutating func take(_ answer: Answer, from member: String) {
+        guard let index = self.members.firstIndex(of: member) else { return }
+        // A member that was down and is silent is starting: it has not got its role back.
+        if answer == .silent, self.answers[index] == .down || member == self.elected?.member {
+            return
+        }
+        self.answers[index] = answer
+        guard case .status(let leader?, let term) = answer,
+            term > self.elected?.term ?? 0 || self.isRestored(answer)
+        else { return }
+        self.elected = (leader, term)
+        // Earlier answers predate the election.
+        self.answers = self.answers.map { $0 == answer || $0 == .down ? $0 : nil }
+    }
+
+    /// Whether the terms have started over, as after a restore from a backup: a majority agrees on
+    /// `answer`, and no member remembers the newest election's term.
+    private func isRestored(_ answer: Answer) -> Bool {
+        self.highestTerm < self.elected?.term ?? 0
+            && self.answers.count { $0 == answer } * 2 > self.members.count
+    }
+}

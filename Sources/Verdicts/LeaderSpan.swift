@@ -1,0 +1,64 @@
+import Checkers
+import Histories
+
+/// A stretch of time with one leader, or with none.
+package struct LeaderSpan: Sendable, Hashable {
+    /// When, in nanoseconds since the run's start.
+    package var time: Range<Int64>
+    /// The leader; "" when none was seen.
+    package var member: String
+    /// The term; 0 when unknown.
+    package var term: Int64
+}
+
+extension LeaderSpan {
+    /// The spans that `leader` events describe, without gaps from the first event to `end`.
+    ///
+    /// Members report a leader for a while after it is gone. A leadership therefore ends with its
+    /// process, and a report about a term that is over counts as no leader.
+    ///
+    /// - Parameters:
+    ///   - events: The events of a history, in order.
+    ///   - deaths: For each member, the times at which its process ended, ascending.
+    ///   - end: The end of the run.
+    /// - Returns: The spans, ascending.
+    static func all(in events: [LabEvent], deaths: [String: [Int64]], end: Int64) -> [LeaderSpan] {
+        var spans: [LeaderSpan] = []
+        func add(_ member: String, _ term: Int64, from start: Int64, to stop: Int64) {
+            guard start < stop else { return }
+            if let last = spans.last, last.member == member, last.term == term {
+                spans[spans.count - 1].time = last.time.lowerBound..<stop
+            } else {
+                spans.append(LeaderSpan(time: start..<stop, member: member, term: term))
+            }
+        }
+        // The newest term with a leader, and the end of that leader's process.
+        var newest = (member: "", term: Int64.min, death: Int64.max)
+        for span in Self.reported(in: events, end: end) {
+            let (start, stop) = (span.time.lowerBound, span.time.upperBound)
+            if !span.member.isEmpty, span.term > newest.term || span.term == 0 {
+                let times = deaths[span.member] ?? []
+                let death = times[times.countInFront { $0 <= start }...].first
+                newest = (span.member, span.term, death ?? .max)
+            }
+            let isNewest = span.member == newest.member && span.term == newest.term
+            let lost = isNewest ? min(max(start, newest.death), stop) : start
+            add(span.member, span.term, from: start, to: lost)
+            add("", max(span.term, newest.term), from: lost, to: stop)
+        }
+        return spans
+    }
+
+    /// One span for each event, as it was reported.
+    private static func reported(in events: [LabEvent], end: Int64) -> [LeaderSpan] {
+        var spans: [LeaderSpan] = []
+        for event in events where event.name == "leader" && event.time <= end {
+            // Spans ascend, whatever a history says.
+            let time = max(event.time, spans.last?.time.lowerBound ?? event.time)
+            if let last = spans.last { spans[spans.count - 1].time = last.time.lowerBound..<time }
+            let term = event["term"].flatMap { Int64($0) } ?? 0
+            spans.append(LeaderSpan(time: time..<end, member: event["member"] ?? "", term: term))
+        }
+        return spans
+    }
+}

@@ -1,0 +1,148 @@
+import Checkers
+import Faults
+import Histories
+
+/// The leaders of a run, one for each term that had one, and the elections between them.
+///
+/// An election runs from the loss of a leader to the first evidence of a leader in a higher term.
+/// There are two kinds of evidence: the members' status, which the lab polls, and the term in the
+/// header of a write or a linearizable read, which needs a leader with a quorum.
+struct Leaderships {
+    /// One member's time as the leader of one term.
+    struct Leadership {
+        var member: String
+        var term: Int64
+        /// From its first sighting to the end of its last.
+        var seen: Range<Int64>
+        /// From its loss to the first evidence of its successor, or to the end of the run; nil when
+        /// it leads to the end.
+        var vacancy: Range<Int64>?
+    }
+
+    /// How long a leader has to outlast a fault for a later election not to be due to that fault, in
+    /// nanoseconds. A leader that thaws may serve a few requests before a candidate deposes it.
+    private static let survivalMin: Int64 = 1_000_000_000
+
+    /// In order of time, and so of terms.
+    private(set) var all: [Leadership] = []
+
+    private let history: History
+    private let timeline: RunTimeline
+    private let end: Int64
+    /// When the faults were requested, ascending.
+    private let requests: [Int64]
+    /// For each member, the times in which the faults kept it from a majority, ascending.
+    private var disabled: [String: [Range<Int64>]] = [:]
+    /// For each term, the latest call of a request that a quorum served in it.
+    private var lastServed: [Int64: Int64] = [:]
+
+    init(history: History, timeline: RunTimeline, faults: [FaultRecord], end: Int64) {
+        self.history = history
+        self.timeline = timeline
+        self.end = end
+        self.requests = faults.map(\.requestedStart).sorted()
+        guard !faults.isEmpty else { return }
+        self.noteDisabled(under: faults)
+        for operation in history.operations where self.needsQuorum(operation) {
+            self.lastServed[Int64(clamping: operation.term)] = operation.call
+        }
+        for span in timeline.leaders where !span.member.isEmpty {
+            if let last = self.all.last, last.member == span.member, last.term == span.term {
+                self.all[self.all.count - 1].seen = last.seen.lowerBound..<span.time.upperBound
+            } else {
+                self.all.append(Leadership(member: span.member, term: span.term, seen: span.time))
+            }
+        }
+        for index in self.all.indices { self.all[index].vacancy = self.vacancy(after: index) }
+    }
+
+    /// The position of the leadership that a fault hit; nil when it hit no leader.
+    ///
+    /// Every leader between the request and the effect counts: a graceful stop hands leadership over
+    /// before it takes effect, and a fault that is aimed at the leader waits for one.
+    func index(hitBy fault: FaultRecord) -> Int? {
+        let first = self.all.countInFront { $0.seen.upperBound < fault.requestedStart }
+        let hit = fault.hit
+        return self.all[first...].prefix { $0.seen.lowerBound <= fault.start }
+            .firstIndex { hit.contains($0.member) }
+    }
+
+    /// The first request for a fault at or after a time.
+    func nextRequest(from time: Int64) -> Int64? {
+        self.requests[self.requests.countInFront { $0 < time }...].first
+    }
+
+    private mutating func noteDisabled(under faults: [FaultRecord]) {
+        // An instant fault is over when it is known to have taken effect.
+        let lasting = faults.filter { !$0.fault.isInstant }
+        let changes = Reachability.changes(under: lasting, members: self.timeline.voters(at:))
+        for (index, (time, cluster)) in changes.enumerated() {
+            let stop = index + 1 < changes.count ? changes[index + 1].time : .max
+            let able = cluster.possibleLeaders
+            for member in cluster.members where !able.contains(member) {
+                var start = time
+                if let last = self.disabled[member]?.last, last.upperBound == time {
+                    start = last.lowerBound
+                    self.disabled[member]?.removeLast()
+                }
+                self.disabled[member, default: []].append(start..<stop)
+            }
+        }
+    }
+
+    private func needsQuorum(_ operation: Operation) -> Bool {
+        guard operation.outcome == .ok else { return false }
+        let kind = self.history.operationClass(operation)
+        return kind == .write || kind == .read
+    }
+
+    private func vacancy(after index: Int) -> Range<Int64>? {
+        let leader = self.all[index]
+        let next = self.all[(index + 1)...].first?.seen.lowerBound
+        let loss = self.fatalFault(of: leader) ?? self.observedLoss(of: leader, next: next)
+        guard let next else { return loss < self.end ? loss..<self.end : nil }
+        return loss..<self.firstService(above: leader.term, within: loss..<next)
+    }
+
+    /// When faults took a leader from its majority for good; nil when it survived all that did.
+    ///
+    /// A leader that is frozen or cut off cannot know that it is lost, and claims its old term until
+    /// it hears of a higher one.
+    private func fatalFault(of leader: Leadership) -> Int64? {
+        let times = self.disabled[leader.member] ?? []
+        let last = leader.seen.upperBound
+        guard let time = times[..<times.countInFront { $0.lowerBound <= last }].last,
+            time.upperBound > leader.seen.lowerBound
+        else { return nil }
+        let start = max(time.lowerBound, leader.seen.lowerBound)
+        guard time.upperBound < last else { return start }
+        if self.timeline.dies(leader.member, at: last) { return nil }
+        let hasServed = self.lastServed[leader.term].map { $0 >= start } ?? true
+        let hasOutlasted =
+            last - time.upperBound >= Self.survivalMin
+            || self.nextRequest(from: time.upperBound) ?? .max <= last
+        return last == self.end || hasServed && hasOutlasted ? nil : start
+    }
+
+    /// When a leader stepped down or its process ended.
+    private func observedLoss(of leader: Leadership, next: Int64?) -> Int64 {
+        let last = leader.seen.upperBound
+        guard last == next, !self.timeline.dies(leader.member, at: last) else { return last }
+        // The whole election fell between two polls.
+        let served = self.lastServed[leader.term] ?? .min
+        return min(last, max(last - LeaderTracker.pollInterval, served, leader.seen.lowerBound))
+    }
+
+    /// The first response of a quorum in a higher term to a request of that time, or the time's end.
+    private func firstService(above term: Int64, within time: Range<Int64>) -> Int64 {
+        var first = time.upperBound
+        let operations = self.history.operations
+        for operation in operations[operations.countInFront { $0.call < time.lowerBound }...] {
+            guard operation.call < first else { break }
+            if operation.term > term, self.needsQuorum(operation) {
+                first = max(time.lowerBound, min(first, operation.ret))
+            }
+        }
+        return first
+    }
+}

@@ -1,0 +1,97 @@
+import Faults
+import Foundation
+import Histories
+import Lab
+import Platform
+import TestSupport
+import Testing
+import Verdicts
+
+/// The lab's election times on real etcd processes, beside etcd's own log.
+@Suite struct RunElectionTests {
+    private static let millisecond: Int64 = 1_000_000
+
+    private static let cluster = """
+        apiVersion: tern/v1
+        kind: Cluster
+        name: slow
+        members: 3
+        store:
+          kind: etcd
+          flags: {election-timeout: 2000, initial-election-tick-advance: false, logger: zap}
+        """
+
+    /// The killed leader is back long before the election, and the frozen one at about its time.
+    private static let experiment = """
+        apiVersion: tern/v1
+        kind: Experiment
+        cluster: slow.yaml
+        rate: 50
+        duration: 20s
+        schedule:
+        - {at: 1s, fault: kill @leader, for: 300ms}
+        - {at: 8s, fault: pause @leader, for: 2.6s}
+        - {at: 14s, fault: isolate @leader, for: 5s}
+        expectations: {newLeaderWithin: 1s}
+        """
+
+    private struct LogLine: Decodable {
+        var ts: String
+        var msg: String
+    }
+
+    /// When a member's log says that it became leader at a term, on the run's clock.
+    private static func election(
+        of member: String,
+        term: Int64,
+        in run: RunDirectory,
+        _ history: History
+    ) throws -> Int64 {
+        let line = try #require(
+            try Files.readText(run.file("logs/\(member).log")).split(separator: "\n")
+                .compactMap { try? JSONDecoder().decode(LogLine.self, from: Data($0.utf8)) }
+                .first { $0.msg.hasSuffix("became leader at term \(term)") }
+        )
+        let date = try Date.ISO8601FormatStyle(includingFractionalSeconds: true).parse(line.ts)
+        let origin = try #require(
+            history.header.first { $0.name == "epoch" }.flatMap { Double($0.value) }
+        )
+        return Int64((date.timeIntervalSince1970 - origin) * 1e9)
+    }
+
+    @Test(.timeLimit(.minutes(3)))
+    func `election times agree with etcd's log`() async throws {
+        let temporary = try TemporaryDirectory()
+        let path = temporary.path
+        try Files.writeAtomically(Array(Self.cluster.utf8), to: "\(path)/slow.yaml")
+        try Files.writeAtomically(Array(Self.experiment.utf8), to: "\(path)/try.yaml")
+        let result = try await BuiltTool.tern(
+            ["run", "try.yaml"],
+            environment: Environment.all(),
+            directory: path
+        )
+        let output: Comment = "\(result.output)\(result.errors)"
+        // On a busy machine the lab's own delay makes it inconclusive.
+        #expect([1, 2].contains(result.status), output)
+        let run = RunDirectory(existing: "\(path)/\(RunDirectory.root)/\(RunDirectory.latest)")
+        let history = try HistoryReader.read(Files.read(run.history))
+        let course = RunCourse(of: history)
+        let slack = 500 * Self.millisecond + (course.delay?.length ?? 0)
+        var elections = 0
+        for outage in course.outages {
+            guard case .changed(_, let member, let term) = outage.leadership,
+                let vacancy = outage.vacancy
+            else { continue }
+            elections += 1
+            let logged = try Self.election(of: member, term: term, in: run, history)
+            print(
+                "term \(term) was seen \((vacancy.upperBound - logged) / 1_000) µs after its log line"
+            )
+            #expect((-5 * Self.millisecond...slack).contains(vacancy.upperBound - logged), output)
+            // No follower campaigns within an election timeout of the last heartbeat.
+            #expect(vacancy.count > 1_000 * Self.millisecond, output)
+        }
+        #expect(elections >= 1, output)
+        withExtendedLifetime(temporary) {}
+    }
+}

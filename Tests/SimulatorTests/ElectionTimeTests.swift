@@ -1,0 +1,136 @@
+import Basics
+import Faults
+import Histories
+import Platform
+import Simulator
+import Testing
+import Verdicts
+
+/// The lab's election times, worked out from polled status, beside what the simulator knows.
+@Suite struct ElectionTimeTests {
+    private static let millisecond: Int64 = 1_000_000
+    /// One poll, and a message to the member that is polled.
+    private static let tolerance = LeaderTracker.pollInterval + 10 * millisecond
+    /// `scripts/accept elections` asks for 500.
+    private static let seeds = Environment.get("TERN_ELECTION_SEEDS").flatMap { UInt64($0) } ?? 12
+
+    /// A leader as the simulator saw it.
+    private struct Leader {
+        var member: String
+        var term: Int64
+        var time: Range<Int64>
+    }
+
+    /// Faults of every kind, one at a time, shorter and longer than an election timeout.
+    private static func options(_ seed: UInt64) -> SwarmOptions {
+        let drawn = SwarmOptions(drawnFrom: seed)
+        var options = SwarmOptions(calm: seed)
+        options.voters = seed % 3 == 0 ? 5 : 3
+        options.preVote = seed % 4 != 0
+        options.electionTicks = seed % 5 == 0 ? 30 : 10
+        options.cutHolds = drawn.cutHolds
+        options.clients = options.voters
+        options.rate = 30
+        options.operations = 0
+        options.faultPhase = 40_000 * Self.millisecond
+        let heavy: [FaultKind] = [.kill, .pause, .isolate]
+        options.nemesis = Nemesis(
+            choices: FaultKind.allCases.map { .init($0, weight: heavy.contains($0) ? 8 : 1) },
+            interval: 1_000 * Self.millisecond...5_000 * Self.millisecond,
+            duration: 100 * Self.millisecond...3_500 * Self.millisecond,
+            overlap: 1,
+            quiet: 0
+        )
+        return options
+    }
+
+    private static func leaders(in history: History) -> [Leader] {
+        let events = history.events.filter { $0.name == "leader" }
+        var leaders: [Leader] = []
+        for (index, event) in events.enumerated() {
+            guard let member = event["member"], !member.isEmpty,
+                let term = event["term"].flatMap({ Int64($0) }), term > leaders.last?.term ?? 0
+            else { continue }
+            let end = index + 1 < events.count ? events[index + 1].time : .max
+            leaders.append(Leader(member: member, term: term, time: event.time..<end))
+        }
+        return leaders
+    }
+
+    @Test func `election times agree with the simulator's`() {
+        var elections = 0
+        for seed in 1...Self.seeds {
+            let run = PolledRun(Self.options(seed), tail: 8_000 * Self.millisecond)
+            let leaders = Self.leaders(in: run.truth)
+            let course = RunCourse(of: run.polled)
+            for outage in course.outages {
+                let fault = course.faults[outage.fault]
+                let note: Comment = """
+                    seed \(seed), \(fault.title) in \(outage.window): \(outage.leadership), \
+                    \(String(describing: outage.vacancy)); really \(leaders)
+                    """
+                if self.compare(outage, course, with: leaders, note) { elections += 1 }
+            }
+        }
+        print("compared \(elections) elections in \(Self.seeds) seeds")
+        #expect(elections >= Self.seeds)
+    }
+
+    /// Whether there was an election to compare.
+    private func compare(
+        _ outage: FaultOutage,
+        _ course: RunCourse,
+        with leaders: [Leader],
+        _ note: Comment
+    ) -> Bool {
+        let fault = course.faults[outage.fault]
+        let start = fault.start
+        // Polling cannot order a fault and a change of leader that fall within one poll.
+        let changes = leaders.flatMap { [$0.time.lowerBound, $0.time.upperBound] }
+        if changes.contains(where: { (start - Self.tolerance..<start).contains($0) }) {
+            return false
+        }
+        guard let old = leaders.last(where: { $0.time.lowerBound < start }),
+            start <= old.time.upperBound, fault.hit.contains(old.member)
+        else {
+            #expect(outage.leadership == .notHit, note)
+            return false
+        }
+        let nextFault = course.faults[(outage.fault + 1)...].first?.start ?? .max
+        switch outage.leadership {
+        case .notHit: Issue.record(note)
+        case .kept: #expect(old.time.upperBound >= nextFault - Self.tolerance, note)
+        case .lost: #expect(leaders.last?.term == old.term, note)
+        case .changed(_, let member, let term):
+            guard let new = leaders.first(where: { $0.term == term }), let vacancy = outage.vacancy
+            else {
+                Issue.record(note)
+                return false
+            }
+            #expect(new.member == member && term > old.term, note)
+            let missed = leaders.filter { old.term < $0.term && $0.term < term }
+            #expect(missed.allSatisfy { $0.time.count <= Self.tolerance }, note)
+            #expect((0...Self.tolerance).contains(vacancy.upperBound - new.time.lowerBound), note)
+            self.compareLoss(vacancy.lowerBound, of: old, to: fault, note)
+            return true
+        }
+        return false
+    }
+
+    private func compareLoss(_ loss: Int64, of old: Leader, to fault: FaultRecord, _ note: Comment)
+    {
+        let stepDown = old.time.upperBound
+        let isObserved = abs(loss - stepDown) <= Self.tolerance
+        switch fault.fault.kind {
+        case .kill, .restart: #expect(loss <= fault.start, note)
+        case .pause, .isolate:
+            let outlasts = stepDown - (fault.end ?? stepDown) > 900 * Self.millisecond
+            #expect(loss <= fault.start || outlasts && isObserved, note)
+        default: #expect(loss <= fault.start || isObserved, note)
+        }
+        // Only a leader that an earlier fault has cut off is lost before this one.
+        if fault.fault.kind != .stop, loss < fault.start {
+            #expect(stepDown - fault.start < 7_000 * Self.millisecond, note)
+        }
+    }
+}
