@@ -156,8 +156,7 @@ package struct ExperimentRun: Sendable {
 
     /// Ends the load at the first violation: what comes after it shows nothing more.
     private func checkMeanwhile() async {
-        guard self.plan.experiment.expectations.linearizable else { return }
-        var sweeper = RunSweeper(path: self.plan.directory.history)
+        var sweeper = RunSweeper(path: self.plan.directory.history, held: self.plan.experiment.held)
         do {
             guard let violation = try await sweeper.run() else { return }
             self.board.violated(violation.sentence)

@@ -1,44 +1,54 @@
-import Checkers
 import Foundation
 import Histories
+package import Verdicts
 
-/// Checks a history while it grows, so that a run ends at its first violation.
+/// Checks a history file while it grows, so that a run ends at its first violation.
 ///
-/// It reads the history's own file, as anybody could: the recorder is not held up by it, and what it
-/// judges is what was written. Operations still open count as of unknown outcome, which is what they
-/// are. It never says that all is well; the check at the end does.
-struct RunSweeper {
+/// Reading the file keeps the checks off the recorder's path, and they judge what was written.
+package struct RunSweeper {
     private static let pauseMin = Duration.milliseconds(250)
-    /// How much longer than a look the pause after it is: a small share of one processor is enough.
+    /// How much longer than a check the pause after it is: a small share of one processor is enough.
     private static let restShare = 15
     /// How many bytes of the file are read at once.
     private static let partMax = 1 << 20
 
     private let file: FileHandle?
     private var reader = HistoryReader()
-    private var sweep = OnlineSweep()
+    private var check: OnlineCheck
 
-    init(path: String) {
+    package init(path: String, held expectations: Expectations) {
         self.file = FileHandle(forReadingAtPath: path)
+        self.check = OnlineCheck(held: expectations)
     }
 
-    /// Looks until something is found; nil when the task is cancelled before.
+    /// Checks until there is a violation; nil when the task is cancelled first.
     ///
     /// - Throws: What keeps the file from being read.
-    mutating func run() async throws -> Violation? {
-        var pause = Self.pauseMin
-        while (try? await Task.sleep(for: pause)) != nil {
-            let begin = ContinuousClock.now
-            if let violation = try self.look() { return violation }
-            pause = max(Self.pauseMin, (ContinuousClock.now - begin) * Self.restShare)
+    package mutating func run() async throws -> Finding? {
+        var orderDue = ContinuousClock.now + Self.pauseMin
+        var guaranteesDue = orderDue
+        while (try? await Task.sleep(until: orderDue)) != nil {
+            var begin = ContinuousClock.now
+            try self.readMore()
+            if let finding = self.check.checkOrder(self.reader.history) { return finding }
+            orderDue = Self.due(afterCheckFrom: begin)
+            begin = .now
+            guard begin >= guaranteesDue else { continue }
+            if let finding = self.check.checkGuarantees(self.reader.history) { return finding }
+            guaranteesDue = Self.due(afterCheckFrom: begin)
         }
         return nil
     }
 
-    private mutating func look() throws -> Violation? {
+    private static func due(
+        afterCheckFrom begin: ContinuousClock.Instant
+    ) -> ContinuousClock.Instant {
+        .now + max(Self.pauseMin, (.now - begin) * Self.restShare)
+    }
+
+    private mutating func readMore() throws {
         while let part = try self.file?.read(upToCount: Self.partMax), !part.isEmpty {
             try self.reader.feed([UInt8](part))
         }
-        return self.sweep.advance(self.reader.history)
     }
 }

@@ -12,7 +12,16 @@ extension Judgement {
             let words = VerdictText(history: self.course.history, report: self.sweep)
             lines += words.witnesses(finding.witness)
         }
-        return lines + self.results.map(\.line)
+        return lines + self.furtherViolations + self.results.map(\.line)
+    }
+
+    /// Every kind of violation by name, when there is more than the one that the verdict describes.
+    package var furtherViolations: [String] {
+        let findings = self.outcome.findings
+        guard findings.count > 1 else { return [] }
+        let kinds = findings.map(\.kind).joined(separator: ", ")
+        return ["  \(findings.count) violations: \(kinds)"]
+            + findings.dropFirst().map { "  \($0.kind): \($0.explanation)" }
     }
 }
 

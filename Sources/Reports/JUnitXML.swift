@@ -74,9 +74,9 @@ struct JUnitXML {
             }
         }
         let statuses = self.report.expectations.map(\.status)
-        if !statuses.contains(.violated), let finding = self.report.outcome.findings.first {
-            let words = [finding.sentence, finding.detail].filter { !$0.isEmpty }
-            cases.append((finding.kind, .failure(words.joined(separator: " "))))
+        let covered = self.report.expectations.filter { $0.status == .violated }.map(\.explanation)
+        for finding in self.report.outcome.findings where !covered.contains(finding.explanation) {
+            cases.append((finding.kind, .failure(finding.explanation)))
         }
         if !statuses.contains(.inconclusive), let doubt = self.report.outcome.undecided.first {
             cases.append(("decided", .error(doubt)))

@@ -18,7 +18,8 @@ struct SummaryMarkdown {
     static func text(_ report: RunReport) -> String {
         let summary = SummaryMarkdown(report)
         let parts = [
-            summary.verdict(), summary.violation(), summary.doubts(), summary.expectations(),
+            summary.verdict(), summary.violation(), summary.furtherViolations(), summary.doubts(),
+            summary.expectations(),
             summary.outages(), summary.probes(), summary.errors(), summary.facts(),
         ]
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
@@ -62,6 +63,12 @@ struct SummaryMarkdown {
                 ["operation", "client → member", "called", "returned", "request", "answer"],
                 rows
             )
+    }
+
+    private func furtherViolations() -> String {
+        let rows = self.report.outcome.findings.dropFirst().map { [$0.kind, $0.explanation] }
+        if rows.isEmpty { return "" }
+        return "### Further violations\n\n" + Self.table(["kind", "evidence"], rows)
     }
 
     private func doubts() -> String {

@@ -38,6 +38,11 @@ package struct Finding: Sendable, Hashable {
         self.detail = detail
         self.witness = witness
     }
+
+    /// The sentence and its detail.
+    package var explanation: String {
+        [self.sentence, self.detail].filter { !$0.isEmpty }.joined(separator: " ")
+    }
 }
 
 package struct CheckOutcome: Sendable, Hashable {

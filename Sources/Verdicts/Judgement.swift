@@ -130,7 +130,7 @@ extension Verdict {
 }
 
 extension SweepOptions {
-    fileprivate init(_ expectations: Expectations, _ effort: Judgement.Effort) {
+    init(_ expectations: Expectations, _ effort: Judgement.Effort) {
         self.init()
         self.serializableReadsAreLinearizable = !expectations.serializableReadsMayBeStale
         guard effort == .brief else { return }

@@ -1,5 +1,6 @@
 import Checkers
 import Histories
+import Reports
 package import Simulator
 import Verdicts
 
@@ -22,7 +23,7 @@ package enum SimulationText {
         if !detail.isEmpty { lines.append("  \(detail)") }
         if let judgement = result.judgement, let finding {
             let words = VerdictText(history: result.history, report: judgement.sweep)
-            lines += words.witnesses(finding.witness)
+            lines += words.witnesses(finding.witness) + judgement.furtherViolations
         }
         var broken = violation.property.rawValue
         if let kind = finding?.kind, kind != broken { broken += " (\(kind))" }

@@ -1,0 +1,100 @@
+import Histories
+import Lab
+import Platform
+import Reports
+import Simulator
+import TestSupport
+import Testing
+import Verdicts
+import Workloads
+
+/// The checks that run beside the load, on histories of simulated clusters.
+@Suite struct RunSweeperTests {
+    private static func simulate(
+        _ kind: WorkloadOptions.Kind,
+        _ options: SwarmOptions
+    ) -> SimulationResult {
+        var options = options
+        options.workload.kind = kind
+        options.workload.ttl = 1
+        options.faultPhase = 4_000_000_000
+        options.operations = 200
+        options.rate = 50
+        return Simulation.run(options)
+    }
+
+    private static func file(of history: History) -> [UInt8] {
+        var writer = HistoryWriter()
+        writer.write(history)
+        return writer.buffer
+    }
+
+    /// A watch delivers an event twice, which no read or write shows.
+    private static func repeatEvent(in history: inout History) throws {
+        let batch = try #require(
+            history.watchBatches.first { $0.events.count == 1 && !$0.isFragment }
+        )
+        history.receive(
+            process: batch.process,
+            member: batch.member,
+            watch: batch.watch,
+            revision: batch.revision,
+            events: Array(history.watchEvents[batch.events]),
+            at: batch.time
+        )
+    }
+
+    /// Every lease was granted for an hour, so each expiry is early.
+    private static func prolongLeases(in history: inout History) {
+        for index in history.leaseCalls.indices
+        where history.leaseCalls[index].request.action == .grant {
+            history.leaseCalls[index].answer?.ttl = 3_600
+        }
+    }
+
+    @Test(.timeLimit(.minutes(1)), arguments: [WorkloadOptions.Kind.watch, .lease])
+    func `a watch or lease violation is found while the file grows`(
+        kind: WorkloadOptions.Kind
+    ) async throws {
+        var history = Self.simulate(kind, SwarmOptions(calm: 1)).history
+        if kind == .watch {
+            try Self.repeatEvent(in: &history)
+        } else {
+            Self.prolongLeases(in: &history)
+        }
+        let temporary = try TemporaryDirectory()
+        let path = "\(temporary.path)/history.jsonl"
+        try Files.writeAtomically(Self.file(of: history), to: path)
+        var sweeper = RunSweeper(path: path, held: .unspoken)
+        let finding = try await sweeper.run()
+        #expect(finding?.kind == (kind == .watch ? "watch-unique" : "lease-early-expiry"))
+        withExtendedLifetime(temporary) {}
+    }
+
+    @Test(arguments: [WorkloadOptions.Kind.watch, .lease, .users])
+    func `no prefix of a correct history is violated`(kind: WorkloadOptions.Kind) throws {
+        let result = Self.simulate(kind, SwarmOptions(drawnFrom: 3))
+        try #require(result.violation == nil)
+        let file = Self.file(of: result.history)
+        var check = OnlineCheck(held: result.expectations)
+        var reader = HistoryReader()
+        let step = file.count / 25
+        for start in stride(from: 0, to: file.count, by: step) {
+            try reader.feed(Array(file[start..<min(start + step, file.count)]))
+            #expect(check.checkOrder(reader.history) == nil)
+            #expect(check.checkGuarantees(reader.history) == nil)
+        }
+    }
+
+    @Test func `the text lists every kind of violation`() throws {
+        var history = Self.simulate(.lease, SwarmOptions(calm: 1)).history
+        try Self.repeatEvent(in: &history)
+        Self.prolongLeases(in: &history)
+        let judgement = Judgement(of: history, held: .unspoken)
+        let text = judgement.lines.joined(separator: "\n")
+        #expect(judgement.outcome.findings.count >= 2)
+        for finding in judgement.outcome.findings {
+            #expect(text.contains(finding.kind) && text.contains(finding.detail), "\(text)")
+        }
+    }
+}
