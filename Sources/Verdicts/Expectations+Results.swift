@@ -69,8 +69,10 @@ extension Expectations {
         )
     }
 
-    /// Judges the elections after faults that hit the leader. A leader that stays needs no successor,
-    /// and a vacancy that the end of the run cut short counts only if it was too long already.
+    /// Judges the elections after faults that hit the leader.
+    ///
+    /// A leader that stays needs no successor. A vacancy that the end of the run cut short counts only
+    /// if it was too long already.
     private static func newLeader(_ limit: Int64, _ course: RunCourse) -> ExpectationResult {
         let waits = course.outages.compactMap { outage -> Wait? in
             guard let vacancy = outage.vacancy else { return nil }

@@ -20,7 +20,9 @@ struct Leaderships {
     }
 
     /// How long a leader has to outlast a fault for a later election not to be due to that fault, in
-    /// nanoseconds. A leader that thaws may serve a few requests before a candidate deposes it.
+    /// nanoseconds.
+    ///
+    /// A leader that thaws may serve a few requests before a candidate deposes it.
     private static let survivalMin: Int64 = 1_000_000_000
 
     /// In order of time, and so of terms.
