@@ -36,7 +36,7 @@ private func injector(
 }
 
 extension FaultRecord {
-    fileprivate var seen: Comment { "\(self.probes.map { "\($0)" }.joined(separator: "\n"))" }
+    var seen: Comment { "\(self.probes.map { "\($0)" }.joined(separator: "\n"))" }
 }
 
 private let n1 = Target.member("n1")
@@ -48,7 +48,7 @@ struct FaultInjectorTests {
     private static let shared = SharedCluster()
 
     /// The cluster, with a leader and every member at work.
-    private func cluster() async throws -> ProxiedCluster {
+    func cluster() async throws -> ProxiedCluster {
         let cluster = try await Self.shared.get()
         try await cluster.settle()
         return cluster

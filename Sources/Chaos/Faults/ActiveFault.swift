@@ -38,8 +38,15 @@ struct ActiveFault {
     }
     var ruleID: String { "fault-\(self.record.id)" }
 
-    /// Whether it keeps a member's process from its work.
+    /// Whether it keeps a member's process from its work, and brings the member back when it ends.
+    ///
+    /// A fault that has not struck yet holds no member: it may still fail, and then undoes nothing.
     func holds(_ member: String) -> Bool {
+        self.struck.contains(member) && self.targets(member)
+    }
+
+    /// Whether it holds a member or is about to.
+    func targets(_ member: String) -> Bool {
         self.action.members.contains(member) && !self.released.contains(member)
     }
 

@@ -14,7 +14,7 @@ extension FaultInjector {
     func undo(_ fault: ActiveFault) async throws {
         switch fault.action {
         case .processes(let effect, let members):
-            try await self.revive(members.filter(fault.struck.contains), from: effect)
+            try await self.revive(members.filter(fault.struck.contains), from: effect, of: fault)
         case .links: await self.fabric.lift(fault.ruleID)
         }
     }

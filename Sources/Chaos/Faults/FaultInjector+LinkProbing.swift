@@ -3,6 +3,9 @@ import Faults
 
 /// Whether faults of links bite and heal.
 extension FaultInjector {
+    /// By how much the round trips of an undisturbed link may differ on a busy machine.
+    private static let tripNoise = Duration.milliseconds(20)
+
     /// Remembers what the links had carried when the fault came into force.
     func noteCounters(_ id: Int) async {
         let counters = await self.fabric.counters()
@@ -13,6 +16,7 @@ extension FaultInjector {
         }
     }
 
+    /// Probes a link; a failure that another fault may have caused meanwhile does not count.
     func look(
         at link: Link,
         _ phase: ProbeResult.Phase,
@@ -21,6 +25,32 @@ extension FaultInjector {
         if let reason = await self.hindrance(of: link, besides: fault.id) {
             return [await self.lookFromOutside(at: link, phase, fault, because: reason)]
         }
+        let concluded = self.finished.count
+        let results = await self.measure(link, phase, fault)
+        if results.allSatisfy(\.passed) { return results }
+        let reason = await self.hindrance(of: link, besides: fault.id)
+        if let reason = reason ?? self.startingEnd(of: link, besides: fault.id) {
+            return [await self.lookFromOutside(at: link, phase, fault, because: reason)]
+        }
+        guard self.finished.count > concluded else { return results }
+        return await self.measure(link, phase, fault)
+    }
+
+    /// Names an end of a link that is coming back from another fault.
+    private func startingEnd(of link: Link, besides id: Int) -> String? {
+        for case .member(let name) in [link.source, link.target] {
+            if let other = self.recovery(of: name, besides: id) {
+                return "\(name) is coming back from \(other.title)"
+            }
+        }
+        return nil
+    }
+
+    private func measure(
+        _ link: Link,
+        _ phase: ProbeResult.Phase,
+        _ fault: ActiveFault
+    ) async -> [ProbeResult] {
         guard phase == .during else { return [await self.linkWorks(link, phase, fault)] }
         let condition = self.condition(of: link, in: fault)
         if condition.blockage != .none { return await self.linkIsBlocked(link, fault) }
@@ -60,7 +90,8 @@ extension FaultInjector {
             // What was reset or only restarted does not hinder any more.
             if touches && !fault.record.fault.isInstant { return true }
             return fault.action.members.contains { name in
-                fault.holds(name) && (link.source == .member(name) || link.target == .member(name))
+                fault.targets(name)
+                    && (link.source == .member(name) || link.target == .member(name))
             }
         }
     }
@@ -77,8 +108,7 @@ extension FaultInjector {
             return ProbeResult(phase: phase, name: "link \(link)", passed: true, detail: detail)
         }
         let wanted = self.condition(of: link, in: fault)
-        let found = await self.fabric.condition(of: link)
-        let inForce = found.combined(with: wanted) == found
+        let inForce = await self.isInForce(wanted, on: link)
         let carried = await self.carried(over: link, since: fault)
         let leaks = wanted.blockage != .none && carried > 0
         let detail =
@@ -90,6 +120,11 @@ extension FaultInjector {
             passed: inForce && !leaks,
             detail: detail
         )
+    }
+
+    private func isInForce(_ condition: LinkCondition, on link: Link) async -> Bool {
+        let found = await self.fabric.condition(of: link)
+        return found.combined(with: condition) == found
     }
 
     private func carried(over link: Link, since fault: ActiveFault) async -> Int {
@@ -168,7 +203,11 @@ extension FaultInjector {
     private func healedWithin(_ link: Link, _ fault: ActiveFault) -> Duration {
         let condition = self.condition(of: link, in: fault)
         guard condition.latency > 0 else { return .seconds(1) }
-        return max(.milliseconds(1), .nanoseconds(2 * condition.latency - condition.jitter))
+        let undisturbed = self.fault(fault.id)?.baseline[link] ?? .zero
+        return max(
+            Self.tripNoise + undisturbed,
+            .nanoseconds(2 * condition.latency - condition.jitter)
+        )
     }
 
     /// A request sent over a blocked link must not arrive; over a link blocked one way only, the
@@ -188,22 +227,32 @@ extension FaultInjector {
                     + "were held or lost"
             )
         ]
-        if !fault.action.links.contains(link.reversed) {
+        if !fault.action.links.contains(where: { $0.covers(link.reversed) }) {
             results.append(await self.linkStaysOpen(link.reversed, fault))
         }
         return results
     }
 
     private func linkStaysOpen(_ link: Link, _ fault: ActiveFault) async -> ProbeResult {
-        guard let (_, bytes) = await self.ask(over: link, limit: fault.silence(self.limits)) else {
-            return self.noProxy(link)
+        let name = "link \(link) stays open"
+        guard case .member = link.target else {
+            let isOpen = await self.fabric.condition(of: link).blockage == .none
+            let detail =
+                "\(isOpen ? "open" : "blocked") by the rules; " + ProbeResult.notAsked
+                + "a member sends a client only answers, and no request arrives"
+            return ProbeResult(phase: .during, name: name, passed: isOpen, detail: detail)
         }
-        return ProbeResult(
-            phase: .during,
-            name: "link \(link) stays open",
-            passed: bytes > 0,
-            detail: "\(bytes) bytes of a request passed"
-        )
+        // No answer comes back, so each attempt takes its whole time, which a busy machine may exceed.
+        let deadline = ContinuousClock.now + self.limits.working
+        var limit = fault.silence(self.limits)
+        while let (_, bytes) = await self.ask(over: link, limit: limit) {
+            guard bytes == 0, ContinuousClock.now < deadline else {
+                let detail = "\(bytes) bytes of a request passed"
+                return ProbeResult(phase: .during, name: name, passed: bytes > 0, detail: detail)
+            }
+            limit *= 2
+        }
+        return self.noProxy(link)
     }
 
     private nonisolated func noProxy(_ link: Link) -> ProbeResult {
@@ -236,14 +285,19 @@ extension FaultInjector {
         // A busy machine only ever adds to a trip, so the shortest one tells, as long as the
         // undisturbed trip was shorter than the least the latency must add. Where it was not, or jitter
         // may cancel the latency, only a clear rise counts.
-        let passed =
-            before < least * 0.95
+        let isMeasurable = before < least * 0.95
+        let isSeen =
+            isMeasurable
             ? shortest >= least * 0.95
             : median >= max(least * 0.95, before + .nanoseconds(condition.latency / 2))
+        guard isSeen || isMeasurable else {
+            let reason = "the least delay is too short to tell from an undisturbed round trip"
+            return await self.lookFromOutside(at: link, .during, fault, because: reason)
+        }
         return ProbeResult(
             phase: .during,
             name: "link \(link)",
-            passed: passed,
+            passed: await self.isInForce(condition, on: link) && isSeen,
             detail: "a round trip takes \(median.milliseconds) ms, before \(before.milliseconds) ms"
         )
     }
@@ -273,10 +327,13 @@ extension FaultInjector {
         else { return self.noProxy(link) }
         let seconds = answer.elapsed / .seconds(1)
         let measured = Int(Double(bytes) / max(seconds, 1e-9))
+        // At a low rate the members' own bytes may take all of the probe's time, and a high one may be
+        // more than the machine carries.
+        let inForce = await self.isInForce(condition, on: link)
         return ProbeResult(
             phase: .during,
             name: "link \(link)",
-            passed: bytes > 0 && Double(measured) <= 1.25 * Double(rate),
+            passed: inForce && Double(measured) <= 1.25 * Double(rate),
             detail: "\(bytes) bytes passed at \(measured) bytes/s, limit \(rate)"
         )
     }

@@ -11,8 +11,11 @@ extension FaultInjector {
     ) async -> ProbeResult {
         switch phase {
         case .before:
-            let limit = self.limits.working
-            let result = await self.processWorks(member, phase, fault, within: limit)
+            let isStarting = self.recovery(of: member, besides: fault.id) != nil
+            var result = await self.processWorks(member, phase, fault, within: self.limits.working)
+            if !result.passed, isStarting {
+                result = await self.processWorks(member, phase, fault, within: self.limits.starting)
+            }
             if let pid = try? await self.processes.pid(of: member) {
                 self.update(fault.id) { $0.processes[member] = ProcessIdentity(pid: pid) }
             }
@@ -131,6 +134,11 @@ extension FaultInjector {
         self.active.first { fault in
             fault.id != id && !fault.isUndone && fault.holds(member)
         }
+    }
+
+    /// Another fault that was undone, and after which a member has not answered yet.
+    func recovery(of member: String, besides id: Int) -> ActiveFault? {
+        self.active.first { $0.id != id && $0.isUndone && $0.struck.contains(member) }
     }
 }
 

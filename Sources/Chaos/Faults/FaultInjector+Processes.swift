@@ -1,4 +1,5 @@
 import Faults
+import Platform
 
 extension FaultInjector {
     func strike(
@@ -22,8 +23,11 @@ extension FaultInjector {
         hold: Bool
     ) async throws {
         // Before it is done, since what fails halfway must be undone too.
-        if try await self.processes.pid(of: member) != nil {
-            await self.update(id) { $0.struck.insert(member) }
+        if let pid = try await self.processes.pid(of: member) {
+            await self.update(id) { fault in
+                fault.struck.insert(member)
+                fault.processes[member] = ProcessIdentity(pid: pid)
+            }
         }
         switch effect {
         case .signal(let number):
@@ -56,26 +60,46 @@ extension FaultInjector {
     }
 
     /// Brings members back; one that cannot be does not keep the others away.
-    func revive(_ members: [String], from effect: ProcessEffect) async throws {
+    func revive(_ members: [String], from effect: ProcessEffect, of fault: ActiveFault) async throws
+    {
         var failure: (any Error)?
         for member in members {
-            do { try await self.revive(member, from: effect) } catch { failure = failure ?? error }
+            do {
+                if effect == .freeze {
+                    try await self.thaw(member)
+                } else {
+                    try await self.startAgain(member, struck: fault.processes[member])
+                }
+            } catch { failure = failure ?? error }
         }
         if let failure { throw failure }
     }
 
-    /// Brings a member back, unless another fault still wants it down or frozen.
-    private func revive(_ member: String, from effect: ProcessEffect) async throws {
-        let others = self.active.filter { !$0.isUndone && $0.holds(member) }
-        switch effect {
-        case .freeze:
-            guard !others.contains(where: { $0.effect == .freeze }),
-                try await self.processes.pid(of: member) != nil
-            else { return }
+    /// The faults in force that hold a member; the last of them to end brings it back.
+    private func holders(of member: String) -> [ActiveFault] {
+        self.active.filter { !$0.isUndone && $0.holds(member) }
+    }
+
+    private func thaw(_ member: String) async throws {
+        guard let pid = try await self.processes.pid(of: member),
+            !self.holders(of: member).contains(where: { $0.effect == .freeze })
+        else { return }
+        let process = ProcessIdentity(pid: pid)
+        do {
             try await self.processes.unpause(member)
-        case .signal, .stop, .restart:
-            guard !others.contains(where: \.record.fault.keepsDown) else { return }
-            try await self.processes.start(member)
+        } catch {
+            // A process that has ended meanwhile is not frozen.
+            if process.isAlive { throw error }
         }
+    }
+
+    private func startAgain(_ member: String, struck: ProcessIdentity?) async throws {
+        var isHeld: Bool { self.holders(of: member).contains(where: \.record.fault.keepsDown) }
+        // A signalled process that is slow or frozen is still there. A start would leave it alone, and
+        // the member would stay down once it has ended.
+        if let pid = try await self.processes.pid(of: member), pid == struck?.pid, !isHeld {
+            try await self.processes.stop(member)
+        }
+        if !isHeld { try await self.processes.start(member) }
     }
 }

@@ -20,9 +20,12 @@ package actor FaultInjector {
     /// Kinds that are recorded and probed but not done, to show that the probes notice.
     let sabotaged: Set<FaultKind>
 
+    /// The name of the failed probe in the record of a fault that the lab could not undo.
+    package static let undoProbeName = "undoing"
+
     private var lastID = 0
     var active: [ActiveFault] = []
-    private var finished: [FaultRecord] = []
+    private(set) var finished: [FaultRecord] = []
     private let listener: @Sendable (FaultEvent) -> Void
 
     /// An injector for a cluster whose members run behind `fabric`; `listener` hears each step of
@@ -95,12 +98,15 @@ package actor FaultInjector {
         )
         self.active.append(ActiveFault(record: record, action: action, duration: duration))
         self.tell(.fired, record)
-        do {
-            try await self.carryOut(record.id, hold: hold ?? (duration != nil))
-        } catch {
-            await self.abandon(record.id)
-            throw error
-        }
+        // In a task of its own, so that a cancelled caller leaves no fault half done.
+        try await Task {
+            do {
+                try await self.carryOut(record.id, hold: hold ?? (duration != nil))
+            } catch {
+                await self.abandon(record.id)
+                throw error
+            }
+        }.value
         return self.record(record.id)
     }
 
@@ -139,15 +145,9 @@ package actor FaultInjector {
     private func endLater(_ id: Int, after wait: @escaping @Sendable () async throws -> Void) {
         let expiry = Task { [weak self] in
             do { try await wait() } catch { return }
-            await self?.expire(id)
+            await self?.heal(id)
         }
         self.update(id) { $0.expiry = expiry }
-    }
-
-    private func expire(_ id: Int) async {
-        // A cancelled expiry would cut short the wait for the member's answer.
-        self.update(id) { $0.expiry = nil }
-        await self.heal(id)
     }
 
     /// Whether every member a kill hit runs as a new process, started as its unit says.
@@ -186,13 +186,17 @@ package actor FaultInjector {
 
     private func wait(for id: Int, while isBusy: (ActiveFault) -> Bool) async {
         while let fault = self.fault(id), isBusy(fault) {
-            // In a task of its own: an expiry that was cancelled would not sleep, but spin.
-            await Task { try? await Task.sleep(for: .milliseconds(2)) }.value
+            try? await Task.sleep(for: .milliseconds(2))
         }
     }
 
-    /// Undoes all of them before it probes any, so that none stands in another's way.
+    /// Ends faults in a task of its own, so that a cancelled caller leaves none half healed.
     private func end(_ ids: [Int]) async -> [FaultRecord] {
+        await Task { await self.undoAndProbe(ids) }.value
+    }
+
+    /// Undoes all of them before it probes any, so that none stands in another's way.
+    private func undoAndProbe(_ ids: [Int]) async -> [FaultRecord] {
         let wanted = ids.filter { self.fault($0) != nil }
         // Whether it bites has to be known first.
         for id in wanted { await self.wait(for: id) { !$0.isProbed } }
@@ -217,12 +221,11 @@ package actor FaultInjector {
 
     private func conclude(_ id: Int, failure: String?) async {
         if let failure {
-            self.note(
-                id,
-                [ProbeResult(phase: .after, name: "undoing", passed: false, detail: failure)]
-            )
+            let name = Self.undoProbeName
+            self.note(id, [ProbeResult(phase: .after, name: name, passed: false, detail: failure)])
+        } else {
+            await self.probe(id, .after)
         }
-        await self.probe(id, .after)
         guard let record = self.fault(id)?.record else { return }
         self.active.removeAll { $0.id == id }
         self.finished.append(record)
