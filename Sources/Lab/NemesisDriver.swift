@@ -1,11 +1,14 @@
+import Chaos
+import Clusters
 import Faults
 import Histories
 
 /// Carries out a schedule through the supervisor, which heals each fault when its time is over.
 ///
 /// Doing a fault includes probing it and may take longer than the time to the next one, so each is
-/// done beside the others. Once the board shows a violation no further fault begins; those that
-/// are being done are done to their end, so that what is healed afterwards is known.
+/// done beside the others, after those that the schedule ends before it. Once the board shows a
+/// violation no further fault begins; those that are being done are done to their end, so that what is
+/// healed afterwards is known.
 final class NemesisDriver: Sendable {
     private let plan: RunPlan
     private let client: ControlClient
@@ -13,6 +16,7 @@ final class NemesisDriver: Sendable {
     private let recorder: RunRecorder
     private let board: RunBoard
     private let printer: ProgressPrinter
+    private let queue: FaultQueue
 
     /// How long an optional fault that is aimed at the leader waits for there to be one, at least, in
     /// nanoseconds.
@@ -31,6 +35,7 @@ final class NemesisDriver: Sendable {
         self.board = board
         self.printer = printer
         self.plan = plan
+        self.queue = FaultQueue(plan.schedule)
         self.client = client
         self.events = events
         self.recorder = recorder
@@ -41,9 +46,17 @@ final class NemesisDriver: Sendable {
         await withDiscardingTaskGroup { group in
             for (index, step) in self.plan.schedule.steps.enumerated() {
                 guard await self.waits(until: start + step.at) else { return }
+                let mayBeLeftOut = step.isOptional && step.fault.needsLeader
+                if !mayBeLeftOut { self.queue.enter(index) }
                 group.addTask {
-                    guard await self.hasTarget(step) else { return }
-                    await self.inject(step, seed: self.plan.faultSeeds[index])
+                    defer { self.queue.leave(index) }
+                    let isDue =
+                        mayBeLeftOut
+                        ? await self.awaitLeader(for: index)
+                        : await self.awaitTurn(of: index, start: start)
+                    if isDue, let record = await self.inject(index), let duration = step.duration {
+                        await self.awaitEnd(of: record, after: duration, start: start)
+                    }
                 }
             }
         }
@@ -61,51 +74,119 @@ final class NemesisDriver: Sendable {
         return false
     }
 
-    /// Whether the fault is to be done: an optional one is not while there is no leader to hit.
-    ///
-    /// Any other one that finds nobody is a failure, which doing it tells.
-    private func hasTarget(_ step: ScheduledFault) async -> Bool {
-        guard step.isOptional, step.fault.needsLeader else { return true }
-        let limit = max(Self.leaderWaitMin, step.duration ?? 0)
-        let deadline = self.recorder.clock.now + limit
-        while self.board.snapshot.leader.isEmpty {
-            guard !self.board.isViolated else { return false }
-            guard self.recorder.clock.now < deadline,
-                (try? await Task.sleep(for: .milliseconds(20))) != nil
-            else {
-                let sentence = "\(step): left out, because nobody led for \(SpanText.print(limit))"
-                self.recorder.event("note", [.init("text", sentence)])
-                return false
-            }
+    /// Waits until a condition holds; false when the deadline or the end of the faults comes first.
+    private func waits(until deadline: Int64, for condition: () async -> Bool) async -> Bool {
+        while !self.board.isViolated, !Task.isCancelled {
+            if await condition() { return true }
+            guard self.recorder.clock.now < deadline else { break }
+            try? await Task.sleep(for: .milliseconds(10))
         }
-        return true
+        return false
     }
 
-    private func inject(_ step: ScheduledFault, seed: UInt64) async {
+    /// Waits for the faults that are to end before this one; false when the load ends first.
+    private func awaitTurn(of index: Int, start: Int64) async -> Bool {
+        let end = start + self.plan.experiment.duration
+        if await self.waits(until: end, for: { self.queue.isClear(index) }) { return true }
+        guard !self.board.isViolated, !Task.isCancelled else { return false }
+        let step = self.plan.schedule.steps[index]
+        self.doubt(
+            "The lab itself was late: the load ended before the fault \"\(step.fault)\" at"
+                + " \(SpanText.print(step.at)) could start, because earlier faults overran."
+        )
+        return false
+    }
+
+    /// Waits until an optional fault has a leader to hit; false when it is left out.
+    ///
+    /// It holds up no other fault meanwhile.
+    private func awaitLeader(for index: Int) async -> Bool {
+        let step = self.plan.schedule.steps[index]
+        let limit = max(Self.leaderWaitMin, step.duration ?? 0)
+        var isLed = false
+        let isDue = await self.waits(until: self.recorder.clock.now + limit) {
+            isLed = !self.board.snapshot.leader.isEmpty
+            return isLed && self.queue.enterIfClear(index)
+        }
+        if isDue {
+            // The board may still show a leader that is gone.
+            if (try? await self.client.send(.resolve(targets: [.leader]))) != nil { return true }
+            isLed = false
+        }
+        guard !self.board.isViolated, !Task.isCancelled else { return false }
+        let reason = isLed ? "other faults were in force" : "nobody led"
+        let sentence = "\(step): left out, because \(reason) for \(SpanText.print(limit))"
+        self.recorder.event("note", [.init("text", sentence)])
+        return false
+    }
+
+    /// Waits until the supervisor has undone a fault, at most to the end of the load.
+    private func awaitEnd(of record: FaultRecord, after duration: Int64, start: Int64) async {
+        let end = start + self.plan.experiment.duration
+        let begun = record.start - self.recorder.clock.origin
+        guard await self.waits(until: begun + min(duration, end - begun)) else { return }
+        _ = await self.waits(until: end) {
+            let active = (try? await self.client.status())?.activeFaults ?? []
+            return !active.contains { $0.id == record.id && $0.effectiveEnd == nil }
+        }
+    }
+
+    /// Does a fault; nil when it could not be done.
+    private func inject(_ index: Int) async -> FaultRecord? {
+        let step = self.plan.schedule.steps[index]
         let request = ControlRequest.inject(
             fault: step.fault,
             forMilliseconds: step.duration.map { Int($0 / 1_000_000) },
-            seed: seed
+            seed: self.plan.faultSeeds[index]
         )
         do {
-            guard case .fault(let record) = try await self.client.send(request) else { return }
+            guard case .fault(let record) = try await self.client.send(request) else { return nil }
             await self.events.take(record)
+            return record
         } catch {
             self.doubt(
                 "The fault \"\(step.fault)\" at \(SpanText.print(step.at)) could not be done: \(error)."
             )
+            return nil
         }
     }
 
     /// Heals whatever is still in force and learns what became of every fault.
-    func healAll() async {
+    ///
+    /// - Returns: Whether the lab has undone everything, so that recovery is up to the store.
+    @discardableResult
+    func healAll() async -> Bool {
         do {
             _ = try await self.client.send(.heal(id: nil))
-            guard case .faults(let records) = try await self.client.send(.faults) else { return }
+            guard case .faults(let records) = try await self.client.send(.faults) else {
+                throw ControlError("the supervisor did not answer with its faults")
+            }
             for record in records { await self.events.take(record) }
+            return try await self.startMembersLeftDown(by: records)
         } catch {
             self.doubt("The faults could not be healed: \(error).")
+            return false
         }
+    }
+
+    /// Tries once more to start the members of faults that could not be undone; false when one stays down.
+    private func startMembersLeftDown(by records: [FaultRecord]) async throws -> Bool {
+        let failed = records.filter {
+            $0.probes.contains { $0.name == FaultInjector.undoProbeName }
+        }
+        var areStarted = true
+        for process in try await self.client.status().members.map(\.process)
+        where !process.state.hasProcess
+            && failed.contains(where: { $0.resolved.contains(process.member) })
+        {
+            do {
+                try await self.client.send(.start(members: [process.member]))
+            } catch {
+                self.doubt("The lab could not start \(process.member) again: \(error).")
+                areStarted = false
+            }
+        }
+        return areStarted
     }
 
     /// Makes the run doubtful, and says why where it is watched.

@@ -1,0 +1,45 @@
+import Faults
+import Synchronization
+
+/// Keeps faults apart that the schedule keeps apart, however late one of them starts or ends.
+///
+/// Otherwise a busy machine would kill a member that is still down, or two members where the schedule
+/// kills one at a time. Faults are known by their index in the schedule.
+final class FaultQueue: Sendable {
+    private let steps: [ScheduledFault]
+    /// The faults that wait or are in force, in the order in which they came.
+    private let entries = Mutex<[Int]>([])
+
+    init(_ schedule: FaultSchedule) {
+        self.steps = schedule.steps
+    }
+
+    func enter(_ index: Int) {
+        self.entries.withLock { $0.append(index) }
+    }
+
+    /// Enters a fault only if it would not have to wait.
+    func enterIfClear(_ index: Int) -> Bool {
+        self.entries.withLock { entries in
+            guard !entries.contains(where: { self.areApart($0, index) }) else { return false }
+            entries.append(index)
+            return true
+        }
+    }
+
+    /// Whether a fault that has entered may start.
+    func isClear(_ index: Int) -> Bool {
+        self.entries.withLock { entries in
+            !entries.prefix { $0 != index }.contains { self.areApart($0, index) }
+        }
+    }
+
+    func leave(_ index: Int) {
+        self.entries.withLock { $0.removeAll { $0 == index } }
+    }
+
+    private func areApart(_ one: Int, _ other: Int) -> Bool {
+        let (one, other) = (self.steps[one], self.steps[other])
+        return one.end ?? .max <= other.at || other.end ?? .max <= one.at
+    }
+}
