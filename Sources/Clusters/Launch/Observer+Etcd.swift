@@ -46,6 +46,7 @@ extension EtcdClient {
         do {
             let status = try await self.statusWithLogin()
             var observation = MemberObservation(member: member, isReachable: true)
+            observation.clusterID = status.header?.clusterID
             observation.memberID = status.header?.memberID ?? 0
             observation.leaderID = status.leader
             observation.term = status.raftTerm

@@ -12,6 +12,8 @@ package struct MemberObservation: Codable, Hashable, Sendable {
     package var problem: String?
     /// Whether nobody listens where the member should: it has no process, rather than being slow.
     package var isRefused = false
+    /// The cluster that it last answered for; nil when it never answered.
+    package var clusterID: UInt64?
     package var memberID: UInt64 = 0
     /// Whom it takes for the leader; 0 for nobody.
     package var leaderID: UInt64 = 0
@@ -64,6 +66,7 @@ package final class Observer: Sendable {
         var leader = LeaderChange(time: 0, member: "", term: 0)
         /// The last that named somebody.
         var lastLed: LeaderChange?
+        var clusterID: UInt64?
         var delays = DelayLog()
         var tasks: [Task<Void, Never>] = []
     }
@@ -128,6 +131,18 @@ package final class Observer: Sendable {
         }
     }
 
+    /// The last answers, divided by the cluster that they are of.
+    package var census: ClusterCensus {
+        self.state.withLock { self.census(of: $0) }
+    }
+
+    private func census(of state: State) -> ClusterCensus {
+        ClusterCensus(
+            self.members.compactMap { state.observations[$0.name] },
+            previous: state.clusterID
+        )
+    }
+
     package func observation(of member: String) -> MemberObservation? {
         self.state.withLock { $0.observations[member] }
     }
@@ -150,14 +165,16 @@ package final class Observer: Sendable {
             // Who a silent member is does not change; others may still name it as the leader.
             if !observation.isReachable {
                 observation.memberID = state.observations[observation.member]?.memberID ?? 0
+                observation.clusterID = state.observations[observation.member]?.clusterID
             }
             state.observations[observation.member] = observation
-            var leader = Self.leader(
-                among: Array(state.observations.values),
-                before: state.lastLed
-            )
-            // Terms only grow; members that fell silent take none back.
-            leader.term = max(leader.term, state.leader.term)
+            let census = self.census(of: state)
+            let isSameCluster = census.clusterID == state.clusterID
+            state.clusterID = census.clusterID
+            if !isSameCluster { state.lastLed = nil }
+            var leader = Self.leader(among: census.own, before: state.lastLed)
+            // The terms of a cluster only grow; members that fell silent take none back.
+            if isSameCluster { leader.term = max(leader.term, state.leader.term) }
             guard leader.member != state.leader.member || leader.term != state.leader.term else {
                 return nil
             }

@@ -18,7 +18,7 @@ package enum ClusterText {
             ]
         }
         let security = self.security(status).map { " (\($0))" } ?? ""
-        return """
+        return self.warnings(status) + """
             cluster \(status.name) \(state): \(self.count(status.members.count)) of \
             \(status.storeKind.rawValue)\(version)\(security), \(self.leadership(status))
 
@@ -27,6 +27,11 @@ package enum ClusterText {
             use it:   \(ClientSettings(of: status).greeting)
             next:     tern status \(status.name)   or   tern down \(status.name)
             """
+    }
+
+    /// The lines that precede everything else when there are two clusters or two leaders.
+    private static func warnings(_ status: ClusterStatus) -> String {
+        (status.conflicts ?? []).map { "warning: \($0)\n" }.joined()
     }
 
     private static func security(_ status: ClusterStatus) -> String? {
@@ -88,7 +93,8 @@ package enum ClusterText {
                 + (fault.requestedEnd == nil ? "" : ", healing")
         }
         let heading =
-            "cluster \(status.name): \(self.leadership(status)), revision \(status.revision), "
+            self.warnings(status)
+            + "cluster \(status.name): \(self.leadership(status)), revision \(status.revision), "
             + self.faultCount(status.activeFaults)
         let ignored =
             isVerbose ? UnsupportedDirectives.sentence(status.unsupportedDirectives) : nil
@@ -122,7 +128,8 @@ package enum ClusterText {
 
     /// What `tern start` and its relatives print.
     package static func members(_ status: ClusterStatus, _ names: [String]) -> String {
-        self.memberTable(status.members.filter { names.contains($0.process.member) })
+        self.warnings(status)
+            + self.memberTable(status.members.filter { names.contains($0.process.member) })
     }
 
     /// The members with the address that clients connect to; when verbose, also with the one behind
@@ -147,16 +154,22 @@ package enum ClusterText {
         return TextTable.lay(columns, rows)
     }
 
+    private static func role(_ member: MemberStatus) -> String {
+        guard member.process.state.hasProcess else { return "-" }
+        if member.isLeader { return "leader" }
+        guard let answer = member.observation, answer.isReachable else { return "unreachable" }
+        if member.isForeign == true { return "other cluster" }
+        return answer.claimsToLead ? "second leader" : "follower"
+    }
+
     private static func cells(_ member: MemberStatus) -> [String] {
         let process = member.process
         let answer = member.observation.flatMap {
             $0.isReachable && process.state.hasProcess ? $0 : nil
         }
-        let role =
-            !process.state.hasProcess
-            ? "-" : member.isLeader ? "leader" : answer == nil ? "unreachable" : "follower"
         return [
-            process.member, process.state.rawValue, process.pid.map { "\($0)" } ?? "-", role,
+            process.member, process.state.rawValue, process.pid.map { "\($0)" } ?? "-",
+            self.role(member),
             answer.map { "\($0.term)" } ?? "-", answer.map { "\($0.revision)" } ?? "-",
             member.lag.map { "\($0)" } ?? "-", member.clientURL,
         ]

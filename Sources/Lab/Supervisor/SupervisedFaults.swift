@@ -16,12 +16,7 @@ extension Observer: ClusterObservation {
     package func confirmedLeader() async -> String? {
         let asked = MonotonicClock.now()
         for _ in 0..<200 {
-            let fresh = self.observations.filter { $0.time > asked && $0.isReachable }
-            let term = fresh.map(\.term).max() ?? 0
-            // The leader's own word, and nobody's word of a later term: a deposed leader that has
-            // not noticed is outvoted by whoever has.
-            let leader = fresh.first { $0.term == term && $0.leaderID == $0.memberID }
-            if let leader, fresh.count * 2 > self.observations.count { return leader.member }
+            if let leader = self.census.confirmedLeader(after: asked) { return leader.member }
             try? await Task.sleep(for: .milliseconds(5))
         }
         return nil

@@ -132,29 +132,55 @@ actor Supervisor {
         try self.directory.write(record, to: self.directory.recordPath)
     }
 
+    /// The observer's answers without those of members whose process has ended since.
+    ///
+    /// The observer asks now and then; the launcher knows at once who has no process.
+    private func census(of snapshots: [MemberSnapshot]) -> ClusterCensus {
+        let down = Set(snapshots.filter { !$0.state.hasProcess }.map(\.member))
+        let observations = self.observer.observations.map { observation in
+            var observation = observation
+            if down.contains(observation.member) { observation.isReachable = false }
+            return observation
+        }
+        return ClusterCensus(observations, previous: self.observer.census.clusterID)
+    }
+
+    /// The leader, empty when there is none, and the term as the members' answers have it.
+    private func leadership(
+        _ census: ClusterCensus,
+        _ snapshots: [MemberSnapshot]
+    ) -> (leader: String, term: UInt64) {
+        if census.claimants.count > 1, let leader = census.confirmedLeader() {
+            return (leader.member, leader.term)
+        }
+        let seen = self.observer.leader
+        let isGone = snapshots.contains { $0.member == seen.member && !$0.state.hasProcess }
+        // The observer's term never falls, and that of restored members does.
+        let term = census.own.filter(\.isReachable).map(\.term).max() ?? seen.term
+        return (isGone ? "" : seen.member, term)
+    }
+
     func status() async throws -> ClusterStatus {
-        let leader = self.observer.leader
-        let observations = self.observer.observations
+        let snapshots = await self.launcher.snapshots()
+        let census = self.census(of: snapshots)
+        let (leader, term) = self.leadership(census, snapshots)
         // A member reads its two indices one after the other: the second may be past the first.
         let furthest =
-            observations.filter(\.isReachable).map { max($0.raftIndex, $0.appliedIndex) }.max() ?? 0
-        let snapshots = await self.launcher.snapshots()
-        // The observer asks now and then; the launcher knows at once who has no process.
-        let isGone = snapshots.contains { $0.member == leader.member && !$0.state.hasProcess }
-        let leading = isGone ? "" : leader.member
+            census.own.filter(\.isReachable).map { max($0.raftIndex, $0.appliedIndex) }.max() ?? 0
         var members: [MemberStatus] = []
         for snapshot in snapshots {
             guard let member = self.cluster[snapshot.member] else { continue }
-            let known = observations.first { $0.member == snapshot.member }
-            let observation = snapshot.state.hasProcess ? known : nil
+            let own = census.own.first { $0.member == snapshot.member }
+            let foreign = census.foreign.first { $0.member == snapshot.member }
             members.append(
                 MemberStatus(
                     process: snapshot,
                     clientURL: "\(member.advertiseClientURL)",
                     listenClientURL: "\(member.listenClientURL)",
-                    observation: observation,
-                    isLeader: leading == snapshot.member,
-                    lag: observation.flatMap { $0.isReachable ? furthest - $0.appliedIndex : nil },
+                    observation: snapshot.state.hasProcess ? own ?? foreign : nil,
+                    isLeader: leader == snapshot.member,
+                    isForeign: foreign?.isReachable == true,
+                    lag: own.flatMap { $0.isReachable ? furthest - $0.appliedIndex : nil },
                     logPath: try await self.launcher.logPath(of: snapshot.member)
                 )
             )
@@ -170,9 +196,11 @@ actor Supervisor {
             guardian: self.guardian.process.identity,
             isOwnedByRun: self.isOwnedByRun,
             time: MonotonicClock.now(),
-            leader: leading,
-            term: leader.term,
-            revision: observations.map(\.revision).max() ?? 0,
+            conflicts: census.conflicts,
+            clusterID: census.clusterID,
+            leader: leader,
+            term: term,
+            revision: census.own.map(\.revision).max() ?? 0,
             members: members,
             activeFaults: await self.faults.activeRecords,
             unsupportedDirectives: self.launcher.unsupportedDirectives
