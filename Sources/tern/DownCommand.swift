@@ -5,7 +5,10 @@ struct DownCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "down",
         abstract: "Ends a cluster and says what it removed; also after a crash.",
-        discussion: "Data and logs stay, for the next tern up, unless --volumes is given.",
+        discussion: """
+            Data and logs stay, for the next tern up, unless --volumes is given. Nothing is deleted while \
+            any process uses a member's data.
+            """,
         example: "tern down five --volumes"
     )
 
@@ -27,11 +30,20 @@ struct DownCommand: AsyncParsableCommand {
             deletesData: self.volumes
         )
         var results: [ClusterDown.Result] = []
+        var failures: [any Error] = []
+        // A cluster that cannot be removed does not keep the others up.
         for directory in directories {
-            results.append(
-                try await ClusterDown(directory, catalog: catalog).run(deletesData: self.volumes)
-            )
+            let down = ClusterDown(directory, catalog: catalog)
+            do {
+                results.append(try await down.run(deletesData: self.volumes))
+            } catch {
+                failures.append(error)
+            }
         }
-        print(try self.options.show(results, as: ClusterText.down(results)))
+        if failures.isEmpty || !results.isEmpty {
+            print(try self.options.show(results, as: ClusterText.down(results)))
+        }
+        for failure in failures.dropLast() { note("tern: \(failure)") }
+        if let failure = failures.last { throw failure }
     }
 }

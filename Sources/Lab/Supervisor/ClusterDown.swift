@@ -22,7 +22,7 @@ package struct ClusterDown: Sendable {
     /// Ends the supervisor and all it owns; with `deletesData` removes data, logs and definition too.
     ///
     /// Does what is still to be done after a crash, or a part of it done before, and nothing when
-    /// nothing is.
+    /// nothing is. Throws, and deletes nothing, while any process uses a member's data or WAL.
     package func run(
         deletesData: Bool,
         keepsLogs: Bool = false,
@@ -45,6 +45,9 @@ package struct ClusterDown: Sendable {
             break
         }
         if deletesData {
+            // Members that were just killed hold their files until they have ended.
+            let patience = Duration.seconds(result.removed.isEmpty ? 0 : 2)
+            try await self.checkIsUnused(cluster, named: result.name, within: patience)
             try self.deleteData(cluster, keepsLogs: keepsLogs, &result)
         } else if Files.exists(self.directory.dataPath) {
             result.kept.append("data and logs in \(self.directory.path)")
@@ -81,6 +84,24 @@ package struct ClusterDown: Sendable {
             try? await Task.sleep(for: .milliseconds(5))
         }
         return true
+    }
+
+    private func checkIsUnused(
+        _ cluster: ResolvedCluster?,
+        named name: String,
+        within limit: Duration
+    ) async throws {
+        let own = self.catalog.owns(self.directory) ? [self.directory.dataPath] : []
+        let deadline = ContinuousClock.now + limit
+        while let use = try DirectoryUse.first(among: (cluster?.localStorage ?? []) + own) {
+            guard ContinuousClock.now < deadline else {
+                throw ControlError(
+                    "nothing of cluster \(name) was deleted: \(use); stop it, then run tern down"
+                        + " \(name) -v again"
+                )
+            }
+            try await Task.sleep(for: .milliseconds(50))
+        }
     }
 
     private func deleteData(
