@@ -18,6 +18,8 @@ package struct ResolutionOptions: Sendable {
     package var environment: [String: String]
     /// Whether a missing executable is an error; otherwise only its name is resolved.
     package var needsBinary: Bool
+    /// How many open files a member of this machine can be allowed.
+    package var openFilesMax = Machine.openFilesMax()
 
     /// The options of this process on this machine.
     package init(
@@ -59,9 +61,9 @@ extension ClusterSpec {
         let binary = try self.binary(options, isLocal: members.contains(where: \.isLocal))
         let settings = SystemdSettings.defaults(
             forLab: links == .proxy,
-            openFilesCeiling: members.contains(where: \.isLocal) ? Machine.openFilesMax() : .max
+            openFilesCeiling: members.contains(where: \.isLocal) ? options.openFilesMax : .max
         )
-        let cluster = ResolvedCluster(
+        var cluster = ResolvedCluster(
             name: self.name,
             token: self.token ?? self.name,
             stateDirectory: stateDirectory,
@@ -75,6 +77,7 @@ extension ClusterSpec {
             tls: self.tls,
             users: self.users
         )
+        cluster.openFilesCeiling = settings.openFilesMax
         var problems =
             self.contradictions(in: cluster) + self.departures(of: cluster, options.previous)
         problems += self.unwritablePaths(of: cluster)

@@ -22,6 +22,8 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var tls: Automatic?
     /// Whether the lab makes root and enables authentication.
     package var users: Automatic?
+    /// The default of `systemd.openFilesMax`, which depends on the shell; older records lack it.
+    package var openFilesCeiling: Int?
 
     package init(
         name: String,

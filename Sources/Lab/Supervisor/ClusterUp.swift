@@ -40,8 +40,8 @@ package struct ClusterUp: Sendable {
     package func run() async throws -> Result {
         let begun = ContinuousClock.now
         let directory = try self.request.directory(in: self.catalog)
+        try self.request.checkIsUpAsAsked(in: directory, of: self.catalog)
         if case .running = directory.supervision() {
-            try self.request.checkIsUpAsAsked(in: directory)
             let status = try await self.join(directory)
             return Self.result(status, wasUp: true, since: begun)
         }
@@ -56,6 +56,8 @@ package struct ClusterUp: Sendable {
         var hadData = Files.exists(directory.clusterPath)
         // What an attempt before this one left to be read would be taken for this one's.
         if !hadData { for path in directory.logs { try Files.remove(path) } }
+        // Rendered units write data here without a record of the cluster.
+        hadData = hadData || self.catalog.owns(directory) && Files.exists(directory.dataPath)
         do {
             let (cluster, reservation) = try self.request.resolve(
                 previous: directory.cluster(),

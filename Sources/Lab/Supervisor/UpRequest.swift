@@ -169,11 +169,20 @@ package struct UpRequest: Sendable {
         return spec.portOrigin
     }
 
-    /// Throws one sentence when the cluster that is up there is not the one that is asked for.
-    func checkIsUpAsAsked(in directory: ClusterDirectory) throws {
-        guard case .spec(let spec) = self.definition, let running = try directory.cluster(),
-            let difference = try spec.difference(from: running)
-        else { return }
+    /// Throws one sentence when a cluster is up, there or under this name, and is not the one asked for.
+    func checkIsUpAsAsked(in directory: ClusterDirectory, of catalog: ClusterCatalog) throws {
+        guard case .spec(let spec) = self.definition else { return }
+        let home = [directory, catalog.directory(of: spec.name)].first {
+            if case .running = $0.supervision() { true } else { false }
+        }
+        guard let home, let running = try home.cluster() else { return }
+        // The catalog's link leads to a state directory that the file does not name.
+        let isInPlace = home == directory && (spec.stateDirectory != nil || catalog.owns(home))
+        let options = ResolutionOptions(
+            stateDirectory: isInPlace ? running.stateDirectory : directory.path,
+            links: self.links
+        )
+        guard let difference = try spec.difference(from: running, options) else { return }
         let down = "tern down \(running.name)"
         let advice =
             difference.fitsData

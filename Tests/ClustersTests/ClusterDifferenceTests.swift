@@ -1,0 +1,111 @@
+import Clusters
+import Platform
+import TestSupport
+import Testing
+
+/// No key of a cluster file can change without `tern up` noticing it.
+@Suite struct ClusterDifferenceTests {
+    /// A line for each key, which makes a file differ from `base`.
+    private static let changes: [String: String] = {
+        var changes = [
+            "name": "name: other", "token": "token: other",
+            "initialState": "initialState: existing",
+            "store.kind": "store: {kind: tern}", "store.binary": "store: {binary: /nowhere/etcd}",
+            "store.version": "store: {version: 3.4.0}",
+            "store.flags": "store: {flags: {snapshot-count: 5}}",
+            "store.environment": "store: {environment: {A: b}}",
+            "ports.client": "ports: {client: 24002, peer: 24011}",
+            "ports.peer": "ports: {client: 24001, peer: 24012}",
+            "links": "links: direct", "scheme": "scheme: http", "users": "users: auto",
+            "tls": "tls: auto", "stateDirectory": "stateDirectory: /elsewhere",
+            "client.cacert": "client: {cacert: other, cert: c, key: k}",
+            "client.cert": "client: {cacert: a, cert: other, key: k}",
+            "client.key": "client: {cacert: a, cert: c, key: other}",
+            "members.name": "members: [{name: other}]",
+        ]
+        let member = [
+            "host": "host: localhost", "address": "address: 127.0.0.2",
+            "dataDirectory": "dataDirectory: /elsewhere", "flags": "flags: {snapshot-count: 5}",
+            "environment": "environment: {A: b}", "ports.client": "ports: {client: 24003}",
+            "ports.peer": "ports: {peer: 24013}", "client.cacert": "client: {cacert: other}",
+            "client.cert": "client: {cert: other, key: k}",
+            "client.key": "client: {cert: c, key: other}",
+        ]
+        for (key, text) in member { changes["members.\(key)"] = "members: [{name: n1, \(text)}]" }
+        for key in ["listenClient", "advertiseClient", "listenPeer", "advertisePeer"] {
+            changes["members.urls.\(key)"] =
+                "members: [{name: n1, urls: {\(key): \"http://127.0.0.1:24099\"}}]"
+        }
+        let systemd = [
+            "restart": "always", "restartDelay": "7s", "startLimitBurst": "7",
+            "startLimitInterval": "7s", "timeoutStop": "7s", "killSignal": "SIGINT",
+            "openFiles": "77", "user": "other", "group": "other", "hardening": "false",
+        ]
+        for (key, value) in systemd { changes["systemd.\(key)"] = "systemd: {\(key): \(value)}" }
+        return changes
+    }()
+
+    private static let base = [
+        "apiVersion: tern/v1", "kind: Cluster", "name: lab", "members: 1",
+        "ports: {client: 24001, peer: 24011}", "stateDirectory: /state",
+    ]
+
+    /// What a file needs for the scheme and the client's files to mean something.
+    private static let secure = [
+        "scheme: https", "store: {flags: {auto-tls: true, peer-auto-tls: true}}",
+        "client: {cacert: a, cert: c, key: k}",
+    ]
+
+    private static func keys(of shape: YAMLShape, at path: [String] = []) -> [String] {
+        switch shape {
+        case .object(let object):
+            object.fields.flatMap { self.keys(of: $0.shape, at: path + [$0.key]) }
+        case .list(let item, _): self.keys(of: item, at: path)
+        case .either(let shapes): shapes.suffix(1).flatMap { self.keys(of: $0, at: path) }
+        default: [path.joined(separator: ".")]
+        }
+    }
+
+    private func spec(_ change: String? = nil, isSecure: Bool = false) throws -> ClusterSpec {
+        let kept = (Self.base + (isSecure ? Self.secure : [])).filter {
+            $0.prefix { $0 != ":" } != change?.prefix { $0 != ":" }
+        }
+        return try ClusterSpec(parsing: (kept + [change ?? ""]).joined(separator: "\n"), file: "f")
+    }
+
+    @Test func `every key of the format has a change to try`() {
+        let keys = Set(Self.keys(of: .object(ClusterDescription.cluster)))
+        #expect(keys.symmetricDifference(Self.changes.keys) == ["apiVersion", "kind"])
+    }
+
+    @Test(arguments: Self.changes.keys.sorted())
+    func `a changed key is refused`(_ key: String) throws {
+        let isSecure = key == "scheme" || key.contains("client.")
+        let running = try self.spec(isSecure: isSecure).resolve()
+        let changed = try self.spec(Self.changes[key], isSecure: isSecure)
+        do {
+            let options = ResolutionOptions(stateDirectory: changed.stateDirectory)
+            #expect(try changed.difference(from: running, options) != nil)
+        } catch let error as YAMLError {
+            let reasons = ["has data for", "/nowhere/etcd", "asks for version"]
+            #expect(reasons.contains { error.description.contains($0) }, "\(error)")
+        }
+    }
+
+    @Test(arguments: [
+        "initialState", "links", "systemd.restart", "systemd.openFiles", "members.dataDirectory",
+    ])
+    func `a key that was removed is named`(_ key: String) throws {
+        let running = try self.spec(Self.changes[key]).resolve()
+        let name = key.hasPrefix("systemd") ? "systemd" : key.replacing("members.", with: "")
+        #expect(
+            try self.spec().difference(from: running)?.phrase == "with other settings (\(name))"
+        )
+    }
+
+    @Test func `a shell with another limit of open files asks for the same cluster`() throws {
+        var options = ResolutionOptions()
+        options.openFilesMax = 100
+        #expect(try self.spec().difference(from: self.spec().resolve(options)) == nil)
+    }
+}
