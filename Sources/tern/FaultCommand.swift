@@ -20,7 +20,7 @@ struct FaultCommand<Verb: FaultVerb>: AsyncParsableCommand {
         help: ArgumentHelp(
             """
             Members' names, or roles of those that run: @leader, @followers, @any, @majority, @all. \
-            An end of a link may also be @clients or one client, such as c3.
+            An end of a link may also be @clients, or one client of a run, such as c3.
             """,
             valueName: "words"
         )

@@ -44,7 +44,9 @@ struct FaultOptions: ParsableArguments {
         )
         guard case .fault(let record) = try await client.send(request) else { return }
         let text = FaultText.done(record, for: duration, cluster: directory.name)
-        print(try self.output.show([record], as: text))
+        let scope = try directory.labClientNote(on: fault)
+        print(try self.output.show([record], as: text + (scope.map { "\n\($0)" } ?? "")))
+        if let scope, self.output.output == .json { note(scope) }
         if let failure = FaultFailure([record]) { throw failure }
     }
 }
