@@ -55,16 +55,6 @@ extension Fault {
         case .processes, .links: false
         }
     }
-
-    /// Whether whom it hits is cut off from a majority at once; a leader that loses one link, or whose
-    /// links are slow, can go on leading.
-    public var severs: Bool {
-        switch self.meaning {
-        case .processes: true
-        case .links(let effect, .around), .links(let effect, .groups): effect.blocks
-        case .links: false
-        }
-    }
 }
 
 public enum ProcessEffect: Hashable, Sendable {

@@ -49,7 +49,7 @@ package struct LeaderChange: Codable, Hashable, Sendable {
     package var time: Int64
     /// The leader; empty while there is none.
     package var member: String
-    /// The highest term anybody is in.
+    /// The leader's term; without a leader, the highest term of any member.
     package var term: UInt64
 }
 
@@ -64,8 +64,7 @@ package final class Observer: Sendable {
     private struct State {
         var observations: [String: MemberObservation] = [:]
         var leader = LeaderChange(time: 0, member: "", term: 0)
-        /// The last that named somebody.
-        var lastLed: LeaderChange?
+        var tracker: LeaderTracker
         var clusterID: UInt64?
         var delays = DelayLog()
         var tasks: [Task<Void, Never>] = []
@@ -75,13 +74,13 @@ package final class Observer: Sendable {
     private let interval: Duration
     private let probe: Probe
     private let closing: @Sendable () async -> Void
-    private let state = Mutex(State())
+    private let state: Mutex<State>
     private let broadcast = Broadcast<LeaderChange>()
 
     /// An observer that will ask each of the members every `interval`, and do `closing` at its end.
     package init(
         members: [ResolvedMember],
-        interval: Duration = .milliseconds(50),
+        interval: Duration = .nanoseconds(LeaderTracker.pollInterval),
         probe: @escaping Probe,
         closing: @escaping @Sendable () async -> Void = {}
     ) {
@@ -89,6 +88,7 @@ package final class Observer: Sendable {
         self.members = members
         self.interval = interval
         self.probe = probe
+        self.state = Mutex(State(tracker: LeaderTracker(members: members.map(\.name))))
     }
 
     package func start() {
@@ -169,50 +169,36 @@ package final class Observer: Sendable {
             }
             state.observations[observation.member] = observation
             let census = self.census(of: state)
-            let isSameCluster = census.clusterID == state.clusterID
-            state.clusterID = census.clusterID
-            if !isSameCluster { state.lastLed = nil }
-            var leader = Self.leader(among: census.own, before: state.lastLed)
-            // The terms of a cluster only grow; members that fell silent take none back.
-            if isSameCluster { leader.term = max(leader.term, state.leader.term) }
+            var news = [observation]
+            if census.clusterID != state.clusterID {
+                // Another cluster has terms of its own.
+                state.clusterID = census.clusterID
+                state.tracker = LeaderTracker(members: self.members.map(\.name))
+                news = census.own + census.foreign
+            }
+            for new in news { state.tracker.take(Self.answer(new, in: census), from: new.member) }
+            let leader = LeaderChange(
+                time: MonotonicClock.now(),
+                member: state.tracker.leader ?? "",
+                term: state.tracker.term
+            )
             guard leader.member != state.leader.member || leader.term != state.leader.term else {
                 return nil
             }
             state.leader = leader
-            if !leader.member.isEmpty { state.lastLed = leader }
             return leader
         }
         if let change { self.broadcast.send(change) }
     }
 
-    /// Whom the members in the highest term take for the leader.
-    ///
-    /// A deposed leader that has not noticed speaks for a lower term. A leader whose process is gone
-    /// is still believed in for an election timeout, but leads nobody; a silent one may yet answer.
-    /// One that led in that term `before` and says that it does no more never will again in it,
-    /// whatever its followers believe.
-    package static func leader(
-        among observations: [MemberObservation],
-        before: LeaderChange? = nil
-    ) -> LeaderChange {
-        let answers = observations.filter(\.isReachable)
-        let term = answers.map(\.term).max() ?? 0
-        let named = answers.filter { $0.term == term && $0.leaderID != 0 }
-            .sorted { $0.member < $1.member }
-        let leader = named.first.flatMap { witness in
-            observations.first { $0.memberID == witness.leaderID }
-        }
-        let isGone =
-            leader.map { leader in
-                let hasSteppedDown =
-                    leader.isReachable && leader.term == term && leader.leaderID != leader.memberID
-                let hasLed = before?.member == leader.member && before?.term == term
-                return leader.isRefused || hasSteppedDown && hasLed
-            } ?? true
-        return LeaderChange(
-            time: MonotonicClock.now(),
-            member: isGone ? "" : leader?.member ?? "",
-            term: term
-        )
+    /// A member of another cluster is as good as down for this one.
+    private static func answer(
+        _ observation: MemberObservation,
+        in census: ClusterCensus
+    ) -> LeaderTracker.Answer {
+        if observation.isRefused || census.foreign.contains(observation) { return .down }
+        guard observation.isReachable else { return .silent }
+        let leader = census.own.first { $0.memberID != 0 && $0.memberID == observation.leaderID }
+        return .status(leader: leader?.member, term: observation.term)
     }
 }
