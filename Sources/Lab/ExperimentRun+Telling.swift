@@ -52,7 +52,9 @@ extension ExperimentRun {
         try report.write(to: self.plan.directory)
         let isWorthKeeping = report.status != .holds || self.plan.options.keepsData
         let directory = ClusterDirectory(path: self.plan.directory.path)
-        if !isWorthKeeping {
+        if !isWorthKeeping, let use = try DirectoryUse.first(among: [directory.dataPath]) {
+            self.printer.say("note: the data of this run is kept: \(use)")
+        } else if !isWorthKeeping {
             try [directory.dataPath, directory.secretsPath].forEach(Files.remove)
         } else if Files.exists(directory.secretsPath) {
             self.printer.say(
