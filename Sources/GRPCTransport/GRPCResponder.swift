@@ -32,6 +32,25 @@ package struct ServerCallReference: Sendable {
     package var isOpen: Bool { self.handler.value.call(self.key)?.isAnswered == false }
     package var peer: String { self.handler.value.peer }
 
+    package var isWritable: Bool {
+        let handler = self.handler.value
+        return handler.call(self.key).map(handler.isWritable) ?? false
+    }
+
+    /// Begins a response of a known length, whose bytes follow by `send`; the last of them ends the call.
+    ///
+    /// `onWritable` is called when there is room after `isWritable` was false.
+    package func begin(length: Int, onWritable: @escaping () -> Void) {
+        let handler = self.handler.value
+        guard let call = handler.call(self.key) else { return }
+        handler.beginAnswer(call, length: length, onWritable: onWritable)
+    }
+
+    package func send(_ piece: ByteBuffer) {
+        let handler = self.handler.value
+        if let call = handler.call(self.key) { handler.continueAnswer(call, with: piece) }
+    }
+
     // For any thread.
 
     package func succeed(_ response: ByteBuffer, trailers: GRPCMetadata = []) {

@@ -24,6 +24,11 @@ public final class GRPCService: Sendable {
     /// Whoever has read from the channel already passes those bytes on afterwards. A handshake of
     /// TLS must be over.
     public func attach(to channel: any Channel) throws {
+        try self.attach(to: channel, pacedBy: nil)
+    }
+
+    /// Does the same on a loop whose connections share a budget of output.
+    package func attach(to channel: any Channel, pacedBy pacer: LoopPacer?) throws {
         let connections = self.connections
         let id = connections.nextID()
         let handler = ServerHandler(
@@ -34,12 +39,23 @@ public final class GRPCService: Sendable {
             commonName: TLSHandler.of(channel)?.commonName,
             ended: { connections.remove(id) }
         )
+        handler.pacer = pacer
         connections.add(id, NIOLoopBound(handler, eventLoop: channel.eventLoop), channel)
         try channel.pipeline.syncOperations.addHandler(handler)
     }
 
     private static func text(_ address: SocketAddress) -> String {
         "\(address.ipAddress ?? "?"):\(address.port ?? 0)"
+    }
+
+    /// Tells the clients to begin no more calls on their connections, which `loop` must serve; for that
+    /// loop only.
+    ///
+    /// The result succeeds when all of them are closed.
+    package func announceShutdown(on loop: any EventLoop) -> EventLoopFuture<Void> {
+        let open = self.connections.all
+        for connection in open { connection.handler.value.shutDownGracefully() }
+        return .andAllComplete(open.map(\.channel.closeFuture), on: loop)
     }
 
     /// Lets open calls end, and returns when every connection is closed.

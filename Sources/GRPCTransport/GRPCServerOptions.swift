@@ -23,6 +23,10 @@ public struct GRPCServerOptions: Sendable {
     /// wait undispatched; a client that does not read cannot make the server's memory grow.
     public var connectionSendBufferBytes = 8 * 1024 * 1024
 
+    /// How many bytes of one unary response count against `connectionSendBufferBytes`, so that a few long
+    /// responses do not hold short calls back.
+    public var responseCountedBytesMax = 256 * 1024
+
     /// Pings closer together than this, without data in between, count against the client.
     public var keepaliveMinimumInterval: TimeAmount = .seconds(5)
 

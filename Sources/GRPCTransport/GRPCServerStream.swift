@@ -30,14 +30,10 @@ public struct GRPCServerStream: Sendable {
 
     /// Whether another message should be sent now; for the event loop only.
     ///
-    /// False while more than the stream's buffer limit is unsent, or the connection's output is
-    /// full. A handler that was told false hears `becameWritable`; one that keeps sending far above
-    /// the limit has its stream ended with ResourceExhausted.
-    public var isWritable: Bool {
-        let handler = self.call.handler.value
-        guard let call = handler.call(self.call.key) else { return false }
-        return handler.isWritable(call)
-    }
+    /// False while more than the stream's buffer limit is unsent, or anything at all on a connection
+    /// whose output is full. A handler that was told false hears `becameWritable`. Nothing that is sent
+    /// regardless is refused, but on a full connection the stream's further requests are held back.
+    public var isWritable: Bool { self.call.isWritable }
 
     public func sendHeaders(_ metadata: GRPCMetadata) {
         self.call.withCall { $0.startResponse($1, headers: metadata) }
@@ -45,6 +41,11 @@ public struct GRPCServerStream: Sendable {
 
     public func send(_ message: ByteBuffer) {
         self.call.withCall { $0.send($1, message) }
+    }
+
+    /// Sends one message that consists of `start` and `rest`.
+    package func send(_ start: ByteBuffer, _ rest: SharedBytes) {
+        self.call.withCall { $0.send($1, start, rest) }
     }
 
     /// Ends the call with OK once everything queued is sent.

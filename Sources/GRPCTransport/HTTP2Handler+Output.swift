@@ -24,6 +24,7 @@ extension HTTP2Handler {
         repeat {
             guard context.channel.isWritable else { return }
             guard self.handedBytes - start < Self.turnBytesMax else { return self.flushLater() }
+            if self.pacer?.isExhausted == true, self.hasLongOutput { return self.flushLater() }
             self.gather()
             guard self.output.readableBytes > 0 else { break }
             self.handOver(context)
@@ -38,9 +39,14 @@ extension HTTP2Handler {
     private final func flushLater() {
         if !self.isFlushScheduled {
             self.isFlushScheduled = true
-            self.loop.assumeIsolated().scheduleTask(in: .microseconds(50)) {
+            let resume = {
                 self.isFlushScheduled = false
                 self.flush()
+            }
+            if let pacer = self.pacer {
+                pacer.afterPoll(resume)
+            } else {
+                self.loop.assumeIsolated().scheduleTask(in: .microseconds(50), resume)
             }
         }
         // Calls that begin now would else have the next flush follow at once.
@@ -68,6 +74,7 @@ extension HTTP2Handler {
     private final func handOver(_ context: ChannelHandlerContext) {
         let count = self.output.readableBytes
         self.handedBytes += count
+        self.pacer?.spend(count)
         let promise = self.writePromise(upTo: self.handedBytes)
         context.writeAndFlush(self.wrapOutboundOut(self.output), promise: promise)
         // The socket usually took it already; then this reuses the memory instead of allocating.

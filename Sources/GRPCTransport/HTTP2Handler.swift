@@ -24,6 +24,9 @@ class HTTP2Handler: ChannelInboundHandler {
     /// watch and every peer that shares the loop.
     static let turnBytesMax = 256 * 1024
 
+    /// Up to how many unsent bytes a connection is flushed even when the loop's budget is spent.
+    static let shortOutputBytes = 16 * 1024
+
     /// More than any genuine call's header fields; the default limit of grpc-go is the same order.
     static let headerBytesMax = 64 * 1024
 
@@ -62,6 +65,8 @@ class HTTP2Handler: ChannelInboundHandler {
     final var closesAfterFlush = false
     /// Bytes handed to the channel since the connection began.
     final var handedBytes = 0
+    /// Shared by all connections of a loop that has other work too.
+    final var pacer: LoopPacer?
 
     // Timers, in HTTP2Handler+Timers.
     final var deadlines = DeadlineQueue()
@@ -118,6 +123,7 @@ class HTTP2Handler: ChannelInboundHandler {
     func connectionClosed() {}
     func writePromise(upTo offset: Int) -> EventLoopPromise<Void>? { nil }
     func flushed() {}
+    var hasLongOutput: Bool { false }
 
     // Streams.
 

@@ -5,22 +5,63 @@ import NIOCore
 /// Several small messages share a frame and a large one spans frames; each payload is copied once,
 /// from its own buffer into the connection's output.
 struct OutboundMessages {
-    private var head: ByteBuffer?
-    /// How many bytes of the head's five-byte prefix are already written.
-    private var prefixWritten = 0
-    private var tail: [ByteBuffer] = []
+    /// A message, or a piece of one.
+    private struct Chunk {
+        var bytes: ByteBuffer
+        /// The length of the whole message, and how many bytes of its five-byte prefix are unwritten.
+        var length: UInt32 = 0
+        var prefixLeft: UInt8 = 0
+        var shared: Box?
+    }
+
+    /// Keeps the chunks of ordinary messages small.
+    private final class Box {
+        var bytes: SharedBytes
+
+        init(_ bytes: SharedBytes) { self.bytes = bytes }
+    }
+
+    private var head: Chunk?
+    private var tail: [Chunk?] = []
     private var tailStart = 0
 
     /// Bytes not yet written, prefixes included.
     private(set) var byteCount = 0
+    /// Bytes that `begin` announced and `appendPiece` has not brought yet.
+    private(set) var missingBytes = 0
+
+    /// Whether every message that was begun is written to its end.
+    var isEmpty: Bool { self.byteCount == 0 && self.missingBytes == 0 }
 
     mutating func append(_ message: ByteBuffer) {
         self.byteCount += message.readableBytes + 5
-        if self.head == nil {
-            self.head = message
-        } else {
-            self.tail.append(message)
-        }
+        self.push(Chunk(bytes: message, length: UInt32(message.readableBytes), prefixLeft: 5))
+    }
+
+    mutating func append(_ start: ByteBuffer, _ shared: SharedBytes) {
+        let length = start.readableBytes + shared.count
+        self.byteCount += length + 5
+        self.push(Chunk(bytes: start, length: UInt32(length), prefixLeft: 5, shared: Box(shared)))
+    }
+
+    /// Begins a message whose bytes follow in pieces.
+    mutating func begin(length: Int) {
+        self.byteCount += 5
+        self.missingBytes = length
+        self.push(Chunk(bytes: ByteBuffer(), length: UInt32(length), prefixLeft: 5))
+    }
+
+    mutating func appendPiece(_ piece: ByteBuffer) {
+        let count = piece.readableBytes
+        precondition(count <= self.missingBytes, "\(count) bytes for \(self.missingBytes) missing")
+        self.missingBytes -= count
+        self.byteCount += count
+        self.push(Chunk(bytes: piece))
+    }
+
+    @inline(__always)
+    private mutating func push(_ chunk: consuming Chunk) {
+        if self.head == nil { self.head = chunk } else { self.tail.append(chunk) }
     }
 
     mutating func removeAll() {
@@ -32,52 +73,44 @@ struct OutboundMessages {
         precondition(count <= self.byteCount, "asked for \(count) of \(self.byteCount) bytes")
         self.byteCount -= count
         var left = count
-        while left > 0, var message = self.head {
-            left -= self.writePrefix(of: message, atMost: left, into: &output)
-            if var part = message.readSlice(length: min(left, message.readableBytes)) {
-                left -= part.readableBytes
-                output.writeBuffer(&part)
+        while left > 0, var chunk = self.head.take() {
+            left -= Self.writePrefix(of: &chunk, atMost: left, into: &output)
+            if var part = chunk.bytes.readSlice(length: min(left, chunk.bytes.readableBytes)) {
+                left -= output.writeBuffer(&part)
             }
-            guard message.readableBytes == 0, self.prefixWritten == 5 else {
-                self.head = message
-                return
+            var unwritten = Int(chunk.prefixLeft) + chunk.bytes.readableBytes
+            if let shared = chunk.shared {
+                left -= shared.bytes.read(atMost: left, into: &output)
+                unwritten += shared.bytes.count
             }
-            self.advance()
+            if unwritten > 0 { self.head = chunk } else { self.advance() }
         }
     }
 
-    private mutating func writePrefix(
-        of message: ByteBuffer,
+    private static func writePrefix(
+        of chunk: inout Chunk,
         atMost limit: Int,
         into output: inout ByteBuffer
     ) -> Int {
-        if self.prefixWritten == 0, limit >= 5 {
+        if chunk.prefixLeft == 5, limit >= 5 {
             output.writeInteger(UInt8(0))
-            output.writeInteger(UInt32(message.readableBytes))
-            self.prefixWritten = 5
+            output.writeInteger(chunk.length)
+            chunk.prefixLeft = 0
             return 5
         }
         var written = 0
-        while self.prefixWritten < 5, written < limit {
-            // The payload is whole while its prefix is not, so its length is still the message's.
-            let shift = UInt32(8 * (4 - self.prefixWritten))
-            let length = UInt32(message.readableBytes)
-            let byte = self.prefixWritten == 0 ? 0 : UInt8(truncatingIfNeeded: length >> shift)
-            output.writeInteger(byte)
-            self.prefixWritten += 1
+        while chunk.prefixLeft > 0, written < limit {
+            chunk.prefixLeft -= 1
+            // The first byte, the compression flag, is shifted to zero.
+            output.writeInteger(UInt8(truncatingIfNeeded: chunk.length >> (8 * chunk.prefixLeft)))
             written += 1
         }
         return written
     }
 
     private mutating func advance() {
-        self.prefixWritten = 0
-        guard self.tailStart < self.tail.count else {
-            self.head = nil
-            return
-        }
-        self.head = self.tail[self.tailStart]
-        self.tail[self.tailStart] = ByteBuffer()
+        guard self.tailStart < self.tail.count else { return }
+        self.head = self.tail[self.tailStart].take()
         self.tailStart += 1
         if self.tailStart == self.tail.count {
             self.tail.removeAll(keepingCapacity: true)

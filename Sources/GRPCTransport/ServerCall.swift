@@ -35,7 +35,12 @@ final class ServerCall: HTTP2Stream {
 
     /// Set when the handler was told that the stream is full.
     var owesWritable = false
+    /// For a response that is sent in pieces, which has no stream handler.
+    var onWritable: (() -> Void)?
     var isReadingPaused = false
+    /// Set while so much is unsent that further requests, which would add to it, are held back.
+    var isBackedUp = false
+    var holdsRequests: Bool { self.isReadingPaused || self.isBackedUp }
     var heldBack: [(message: ByteBuffer, credit: Int)] = []
     /// Whether the end of the requests is held back behind them.
     var holdsEnd = false
@@ -63,7 +68,9 @@ final class ServerCall: HTTP2Stream {
         self.streamHandler = nil
         self.task = nil
         self.owesWritable = false
+        self.onWritable = nil
         self.isReadingPaused = false
+        self.isBackedUp = false
         if !self.heldBack.isEmpty { self.heldBack = [] }
         self.holdsEnd = false
     }

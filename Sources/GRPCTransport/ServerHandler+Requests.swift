@@ -150,7 +150,7 @@ extension ServerHandler {
 
     private func partialArrived(_ call: ServerCall, _ count: Int) {
         guard count > 0 else { return }
-        let isWanted = call.bridge?.partialArrived() ?? !call.isReadingPaused
+        let isWanted = call.bridge?.partialArrived() ?? !call.holdsRequests
         if isWanted {
             self.credit(call, count + call.partialUncredited)
             call.partialUncredited = 0
@@ -169,7 +169,7 @@ extension ServerHandler {
             call.request = message
         } else if let bridge = call.bridge {
             self.credit(call, bridge.deliver(message, credit: credit))
-        } else if call.isReadingPaused {
+        } else if call.holdsRequests {
             call.heldBack.append((message, credit))
         } else {
             call.streamHandler?.received(message)
@@ -179,9 +179,13 @@ extension ServerHandler {
 
     func resumeReading(_ call: ServerCall) {
         call.isReadingPaused = false
+        self.deliverHeld(call)
+    }
+
+    func deliverHeld(_ call: ServerCall) {
         var index = 0
         // The handler may pause again with any message.
-        while index < call.heldBack.count, !call.isReadingPaused {
+        while index < call.heldBack.count, !call.holdsRequests {
             let held = call.heldBack[index]
             index += 1
             call.streamHandler?.received(held.message)
@@ -189,7 +193,7 @@ extension ServerHandler {
         }
         // The handler may have ended the call, and with it what was held back.
         call.heldBack.removeFirst(min(index, call.heldBack.count))
-        guard !call.isReadingPaused else { return }
+        guard !call.holdsRequests else { return }
         self.credit(call, call.partialUncredited)
         call.partialUncredited = 0
         if call.holdsEnd {
@@ -206,7 +210,7 @@ extension ServerHandler {
             self.dispatch(call)
         } else if let bridge = call.bridge {
             bridge.end(nil)
-        } else if call.isReadingPaused {
+        } else if call.holdsRequests {
             call.holdsEnd = true
         } else {
             call.streamHandler?.requestsEnded()

@@ -40,11 +40,36 @@ extension ServerHandler {
         call.isAnswered = true
         call.onCancel = nil
         call.responseTrailers = trailers
-        call.countedBytes = response.readableBytes + 5
-        self.unaryPendingBytes += call.countedBytes
         call.outbound.append(response)
         call.outboundEnded = true
+        self.recount(call)
         self.startResponse(call, headers: [])
+    }
+
+    /// Begins a unary response whose bytes follow by `continueAnswer`.
+    func beginAnswer(_ call: ServerCall, length: Int, onWritable: @escaping () -> Void) {
+        guard !call.isAnswered else { return }
+        guard length <= self.options.maxSendBytes else {
+            return self.end(call, .sendingTooLarge(length, limit: self.options.maxSendBytes))
+        }
+        call.onWritable = onWritable
+        call.outbound.begin(length: length)
+        self.recount(call)
+        self.startResponse(call, headers: [])
+    }
+
+    func continueAnswer(_ call: ServerCall, with piece: ByteBuffer) {
+        guard !call.isAnswered else { return }
+        call.outbound.appendPiece(piece)
+        if call.outbound.missingBytes == 0 { self.end(call, nil) } else { self.resumeData(call) }
+    }
+
+    /// Counts what a unary call has yet to send against the connection's limit.
+    private func recount(_ call: ServerCall) {
+        let unsent = call.outbound.byteCount + call.outbound.missingBytes
+        let counted = min(unsent, self.options.responseCountedBytesMax)
+        self.unaryPendingBytes += counted - call.countedBytes
+        call.countedBytes = counted
     }
 
     func startResponse(_ call: ServerCall, headers: GRPCMetadata) {
@@ -68,29 +93,43 @@ extension ServerHandler {
         self.setNeedsFlush()
     }
 
-    func send(_ call: ServerCall, _ message: ByteBuffer) {
+    func send(_ call: ServerCall, _ message: ByteBuffer, _ shared: SharedBytes? = nil) {
         guard !call.isAnswered else { return }
-        let size = message.readableBytes
+        let size = message.readableBytes + (shared?.count ?? 0)
         guard size <= self.options.maxSendBytes else {
             self.giveUp(call, .sendingTooLarge(size, limit: self.options.maxSendBytes))
             return
         }
-        // A handler that never asks `isWritable` must not take the whole process's memory.
-        guard self.streamPendingBytes <= 8 * self.options.connectionSendBufferBytes else {
-            let words = "the client reads too slowly: \(self.streamPendingBytes) bytes are unsent"
-            self.giveUp(call, GRPCError(code: .resourceExhausted, message: words))
-            return
-        }
         self.streamPendingBytes += size + 5
-        call.outbound.append(message)
+        if let shared {
+            call.outbound.append(message, shared)
+        } else {
+            call.outbound.append(message)
+        }
+        // A client that asks and does not read must not take the whole process's memory.
+        if self.isConnectionFull, call.bridge == nil,
+            call.outbound.byteCount >= self.options.streamSendBufferBytes
+        {
+            call.isBackedUp = true
+            call.owesWritable = true
+        }
         self.startResponse(call, headers: [])
         self.resumeData(call)
     }
 
+    private var isConnectionFull: Bool {
+        self.streamPendingBytes >= self.options.connectionSendBufferBytes
+    }
+
+    /// Whether a call has less unsent than a limit.
+    ///
+    /// On a full connection it may have nothing unsent, but it never waits for other streams.
+    private func hasRoom(_ call: ServerCall, below limit: Int) -> Bool {
+        call.outbound.byteCount < (self.isConnectionFull ? 1 : limit)
+    }
+
     func isWritable(_ call: ServerCall) -> Bool {
-        let hasRoom =
-            call.outbound.byteCount < self.options.streamSendBufferBytes
-            && self.streamPendingBytes < self.options.connectionSendBufferBytes
+        let hasRoom = self.hasRoom(call, below: self.options.streamSendBufferBytes)
         if !hasRoom { call.owesWritable = true }
         return hasRoom && !call.isAnswered
     }
@@ -101,6 +140,10 @@ extension ServerHandler {
         call.isAnswered = true
         call.onCancel = nil
         call.failure = failure
+        // No status can follow half a message.
+        guard call.outbound.missingBytes == 0 else {
+            return self.reset(call, errorCode: NGHTTP2_CANCEL)
+        }
         call.outboundEnded = true
         if call.hasResponse {
             self.resumeData(call)
@@ -116,7 +159,7 @@ extension ServerHandler {
     func giveUp(_ call: ServerCall, _ failure: GRPCError) {
         guard !call.isAnswered else { return }
         let onCancel = call.onCancel
-        if call.outbound.byteCount > 0 {
+        if !call.outbound.isEmpty {
             call.isAnswered = true
             let isTooMuch = failure.code == .resourceExhausted
             self.reset(call, errorCode: isTooMuch ? NGHTTP2_ENHANCE_YOUR_CALM : NGHTTP2_CANCEL)
@@ -135,7 +178,7 @@ extension ServerHandler {
     func forget(_ call: ServerCall) {
         self.unaryPendingBytes -= call.countedBytes
         if !call.isUnary { self.streamPendingBytes -= call.outbound.byteCount }
-        let wasCut = !call.isAnswered || call.outbound.byteCount > 0
+        let wasCut = !call.isAnswered || !call.outbound.isEmpty
         let failure =
             wasCut
             ? GRPCError(code: .cancelled, message: "the client cancelled the call or is gone")
@@ -154,21 +197,29 @@ extension ServerHandler {
 
     func noteSent(_ call: ServerCall, _ count: Int) {
         if call.isUnary {
-            let counted = min(count, call.countedBytes)
-            call.countedBytes -= counted
-            self.unaryPendingBytes -= counted
-            return
+            self.recount(call)
+        } else {
+            self.streamPendingBytes -= count
+            call.bridge?.sent(count)
         }
-        self.streamPendingBytes -= count
-        call.bridge?.sent(count)
-        if call.owesWritable, call.outbound.byteCount <= self.options.streamSendBufferBytes / 2 {
-            call.owesWritable = false
-            // The handler will send, which must not happen inside nghttp2's own sending.
-            let key = call.key
-            self.loop.assumeIsolated().execute {
-                self.call(key)?.streamHandler?.becameWritable()
-            }
+        guard call.owesWritable,
+            self.hasRoom(call, below: self.options.streamSendBufferBytes / 2 + 1)
+        else { return }
+        call.owesWritable = false
+        // The handler will send, which must not happen inside nghttp2's own sending.
+        let key = call.key
+        self.loop.assumeIsolated().execute {
+            if let call = self.call(key) { self.becameWritable(call) }
         }
+    }
+
+    private func becameWritable(_ call: ServerCall) {
+        if call.isBackedUp {
+            call.isBackedUp = false
+            self.deliverHeld(call)
+        }
+        call.onWritable?()
+        call.streamHandler?.becameWritable()
     }
 
     // Statuses on the wire.

@@ -10,7 +10,8 @@ final class ServerHandler: HTTP2Handler {
 
     private let ended: @Sendable () -> Void
 
-    /// Unsent bytes of unary responses, and the calls that wait for them to shrink.
+    /// Unsent bytes of unary responses, each counted up to a limit, and the calls that wait for them to
+    /// shrink.
     var unaryPendingBytes = 0
     var waitingDispatches: [StreamKey] = []
 
@@ -164,6 +165,10 @@ final class ServerHandler: HTTP2Handler {
 
     override func flushed() {
         self.dispatchWaiting()
+    }
+
+    override var hasLongOutput: Bool {
+        self.unaryPendingBytes + self.streamPendingBytes > Self.shortOutputBytes
     }
 
     override func expired(_ stream: HTTP2Stream) {

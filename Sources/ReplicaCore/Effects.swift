@@ -108,6 +108,10 @@ public struct Effects: Sendable {
     /// It is to be committed, and `commitDone` is to follow. At most one commit is on its way.
     public var commit: UInt64?
     public var replies: [Reply] = []
+    /// For a long answer, once: how many bytes follow the pieces up to this turn.
+    ///
+    /// From then on the shell can send the pieces as they come, and hold them up by `blockAnswer`.
+    public var remainder: (token: UInt64, bytes: Int)?
     /// Encoded answers.
     public var writer = WireWriter()
     /// Snapshots to send, each with the database as it is committed now or later; `snapshotSent` is
@@ -143,6 +147,7 @@ public struct Effects: Sendable {
         self.housekeeping = nil
         self.commit = nil
         self.replies.removeAll(keepingCapacity: true)
+        self.remainder = nil
         self.writer.removeAll()
         self.snapshotsToSend.removeAll()
         self.install = nil

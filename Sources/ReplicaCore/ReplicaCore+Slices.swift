@@ -22,20 +22,56 @@ extension ReplicaCore {
         }
     }
 
+    /// Says that the client of a long answer takes nothing more for now, or again.
+    ///
+    /// It counts after `Effects.remainder`. A blocked answer still goes on when a compaction or a received
+    /// database waits for it, so that no client can hold those up.
+    public func blockAnswer(_ token: UInt64, _ isBlocked: Bool) {
+        if !isBlocked { self.wantsTurn = true }
+        self.chores.ranges.block(token, isBlocked)
+    }
+
     func rangeStep() {
         guard !self.chores.ranges.isEmpty else { return }
+        let (isReplaced, compacting) = (self.snapshots.isRestored, self.keyspace.compacting ?? 0)
+        let hasStepped = self.chores.ranges.step(
+            isUrgent: { isReplaced || $0.isTouched(byCompactionAt: compacting) },
+            self.step
+        )
+        if hasStepped, !self.chores.ranges.isEmpty { self.out.hasMore = true }
+    }
+
+    /// Returns true when the answer is complete.
+    private func step(_ answer: inout RangeAnswer) -> Bool {
         let start = self.answers.bytes.count
-        let slice = self.slice
-        let (token, isDone) = self.chores.ranges.step {
-            self.keyspace.rangeStep(&$0, limit: slice, into: &self.answers)
+        var slice = self.slice
+        if case .measuring(var ahead, var bytes) = answer.phase {
+            // Leaves `ahead` the only owner of its arrays.
+            answer.phase = .flowing
+            let isMeasured = self.keyspace.rangeStep(&ahead, limit: slice, into: &self.answers)
+            bytes += self.answers.bytes.count - start
+            self.answers.removeAll(from: start)
+            if isMeasured {
+                self.out.remainder = (answer.token, bytes)
+            } else {
+                answer.phase = .measuring(ahead, bytes: bytes)
+            }
+            return false
         }
-        if isDone {
-            self.answer(token, from: start)
-        } else if self.answers.bytes.count > start {
-            let part = start..<self.answers.bytes.count
-            self.out.replies.append(Reply(token: token, result: .part(part)))
+        // Any number of ranges may flow, and each has a piece in memory.
+        if answer.isFlowing { slice.bytes = max(1, slice.bytes / 4) }
+        if self.keyspace.rangeStep(&answer.range, limit: slice, into: &self.answers) {
+            self.answer(answer.token, from: start)
+            return true
         }
-        self.out.hasMore = self.out.hasMore || !self.chores.ranges.isEmpty
+        let part = start..<self.answers.bytes.count
+        guard !part.isEmpty else { return false }
+        self.out.replies.append(Reply(token: answer.token, result: .part(part)))
+        guard case .buffering(let earlier) = answer.phase else { return false }
+        let bytes = earlier + part.count
+        answer.phase =
+            bytes < 2 * slice.bytes ? .buffering(bytes: bytes) : .measuring(answer.range, bytes: 0)
+        return false
     }
 
     /// Goes on with the keyspace of a received database, and makes it this member's when it is

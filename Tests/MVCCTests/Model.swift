@@ -70,7 +70,8 @@ struct Model {
         self.pending[key] = kv
         let sub = Int64(self.pendingRows.count)
         self.pendingRows.append(Row(main: revision, sub: sub, key: key, isDeletion: false))
-        self.pendingEvents.append(Event(kv: kv, prevKV: before == nil ? nil : self.atStart(key)))
+        let isCreation = kv.createRevision == revision
+        self.pendingEvents.append(Event(kv: kv, prevKV: isCreation ? nil : self.atStart(key)))
     }
 
     private mutating func delete(_ key: [UInt8]) {

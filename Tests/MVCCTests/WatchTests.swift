@@ -29,7 +29,7 @@ struct WatchClient {
 
     mutating func take(_ keyspace: Keyspace<MemoryBackend>, _ model: Model) {
         for message in keyspace.watchMessages.messages {
-            let bytes = Array(keyspace.watchMessages.bytes[message.range])
+            let bytes = keyspace.watchMessages.encoded(message)
             guard let response = try? WatchResponse(decoding: bytes) else {
                 Issue.record("a response does not decode")
                 continue
@@ -87,7 +87,10 @@ struct WatchClient {
                 continue
             }
             let isReadable = (full.kv?.modRevision ?? 0) > model.compacted
-            #expect(event.prevKV == full.prevKV || !isReadable && event.prevKV == nil)
+            #expect(
+                event.prevKV == full.prevKV || !isReadable && event.prevKV == nil,
+                "\(event), \(full)"
+            )
         }
     }
 
@@ -165,19 +168,19 @@ struct WatchTests {
         default:
             _ = pair.keyspace.watchStep(
                 rowsMax: 1 + requests.random.below(8),
+                bytesMax: 1 + requests.random.below(200),
                 watchersMax: 1 + requests.random.below(5)
             )
         }
     }
 
-    @Test(arguments: [UInt64(1), 2, 3, 4, 5])
+    @Test(arguments: UInt64(1)...10)
     func `every watcher is told everything once, in order and by whole revisions`(seed: UInt64) {
         var requests = RandomRequests(random: SeededRandom(seed: seed))
         var pair = Pair()
-        pair.keyspace = Keyspace(
-            MemoryBackend(),
-            watches: WatchSettings(fragmentBytes: 100, progressTicks: 20)
-        )
+        var settings = WatchSettings(fragmentBytes: seed % 2 == 0 ? 20 : 100, progressTicks: 20)
+        if seed > 5 { (settings.liveEventsMax, settings.liveBytesMax) = (10, 3_000) }
+        pair.keyspace = Keyspace(MemoryBackend(), watches: settings)
         var client = WatchClient()
         for _ in 0..<800 {
             Self.step(&pair, &client, &requests)
@@ -207,15 +210,19 @@ struct WatchTests {
 
     private static func taken(_ keyspace: Keyspace<MemoryBackend>) -> [WatchResponse] {
         let responses = keyspace.watchMessages.messages.compactMap { message in
-            try? WatchResponse(decoding: Array(keyspace.watchMessages.bytes[message.range]))
+            try? WatchResponse(decoding: keyspace.watchMessages.encoded(message))
         }
         keyspace.watchMessages.removeAll()
         return responses
     }
 
-    private static func put(_ keyspace: Keyspace<MemoryBackend>, _ key: String) throws {
+    private static func put(
+        _ keyspace: Keyspace<MemoryBackend>,
+        _ key: String,
+        _ value: [UInt8] = [1, 2, 3]
+    ) throws {
         var writer = WireWriter()
-        let request = PutRequest(key: Array(key.utf8), value: [1, 2, 3])
+        let request = PutRequest(key: Array(key.utf8), value: value)
         try keyspace.put(request, header: ResponseHeader(), into: &writer)
     }
 
@@ -291,6 +298,93 @@ struct WatchTests {
         while keyspace.watchStep() {}
         #expect(Self.taken(keyspace).flatMap(\.events).count == 100)
         #expect(!keyspace.hasWatchersBehind)
+    }
+
+    /// How many bytes the pending messages occupy.
+    private static func heldBytes(_ keyspace: Keyspace<MemoryBackend>) -> Int {
+        var blocks: [Int: Int] = [:]
+        for event in keyspace.watchMessages.messages.flatMap(\.events) {
+            blocks[event.withUnsafeBytes { Int(bitPattern: $0.baseAddress) }] = event.count
+        }
+        return blocks.values.reduce(keyspace.watchMessages.bytes.count, +)
+    }
+
+    @Test(arguments: [false, true])
+    func `the watchers of an event share its bytes`(isBehind: Bool) throws {
+        let keyspace = Keyspace(MemoryBackend())
+        for stream in UInt64(0)..<50 {
+            keyspace.watch(stream, WatchCreateRequest(key: Array("k".utf8)))
+            keyspace.watch(stream, WatchCreateRequest(key: [0], rangeEnd: [0]))
+            keyspace.blockStream(stream, isBehind)
+        }
+        _ = Self.taken(keyspace)
+        let value = [UInt8](repeating: 7, count: 100_000)
+        try Self.put(keyspace, "k", value)
+        for stream in UInt64(0)..<50 { keyspace.blockStream(stream, false) }
+        while keyspace.watchStep() {}
+        #expect(Self.heldBytes(keyspace) < 110_000)
+        #expect(Self.taken(keyspace).count { $0.events.map(\.kv?.value) == [value] } == 100)
+    }
+
+    /// A keyspace whose last revision deletes 100 values of 10 kB, which two watchers want to know.
+    private static func afterLargeRevision() throws -> Keyspace<MemoryBackend> {
+        var settings = WatchSettings(fragmentBytes: 100_000)
+        settings.liveBytesMax = 50_000
+        let keyspace = Keyspace(MemoryBackend(), watches: settings)
+        for number in 0..<100 {
+            try Self.put(keyspace, "k\(number)", [UInt8](repeating: 7, count: 10_000))
+        }
+        var request = WatchCreateRequest(key: [0], rangeEnd: [0], prevKV: true)
+        keyspace.watch(1, request)
+        request.fragment = true
+        keyspace.watch(1, request)
+        _ = Self.taken(keyspace)
+        var writer = WireWriter()
+        let all = DeleteRangeRequest(key: [0], rangeEnd: [0])
+        keyspace.deleteRange(all, header: ResponseHeader(), into: &writer)
+        return keyspace
+    }
+
+    @Test func `a large revision is read in bounded steps and arrives whole`() throws {
+        let keyspace = try Self.afterLargeRevision()
+        var steps = 0
+        while keyspace.watchMessages.messages.isEmpty, keyspace.watchStep(bytesMax: 50_000) {
+            steps += 1
+        }
+        #expect(steps == 20 && !keyspace.hasWatchersBehind)
+        #expect(Self.heldBytes(keyspace) < 1_010_000)
+        let told = Self.taken(keyspace)
+        #expect(told.map(\.events.count) == [100] + repeatElement(9, count: 11) + [1])
+        #expect(told.map(\.fragment) == [false] + repeatElement(true, count: 11) + [false])
+        #expect(told.flatMap(\.events).allSatisfy { $0.prevKV?.value.count == 10_000 })
+    }
+
+    @Test func `a watcher that replaces another during a large revision gets none of it`() throws {
+        let keyspace = try Self.afterLargeRevision()
+        #expect(keyspace.watchStep(bytesMax: 50_000))
+        keyspace.cancelWatch(1, 1)
+        keyspace.watch(1, WatchCreateRequest(key: [1], startRevision: 2))
+        while keyspace.watchStep() {}
+        #expect(Self.taken(keyspace).filter { !$0.events.isEmpty }.map(\.watchID) == [0])
+    }
+
+    @Test func `a compaction that passes a revision being read cancels its watchers`() throws {
+        let keyspace = try Self.afterLargeRevision()
+        #expect(keyspace.watchStep(bytesMax: 50_000))
+        try Self.put(keyspace, "k")
+        try keyspace.compact(103)
+        while !keyspace.compactStep(limit: 1000) {}
+        while keyspace.watchStep() {}
+        #expect(Self.taken(keyspace).map(\.compactRevision) == [103, 103])
+    }
+
+    @Test func `a watcher far behind does not hold up one that has missed little`() throws {
+        let keyspace = Keyspace(MemoryBackend())
+        for _ in 0..<100 { try Self.put(keyspace, "k") }
+        keyspace.watch(1, WatchCreateRequest(key: Array("k".utf8), startRevision: 2))
+        keyspace.watch(2, WatchCreateRequest(key: Array("k".utf8), startRevision: 100))
+        for _ in 0..<2 { _ = keyspace.watchStep(rowsMax: 5) }
+        #expect(keyspace.watcherCounts.behind == 1)
     }
 
     private static func install(_ store: MemoryBackend, in keyspace: Keyspace<MemoryBackend>) throws

@@ -57,6 +57,14 @@ enum CallWay {
         }
     }
 
+    /// Nil where the port takes an answer only whole.
+    var pieces: (any PieceOutlet)? {
+        switch self {
+        case .grpc(let call): call
+        case .other(let outlet): outlet as? any PieceOutlet
+        }
+    }
+
     /// Has `body` called if the caller leaves, or its time is over, before it has its answer.
     func onCancel(on loop: any EventLoop, _ body: @escaping () -> Void) {
         switch self {
@@ -77,12 +85,24 @@ protocol CallOutlet: AnyObject {
     func onCancel(_ body: @escaping () -> Void)
 }
 
+/// A port's end of a call whose one answer is sent in pieces, each of whole fields.
+protocol PieceOutlet {
+    var isWritable: Bool { get }
+
+    /// `onWritable` is called when there is room after `isWritable` was false.
+    func begin(length: Int, onWritable: @escaping () -> Void)
+    /// The piece that completes the length ends the call.
+    func send(_ piece: ByteBuffer)
+}
+
 /// A port's end of a stream, with the meanings of `GRPCServerStream`.
 protocol StreamOutlet {
     var context: CallContext { get }
     var isWritable: Bool { get }
 
     func send(_ message: ByteBuffer)
+    /// Sends one message in two parts; `start` and each block of `rest` consist of whole fields.
+    func send(_ start: ByteBuffer, _ rest: SharedBytes)
     func succeed()
     func fail(_ error: GRPCError)
     func pauseReading()

@@ -62,6 +62,12 @@ final class CountedStream: StreamOutlet, StreamHandler {
         self.outlet.send(message)
     }
 
+    func send(_ start: ByteBuffer, _ rest: SharedBytes) {
+        self.member.countSent(start, self.method)
+        self.member.counts.sentBytes &+= rest.count
+        self.outlet.send(start, rest)
+    }
+
     func succeed() { self.outlet.succeed() }
     func fail(_ error: GRPCError) { self.outlet.fail(error) }
     func pauseReading() { self.outlet.pauseReading() }

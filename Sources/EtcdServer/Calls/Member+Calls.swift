@@ -136,7 +136,7 @@ extension Member {
         )
     }
 
-    private func noteEnd(of call: Call, _ code: GRPCStatusCode) {
+    func noteEnd(of call: Call, _ code: GRPCStatusCode) {
         guard !call.isPeers else { return }
         self.countEnd(
             call.way.isOpen ? code : call.abandonment,

@@ -32,14 +32,17 @@ extension Member {
         if self.effects.replacesV2 { self.v2.endWatches() }
         self.v2.tell(self.effects.v2Changes, at: self)
         self.answer()
+        if let (token, bytes) = self.effects.remainder {
+            self.beginSending(token, remainder: bytes)
+        }
         for message in self.effects.snapshotsToSend { self.sendSnapshot(message) }
         if let file = self.effects.install { self.install(file) }
         if self.effects.membershipChanged { self.updatePeers() }
         if !self.effects.events.isEmpty { self.tell(self.effects.events) }
         if self.effects.leaderChanged { self.noteLeader() }
         if let reason = self.effects.stop { self.stop(because: reason) }
-        if self.core.wantsTurn { self.scheduleTurn() }
         if self.effects.hasMore { self.scheduleNextTurn() }
+        if self.core.wantsTurn { self.scheduleTurn() }
         self.setAlarm()
     }
 
@@ -62,7 +65,10 @@ extension Member {
         let bytes = ByteBuffer(bytes: self.effects.bytes)
         for reply in self.effects.replies {
             if case .part(let range) = reply.result {
-                self.keep(bytes.getSlice(at: range.lowerBound, length: range.count), reply.token)
+                self.take(
+                    piece: bytes.getSlice(at: range.lowerBound, length: range.count),
+                    reply.token
+                )
                 continue
             }
             switch self.pending.take(reply.token) {
@@ -81,12 +87,11 @@ extension Member {
         switch reply.result {
         case .message(let range):
             // The range lies within the buffer it was written for.
-            var message = bytes.getSlice(at: range.lowerBound, length: range.count) ?? ByteBuffer()
-            if var begun = self.takeLongAnswer(token) {
-                begun.writeBuffer(&message)
-                message = begun
+            let message = bytes.getSlice(at: range.lowerBound, length: range.count) ?? ByteBuffer()
+            guard let begun = self.takeLongAnswer(token) else {
+                return self.reply(to: call, bytes: message)
             }
-            self.reply(to: call, bytes: message)
+            self.finish(begun, with: message, call)
         case .part: break
         case .failed(let error):
             _ = self.takeLongAnswer(token)
@@ -96,32 +101,9 @@ extension Member {
         }
     }
 
-    /// Keeps a piece of a long answer until the rest is there.
-    ///
-    /// With the first piece the call begins to be watched: what a client no longer waits for is not
-    /// gone on with. Short answers do without, since that would cost each of them an allocation.
-    private func keep(_ piece: ByteBuffer?, _ token: UInt64) {
-        guard var piece else { return }
-        if self.longAnswers[token]?.writeBuffer(&piece) != nil { return }
-        self.longAnswers[token] = ByteBuffer(buffer: piece)
-        guard case .call(let call)? = self.pending.waiter(token) else { return }
-        call.way.onCancel(on: self.loop) { self.giveUp(token) }
-    }
-
-    private func giveUp(_ token: UInt64) {
-        guard case .call(let call)? = self.pending.take(token) else { return }
-        self.longAnswers[token] = nil
-        self.core.cancel(token)
-        self.refuse(call, .callerLeft)
-    }
-
-    private func takeLongAnswer(_ token: UInt64) -> ByteBuffer? {
-        // There nearly never is one.
-        self.longAnswers.isEmpty ? nil : self.longAnswers.removeValue(forKey: token)
-    }
-
     private func outcome(_ reply: Reply) -> PendingCalls.Outcome {
-        let begun = self.takeLongAnswer(reply.token).map { Array($0.readableBytesView) } ?? []
+        let begun =
+            self.takeLongAnswer(reply.token).map { Array($0.buffered.readableBytesView) } ?? []
         switch reply.result {
         case .message(let range), .part(let range):
             return .message(begun + self.effects.bytes[range])
@@ -141,7 +123,8 @@ extension Member {
                     length: message.range.count
                 )
             else { continue }
-            stream.send(slice)
+            let events = SharedBytes(message.events, count: message.eventBytes)
+            stream.send(slice, events.count > 0 ? events : nil)
         }
         self.core.keyspace.watchMessages.removeAll()
     }

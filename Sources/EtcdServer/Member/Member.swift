@@ -37,8 +37,10 @@ final class Member {
     /// The one value that every flush fills again.
     var effects = Effects()
     var isTurnScheduled = false
-    /// Pieces of long answers by their tokens.
-    var longAnswers: [UInt64: ByteBuffer] = [:]
+    /// Shares the loop among everything that produces output in steps.
+    let pacer: LoopPacer
+    /// Answers that come in pieces, by their tokens.
+    var longAnswers: [UInt64: LongAnswer] = [:]
     var pending = PendingCalls()
     /// When the log last told of a slow call, and of how many it has not told since.
     var slowCalls = (toldAt: Int64(0), untold: 0)
@@ -90,6 +92,7 @@ final class Member {
         self.configuration = parts.configuration
         self.logger = parts.logger
         self.loop = loop
+        self.pacer = try LoopPacer(on: loop)
         self.database = parts.database
         self.disk = parts.disk
         self.directory = parts.directory
@@ -186,12 +189,11 @@ final class Member {
     ///
     /// The loop does not look at them before it has run out of tasks: turns that followed each other
     /// as tasks would keep messages of peers waiting until the last one, and a leader would take
-    /// them for dead. A delay that is not over when the last task is makes the loop look first.
+    /// them for dead.
     func scheduleNextTurn() {
         guard !self.isTurnScheduled else { return }
         self.isTurnScheduled = true
-        let bound = NIOLoopBound(self, eventLoop: self.loop)
-        self.loop.scheduleTask(in: .milliseconds(1)) { bound.value.turn() }
+        self.pacer.afterNextPoll { self.turn() }
     }
 
     // Readiness.

@@ -117,9 +117,11 @@ final class ClientPort: Sendable {
 final class ClientService {
     private let grpc: GRPCService
     private let router: ClientRouter
+    private let pacer: LoopPacer
 
-    init(grpc: GRPCService, router: ClientRouter) {
+    init(grpc: GRPCService, router: ClientRouter, pacer: LoopPacer) {
         self.grpc = grpc
+        self.pacer = pacer
         self.router = router
     }
 
@@ -130,7 +132,7 @@ final class ClientService {
     }
 
     func acceptGRPC(_ channel: any Channel) throws {
-        try self.grpc.attach(to: channel)
+        try self.grpc.attach(to: channel, pacedBy: self.pacer)
     }
 
     func acceptHTTP(_ channel: any Channel) throws {

@@ -16,6 +16,8 @@ enum GRPCAdapter {
     }
 }
 
+extension ServerCallReference: PieceOutlet {}
+
 extension GRPCServerStream: StreamOutlet {
     func succeed() { self.finish() }
 }

@@ -132,7 +132,8 @@ final class RunningServer: Sendable {
                 options: Self.options(self.configuration),
                 handlers: GRPCAdapter.methods(of: NIOLoopBound(member, eventLoop: self.loop))
             ),
-            router: ClientRouter(member)
+            router: ClientRouter(member),
+            pacer: member.pacer
         )
         self.service.value = service
         let isShared = self.configuration.listenClientHTTPURLs.isEmpty

@@ -58,7 +58,7 @@ final class RangeStream: StreamHandler {
         }
         guard !request.filters else { throw Self.unsupported("revision filters") }
         (self.range, self.asked) = (range, request)
-        self.advance()
+        self.becameWritable()
     }
 
     private var caller: Caller { self.member.caller(self.stream.context) }
@@ -91,11 +91,11 @@ final class RangeStream: StreamHandler {
         self.becameWritable()
     }
 
-    /// The next piece waits for a timer, so that the loop looks at its sockets before.
+    /// The next piece waits until the loop has polled its sockets.
     func becameWritable() {
         guard !self.isDue, self.range != nil else { return }
         self.isDue = true
-        self.member.loop.assumeIsolated().scheduleTask(in: .milliseconds(1)) { self.advance() }
+        self.member.pacer.afterPoll(self.advance)
     }
 
     func closed(_ error: GRPCError?) {

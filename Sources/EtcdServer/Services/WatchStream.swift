@@ -45,8 +45,8 @@ final class WatchStream: StreamHandler {
         self.member.scheduleTurn()
     }
 
-    func send(_ message: ByteBuffer) {
-        self.stream.send(message)
+    func send(_ message: ByteBuffer, _ events: SharedBytes?) {
+        if let events { self.stream.send(message, events) } else { self.stream.send(message) }
         if !self.isBlocked, !self.stream.isWritable { self.block(true) }
     }
 
@@ -62,7 +62,7 @@ final class WatchStream: StreamHandler {
     private func block(_ isBlocked: Bool) {
         self.isBlocked = isBlocked
         self.member.core.blockStream(self.number, isBlocked)
-        self.member.scheduleTurn()
+        if !isBlocked { self.member.scheduleTurn() }
     }
 
     /// A client that has said all it wants to watch still listens.

@@ -44,7 +44,7 @@ public final class Keyspace<Store: Backend> {
     public var watchHeader = ResponseHeader()
     var watches: WatchTable
     /// Used again for every transaction.
-    var watchEvents = WatchEvents()
+    var liveEvents = LiveEvents()
 
     /// Opens the keyspace over the rows of `store`, and rebuilds the index from them.
     ///

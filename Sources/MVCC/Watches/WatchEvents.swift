@@ -1,74 +1,113 @@
 import Basics
 import EtcdAPI
 
-/// Changes as events, each encoded once however many watchers are told.
-struct WatchEvents: Sendable {
-    private struct Entry: Sendable {
-        var main: Int64
-        var isDeletion: Bool
-        /// The event's bytes, and with the key as it was before, when somebody asked for that.
-        var plain: Range<Int>?
-        var full: Range<Int>?
-    }
+/// A change as an event, encoded once however many watchers receive it.
+///
+/// The bytes are a whole `events` field of a `WatchResponse`.
+struct EncodedEvent: Sendable {
+    /// Without and with the previous key-value pair; nil until a watcher needs it.
+    var plain: [UInt8]?
+    var full: [UInt8]?
 
-    private var entries: [Entry] = []
-    private var writer = WireWriter()
-    var told: [(watcher: UInt32, event: Int)] = []
+    subscript(full full: Bool) -> [UInt8]? {
+        get { full ? self.full : self.plain }
+        set { if full { self.full = newValue } else { self.plain = newValue } }
+    }
+}
+
+/// Events in the order of their revisions.
+struct EventList: Sendable {
+    private(set) var events: [[UInt8]] = []
+    /// For each event its revision, and the bytes of all events up to and including it.
+    private var marks: [(main: Int64, end: Int)] = []
+
+    mutating func append(_ event: [UInt8], at main: Int64) {
+        self.marks.append((main, (self.marks.last?.end ?? 0) + event.count))
+        self.events.append(event)
+    }
 
     mutating func removeAll() {
-        self.entries.removeAll(keepingCapacity: true)
-        self.writer.removeAll()
-        self.told.removeAll(keepingCapacity: true)
+        // An array that a message shares is allocated anew, with all the capacity it keeps.
+        self.events.removeAll(keepingCapacity: self.events.capacity <= 16)
+        self.marks.removeAll(keepingCapacity: true)
     }
 
-    /// Adds an event that is encoded when somebody is told of it, and returns its number.
-    mutating func add(_ main: Int64, isDeletion: Bool) -> Int {
-        self.entries.append(Entry(main: main, isDeletion: isDeletion))
-        return self.entries.count - 1
+    /// The positions of the events from a revision on.
+    func positions(from main: Int64) -> Range<Int> {
+        Self.first(of: self.marks.indices) { self.marks[$0].main >= main }..<self.marks.count
     }
 
-    func main(_ event: Int) -> Int64 { self.entries[event].main }
-
-    func isEncoded(_ event: Int, full: Bool) -> Bool {
-        (full ? self.entries[event].full : self.entries[event].plain) != nil
+    /// The size of some events, one at least.
+    func byteCount(_ positions: Range<Int>) -> Int {
+        let start = positions.lowerBound == 0 ? 0 : self.marks[positions.lowerBound - 1].end
+        return self.marks[positions.upperBound - 1].end - start
     }
 
-    /// Encodes an event from its row, and from the row of the key before.
-    mutating func encode(
-        _ event: Int,
-        row: Span<UInt8>,
-        before: [UInt8]?,
-        full: Bool
-    ) {
-        let entry = self.entries[event]
-        let start = self.writer.bytes.count
-        if entry.isDeletion { self.writer.int32(1, Event.EventType.delete.rawValue) }
-        self.writer.nested(2) { writer in
-            writer.raw(row)
-            // A deletion's row has only the key.
-            if entry.isDeletion { writer.int64(3, entry.main) }
+    /// The first of some events that together are shorter than `limit`; one at least.
+    func prefix(of positions: Range<Int>, shorterThan limit: Int) -> Range<Int> {
+        let start = positions.lowerBound
+        return
+            start..<Self.first(of: positions.dropFirst()) {
+                self.byteCount(start..<($0 + 1)) >= limit
+            }
+    }
+
+    /// Binary search for the first position from which a condition holds; the end if there is none.
+    private static func first(of positions: Range<Int>, where holds: (Int) -> Bool) -> Int {
+        var (low, high) = (positions.lowerBound, positions.upperBound)
+        while low < high {
+            let middle = (low + high) / 2
+            if holds(middle) { high = middle } else { low = middle + 1 }
         }
-        if let before { self.writer.message(3, encoded: before.span) }
-        let range = start..<self.writer.bytes.count
-        if full { self.entries[event].full = range } else { self.entries[event].plain = range }
+        return low
     }
+}
 
-    func size(_ event: Int, full: Bool) -> Int {
-        let count = self.range(event, full: full).count
-        // A tag, and a length of at most five bytes.
-        return 6 + count
+/// The events of the transaction that was just applied, and their watchers.
+struct LiveEvents: Sendable {
+    var encoded: [EncodedEvent] = []
+    var told: [(watcher: UInt32, event: Int)] = []
+    /// The events of one watcher.
+    var list = EventList()
+
+    mutating func removeAll() {
+        self.encoded.removeAll(keepingCapacity: true)
+        self.told.removeAll(keepingCapacity: true)
+        self.list.removeAll()
     }
+}
 
-    func write(_ event: Int, full: Bool, to writer: inout WireWriter) {
-        writer.message(
-            11,
-            encoded: self.writer.bytes.span.extracting(self.range(event, full: full))
-        )
-    }
-
-    private func range(_ event: Int, full: Bool) -> Range<Int> {
-        let range = full ? self.entries[event].full : self.entries[event].plain
-        guard let range else { preconditionFailure("event \(event) was not encoded") }
-        return range
+extension Keyspace {
+    /// Encodes the event of a row; `full` adds the previous key-value pair.
+    func encodeEvent(
+        _ row: Span<UInt8>,
+        at main: Int64,
+        isDeletion: Bool,
+        _ handle: UInt32?,
+        full: Bool
+    ) -> [UInt8] {
+        #if PlantedBugs
+        let earlier = PlantedBug.previousPairIsCurrent.isAlive ? main : main - 1
+        #else
+        let earlier = main - 1
+        #endif
+        var before: [UInt8]?
+        // A key that the transaction created had nothing before, even if it deleted it first.
+        if full, Self.created(byRow: row) != main, earlier >= self.compactRevision, let handle,
+            let state = self.index.state(handle, at: earlier)
+        {
+            self.readRow(state.modified) { before = $0.copied }
+        }
+        var writer = WireWriter(reserving: row.count + (before?.count ?? 0) + 32)
+        writer.nested(11) { writer in
+            if isDeletion { writer.int32(1, Event.EventType.delete.rawValue) }
+            writer.nested(2) { writer in
+                writer.raw(row)
+                // A deletion's row has only the key.
+                if isDeletion { writer.int64(3, main) }
+            }
+            if let before { writer.message(3, encoded: before.span) }
+        }
+        return writer.bytes
     }
 }

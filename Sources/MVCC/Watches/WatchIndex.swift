@@ -36,6 +36,9 @@ struct WatchIndex: Sendable {
     private var ranges: [Ranged] = []
     private var freeRanges: [UInt32] = []
 
+    /// How many ranges `forEach` has to try.
+    var rangeCount: Int { self.ranges.count }
+
     /// Adds a watcher, and returns its group and its place in it.
     mutating func add(
         _ watcher: UInt32,

@@ -6,6 +6,11 @@ public struct WatchSettings: Sendable {
     public var fragmentBytes: Int
     /// After how many ticks without an event a watcher that asked for it is told of progress.
     public var progressTicks: UInt64
+    /// How many events, summed over its watchers, a transaction may send as it is applied.
+    public var liveEventsMax = 8192
+    /// How many bytes of events a transaction may send as it is applied, and at which cost of the pending
+    /// messages further transactions send none.
+    public var liveBytesMax = 8 << 20
 
     /// Makes settings; etcd's defaults at ten ticks a second.
     public init(fragmentBytes: Int = 1_572_864, progressTicks: UInt64 = 6000) {
@@ -17,9 +22,10 @@ public struct WatchSettings: Sendable {
 /// All watchers of a member.
 ///
 /// A watcher is synced or behind. Synced ones are told a revision when it is made. One that starts
-/// in the past is behind, and so is one whose stream took nothing when there was something to tell:
-/// nothing is kept for it but the revision to go on with, and it reads the store when it has time.
-/// So a slow client costs no memory and loses nothing, unless compaction overtakes it.
+/// in the past is behind, and so is one whose stream took nothing when there was something to tell,
+/// or whose events were too many for one turn. Nothing is kept for it but the revision to go on with,
+/// and it reads the store when its stream has room. So a slow client costs no memory and loses nothing,
+/// unless compaction overtakes it.
 struct WatchTable: Sendable {
     var settings: WatchSettings
     var watchers: [Watcher?] = []
@@ -30,6 +36,10 @@ struct WatchTable: Sendable {
     var behind: [UInt32] = []
     /// Where in `behind` the next step begins.
     var turn = 0
+    /// The batch of a revision that takes more than one step.
+    var batch: CatchUpBatch?
+    /// Where the last batch ended, unless that was the current revision.
+    var sweptTo: Int64 = 0
     /// How many watchers want progress reports.
     private(set) var progressCount = 0
     var ticks: UInt64 = 0
@@ -63,6 +73,7 @@ struct WatchTable: Sendable {
         self.streams[watcher.stream]?.watchers[watcher.id] = nil
         self.watchers[Int(slot)] = nil
         self.free.append(slot)
+        if self.behind.isEmpty { self.batch = nil }
     }
 
     /// Moves a synced watcher to those behind.
@@ -137,5 +148,20 @@ struct WatchTable: Sendable {
         }
         self.turn = (self.turn + chosen.count) % count
         return chosen
+    }
+
+    /// Begins a batch for some of the chosen watchers, if there are any.
+    ///
+    /// Batches sweep from the oldest revision to the newest and start over, so that a watcher far behind
+    /// does not hold up those that have missed little.
+    mutating func beginBatch(_ chosen: [UInt32]) {
+        let starts = chosen.compactMap { self.watchers[Int($0)]?.next }
+        guard let first = starts.filter({ $0 > self.sweptTo }).min() ?? starts.min() else { return }
+        var batch = CatchUpBatch(from: first)
+        for slot in chosen {
+            guard let watcher = self.watchers[Int(slot)], watcher.next >= first else { continue }
+            self.watchers[Int(slot)]?.batchGroup = batch.add(watcher, slot)
+        }
+        self.batch = batch
     }
 }

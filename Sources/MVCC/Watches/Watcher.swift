@@ -1,6 +1,3 @@
-import Basics
-import EtcdAPI
-
 struct Watcher: Sendable {
     /// The stream it belongs to, and its id there.
     var stream: UInt64
@@ -28,15 +25,11 @@ struct Watcher: Sendable {
     var place = 0
     /// Its group in the index, when it is synced.
     var group = WatchIndex.Group.none
+    /// Its group in the batch that is being read, when it takes part.
+    var batchGroup: Int?
 
     func skips(isDeletion: Bool) -> Bool {
         isDeletion ? self.skipsDeletions : self.skipsPuts
-    }
-
-    func holds(_ other: [UInt8]) -> Bool {
-        guard !self.end.isEmpty else { return other == self.key }
-        guard !ByteOrder.precedes(other, self.key) else { return false }
-        return self.end == KeyRange.toTheLast || ByteOrder.precedes(other, self.end)
     }
 }
 
@@ -49,36 +42,4 @@ struct WatchStream: Sendable {
     var isBlocked = false
     /// Whether progress was asked for and is to be told once no watcher is behind.
     var owesProgress = false
-}
-
-/// What watchers are to be told.
-///
-/// The shell sends the messages of a stream in their order and then calls `removeAll`.
-public struct WatchMessages: Sendable {
-    public struct Message: Equatable, Sendable {
-        public var stream: UInt64
-        /// Where its encoded `WatchResponse` is in `bytes`.
-        public var range: Range<Int>
-    }
-
-    /// In the order in which they must leave.
-    public internal(set) var messages: [Message] = []
-    var writer = WireWriter()
-
-    /// The encoded messages, one after the other.
-    public var bytes: [UInt8] { self.writer.bytes }
-
-    /// Forgets all messages, and keeps the room.
-    public mutating func removeAll() {
-        self.messages.removeAll(keepingCapacity: true)
-        self.writer.removeAll()
-    }
-
-    mutating func add(_ stream: UInt64, _ body: (inout WireWriter) -> Void) {
-        let start = self.writer.bytes.count
-        body(&self.writer)
-        self.messages.append(
-            Message(stream: stream, range: start..<self.writer.bytes.count)
-        )
-    }
 }

@@ -29,13 +29,35 @@ struct Hashing {
     var hashing: KeyspaceHashing?
 }
 
-/// Long ranges, a piece in every turn.
+/// A long range on its way to a client.
+///
+/// A gRPC message begins with its length. So the first pieces are buffered by the shell; if more follows,
+/// the rest is read once to measure it, and once more as fast as the client takes it.
+struct RangeAnswer {
+    enum Phase {
+        case buffering(bytes: Int)
+        /// A copy of the range runs ahead.
+        case measuring(LongRange, bytes: Int)
+        case flowing
+    }
+
+    let token: UInt64
+    var range: LongRange
+    var phase = Phase.buffering(bytes: 0)
+    /// Whether the client's connection is full.
+    var isBlocked = false
+
+    var isFlowing: Bool { if case .flowing = self.phase { true } else { false } }
+}
+
+/// Long ranges, a step of one of them in every turn.
 struct LongRanges {
-    /// How many get their turn; the others wait, so that what is kept for them stays small.
-    private static var activeMax: Int { 4 }
+    /// How many are buffered or measured at once; the others wait, so that what is kept for them stays
+    /// small.
+    private static var preparingMax: Int { 4 }
 
     /// In the order of their beginning.
-    private var ranges: [(token: UInt64, range: LongRange)] = []
+    private var ranges: [RangeAnswer] = []
     private var turn = 0
     /// Those that came while a received database waited to take the place of this one.
     var waiting: [PendingRead] = []
@@ -43,16 +65,33 @@ struct LongRanges {
     var isEmpty: Bool { self.ranges.isEmpty }
 
     mutating func begin(_ token: UInt64, _ range: LongRange) {
-        self.ranges.append((token, range))
+        self.ranges.append(RangeAnswer(token: token, range: range))
     }
 
-    /// Has the next range go on; returns its token, and whether it came to its end.
-    mutating func step(_ body: (inout LongRange) -> Bool) -> (token: UInt64, isDone: Bool) {
-        self.turn = (self.turn + 1) % min(Self.activeMax, self.ranges.count)
-        let token = self.ranges[self.turn].token
-        let isDone = body(&self.ranges[self.turn].range)
-        if isDone { self.ranges.remove(at: self.turn) }
-        return (token, isDone)
+    mutating func block(_ token: UInt64, _ isBlocked: Bool) {
+        guard let place = self.ranges.firstIndex(where: { $0.token == token }) else { return }
+        self.ranges[place].isBlocked = isBlocked
+    }
+
+    /// Has the next range go on that is not blocked or is urgent; `body` says whether it came to its end.
+    ///
+    /// Returns false when there was none.
+    mutating func step(
+        isUrgent: (LongRange) -> Bool,
+        _ body: (inout RangeAnswer) -> Bool
+    ) -> Bool {
+        var preparing = 0
+        let ready = self.ranges.indices.filter { place in
+            guard self.ranges[place].isFlowing else {
+                preparing += 1
+                return preparing <= Self.preparingMax
+            }
+            return !self.ranges[place].isBlocked || isUrgent(self.ranges[place].range)
+        }
+        guard let place = ready.first(where: { $0 > self.turn }) ?? ready.first else { return false }
+        self.turn = place
+        if body(&self.ranges[place]) { self.ranges.remove(at: place) }
+        return true
     }
 
     /// Whether a compaction would delete what one of them has yet to read.

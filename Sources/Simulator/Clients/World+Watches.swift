@@ -187,7 +187,7 @@ extension World {
         for message in core.keyspace.watchMessages.messages {
             let stream = Int(message.stream)
             guard self.streams[stream].member == .has(life: node.life) else { continue }
-            let bytes = Array(core.keyspace.watchMessages.bytes[message.range])
+            let bytes = core.keyspace.watchMessages.encoded(message)
             if self.options.sabotage == .lossyWatches, self.isLost(bytes) { continue }
             self.tell(stream, .response(bytes))
             self.streams[stream].unread += 1

@@ -10,16 +10,11 @@ final class Gateway {
     let member: Member
     let dialect: JSONDialect
     private var routes: [String: (route: GatewayRoute, method: Method)] = [:]
-    /// Writes the JSON of long answers, which would keep the member from its peers.
-    private lazy var thread = WorkThread()
-
-    /// From how many bytes on an answer is long.
-    private static let longBytes = 64 << 10
-    /// The longest answer: its text has to fit a buffer of NIO's, which counts in 32 bits.
-    private static let answerBytesMax = 512 << 20
+    let encoder: GatewayEncoder
 
     init(_ member: Member) {
         self.member = member
+        self.encoder = GatewayEncoder(on: member.loop)
         self.dialect = member.configuration.compatibility == .v35 ? .before36 : .from36
         for route in GatewayRoute.all {
             let method = Method.at(route.shape.path)
@@ -118,58 +113,6 @@ final class Gateway {
         return ByteBuffer(bytes: bytes)
     }
 
-    // Answers.
-
-    /// Writes an answer in JSON and hands it to `body`, on the loop: at once if it is short.
-    ///
-    /// - Parameters:
-    ///   - answer: Its wire bytes.
-    ///   - schema: What it is.
-    ///   - isLine: Whether it is one of a stream.
-    ///   - follows: Whether it has to wait for an earlier one that was not handed over yet.
-    ///   - body: Takes the text.
-    func write(
-        _ answer: ByteBuffer,
-        _ schema: MessageSchema,
-        isLine: Bool = false,
-        follows: Bool = false,
-        _ body: @escaping (Result<[UInt8], GRPCError>) -> Void
-    ) {
-        guard follows || answer.readableBytes >= Self.longBytes else {
-            return body(Self.text(answer, schema, isLine))
-        }
-        let loop = self.member.loop
-        let bound = NIOLoopBound(body, eventLoop: loop)
-        self.thread.run {
-            let text = Self.text(answer, schema, isLine)
-            loop.execute { bound.value(text) }
-        }
-    }
-
-    private static func text(
-        _ answer: ByteBuffer,
-        _ schema: MessageSchema,
-        _ isLine: Bool
-    ) -> Result<[UInt8], GRPCError> {
-        guard answer.readableBytes <= Self.answerBytesMax else {
-            let words =
-                "the answer has \(answer.readableBytes) bytes, too many for JSON; ask for fewer keys"
-            return .failure(GRPCError(code: .resourceExhausted, message: words))
-        }
-        var writer = JSONWriter()
-        if isLine {
-            writer.open("{")
-            writer.name("result")
-        }
-        do throws(WireError) {
-            try schema.write(answer.readableBytesUInt8Span, to: &writer)
-        } catch {
-            return .failure(GRPCError(code: .internal, message: "\(schema.name): \(error)"))
-        }
-        guard isLine else { return .success(writer.bytes) }
-        writer.close("}")
-        return .success(writer.bytes + [UInt8(ascii: "\n")])
-    }
 }
 
 extension GRPCError {

@@ -4,7 +4,7 @@ import GRPCTransport
 import NIOCore
 
 /// A call with one answer that came as JSON.
-final class GatewayCall: HTTPReader, CallOutlet {
+final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
     let context: CallContext
     private(set) var isOpen = true
     private let gateway: Gateway
@@ -14,6 +14,10 @@ final class GatewayCall: HTTPReader, CallOutlet {
     private var body: [UInt8] = []
     private var alarm: Scheduled<Void>?
     private var cancelled: (() -> Void)?
+    /// Nil unless the answer is long.
+    private var output: GatewayOutput?
+    /// Bytes that are yet to come of an answer in pieces.
+    private var missingBytes = 0
 
     init(
         _ gateway: Gateway,
@@ -65,7 +69,7 @@ final class GatewayCall: HTTPReader, CallOutlet {
         }
     }
 
-    func becameWritable() {}
+    func becameWritable() { self.output?.resume() }
 
     func closed() { self.giveUp(.callerLeft) }
 
@@ -83,20 +87,57 @@ final class GatewayCall: HTTPReader, CallOutlet {
 
     func finish(_ result: Result<ByteBuffer, GRPCError>) {
         guard self.isOpen else { return }
-        self.isOpen = false
-        self.cancelled = nil
-        self.body = []
-        self.alarm?.cancel()
+        self.close()
+        guard self.output == nil else { return self.reply.abort() }
         switch result {
-        case .success(let answer): self.gateway.write(answer, self.route.response, self.respond)
+        case .success(let answer):
+            self.gateway.encoder.encode(answer, self.route.response, self.respond)
         case .failure(let error): self.respond(.failure(error))
         }
     }
 
-    private func respond(_ result: Result<[UInt8], GRPCError>) {
+    private func close() {
+        self.isOpen = false
+        self.cancelled = nil
+        self.body = []
+        self.alarm?.cancel()
+    }
+
+    private func respond(_ result: GatewayEncoder.Text) {
         switch result {
-        case .success(let text): self.reply.send(self.gateway.dialect.response(text))
+        case .success(let text) where text.count < GatewayOutput.stepBytes:
+            self.reply.send(self.gateway.dialect.response(text))
+        case .success(let text):
+            let output = self.beginOutput(textBytes: text.count)
+            output.send(text: text)
+            output.then(self.reply.end)
         case .failure(let error): self.reply.send(self.gateway.dialect.response(to: error))
         }
+    }
+
+    private func beginOutput(textBytes: Int?) -> GatewayOutput {
+        self.reply.begin(self.gateway.dialect.response([]), length: textBytes)
+        let output = GatewayOutput(self.gateway, self.route.response, self.reply, hasLines: false)
+        self.output = output
+        return output
+    }
+
+    // An answer in pieces.
+
+    var isWritable: Bool { self.output?.isWritable ?? false }
+
+    func begin(length: Int, onWritable: @escaping () -> Void) {
+        guard self.isOpen else { return }
+        self.missingBytes = length
+        self.beginOutput(textBytes: nil).onWritable = onWritable
+    }
+
+    func send(_ piece: ByteBuffer) {
+        guard self.isOpen, let output = self.output else { return }
+        self.missingBytes -= piece.readableBytes
+        output.send(piece, endsMessage: self.missingBytes == 0)
+        guard self.missingBytes == 0 else { return }
+        self.close()
+        output.then(self.reply.end)
     }
 }

@@ -16,10 +16,9 @@ final class GatewayStream: HTTPReader, StreamOutlet {
     private var splitter = JSONSplitter()
     private var hasRequest = false
     private var alarm: Scheduled<Void>?
-    /// How many answers are being written beside the loop.
-    private var unwritten = 0
+    private let output: GatewayOutput
+    private var hasAnswers = false
     private var isOver = false
-    private var failure: GRPCError?
 
     init(
         _ gateway: Gateway,
@@ -32,6 +31,10 @@ final class GatewayStream: HTTPReader, StreamOutlet {
         self.route = route
         self.context = context
         self.reply = reply
+        self.output = GatewayOutput(gateway, route.response, reply, hasLines: true)
+        self.output.onWritable = { [weak self] in
+            if self?.isOver == false { self?.handler?.becameWritable() }
+        }
         self.alarm = gateway.alarm(for: context, self.fail)
         self.handler = gateway.member.open(method, self)
     }
@@ -79,8 +82,7 @@ final class GatewayStream: HTTPReader, StreamOutlet {
     /// A call of one request becomes a stream when that has been read, and is refused as any other call
     /// until then.
     private func refuse(_ error: GRPCError) {
-        let hasAnswers = self.reply.hasBegun || self.unwritten > 0
-        if !self.route.shape.clientStreams, !hasAnswers {
+        if !self.route.shape.clientStreams, !self.hasAnswers {
             self.reply.send(self.gateway.dialect.response(to: error))
         }
         self.fail(error)
@@ -91,32 +93,26 @@ final class GatewayStream: HTTPReader, StreamOutlet {
 
     // Answers.
 
-    var isWritable: Bool { !self.isOver && self.unwritten == 0 && self.reply.isWritable }
+    var isWritable: Bool { !self.isOver && self.output.isWritable }
 
-    func becameWritable() {
-        if self.isWritable { self.handler?.becameWritable() }
-    }
+    func becameWritable() { self.output.resume() }
 
     func send(_ message: ByteBuffer) {
-        guard !self.isOver else { return }
-        var isLater = false
-        self.unwritten += 1
-        self.gateway.write(message, self.route.response, isLine: true, follows: self.unwritten > 1)
-        { text in
-            self.unwritten -= 1
-            switch text {
-            case .success(let line): self.write(line, status: 200)
-            case .failure(let error): self.fail(error)
-            }
-            guard isLater else { return }
-            if self.isOver { self.endIfWritten() } else { self.becameWritable() }
-        }
-        isLater = true
+        guard self.beginAnswer() else { return }
+        self.output.send(message, endsMessage: true)
     }
 
-    private func write(_ line: [UInt8], status: Int) {
-        self.reply.begin(self.gateway.dialect.response([], status: status))
-        self.reply.write(line)
+    func send(_ start: ByteBuffer, _ rest: SharedBytes) {
+        guard self.beginAnswer() else { return }
+        self.output.send(start, endingWith: rest.blocks)
+    }
+
+    /// Returns false when the stream is over.
+    private func beginAnswer() -> Bool {
+        guard !self.isOver else { return false }
+        if !self.hasAnswers { self.reply.begin(self.gateway.dialect.response([])) }
+        self.hasAnswers = true
+        return true
     }
 
     // The end.
@@ -128,23 +124,19 @@ final class GatewayStream: HTTPReader, StreamOutlet {
     private func end(_ failure: GRPCError?) {
         guard !self.isOver else { return }
         self.isOver = true
-        self.failure = failure
         self.alarm?.cancel()
-        self.endIfWritten()
+        self.output.then { [reply = self.reply, dialect = self.gateway.dialect] in
+            let line = failure.map(dialect.line(of:)) ?? []
+            // The gateway of 3.6 names a type of content with the first line.
+            if line.isEmpty, dialect == .from36 { reply.begin(.empty(200)) }
+            reply.begin(dialect.response([], status: dialect.status(of: failure?.code ?? .ok)))
+            reply.write(line)
+            reply.end()
+        }
         // The handler may be the one who ends it, and is not to be called back meanwhile.
         self.gateway.member.loop.assumeIsolated().execute {
             self.handler?.closed(failure)
             self.handler = nil
         }
-    }
-
-    private func endIfWritten() {
-        guard self.unwritten == 0 else { return }
-        let dialect = self.gateway.dialect
-        let line = self.failure.map(dialect.line(of:)) ?? []
-        // The gateway of 3.6 names a type of content with the first line.
-        if line.isEmpty, dialect == .from36 { self.reply.begin(.empty(200)) }
-        self.write(line, status: dialect.status(of: self.failure?.code ?? .ok))
-        self.reply.end()
     }
 }

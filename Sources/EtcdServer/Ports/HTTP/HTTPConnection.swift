@@ -138,6 +138,11 @@ final class HTTPConnection: ChannelInboundHandler {
         }
     }
 
+    func abort() {
+        // Closing calls the reader back, which may be the caller.
+        self.context?.eventLoop.assumeIsolated().execute { self.context?.close(promise: nil) }
+    }
+
     /// Closed beneath a client that still sends, the connection would be reset and the response lost.
     private func close() {
         self.isLast = true

@@ -48,9 +48,16 @@ final class HTTPReply {
         )
     }
 
-    func write(_ bytes: [UInt8]) {
-        guard self.request.method != .HEAD, !bytes.isEmpty else { return }
-        self.connection?.write(.body(.byteBuffer(ByteBuffer(bytes: bytes))))
+    func write(_ bytes: [UInt8]) { self.write(ByteBuffer(bytes: bytes)) }
+
+    func write(_ bytes: ByteBuffer) {
+        guard self.request.method != .HEAD, bytes.readableBytes > 0 else { return }
+        self.connection?.write(.body(.byteBuffer(bytes)))
+    }
+
+    /// Closes the connection, which is how a client learns that a body that has begun is incomplete.
+    func abort() {
+        self.connection.take()?.abort()
     }
 
     func end() {

@@ -44,6 +44,12 @@ final class OwnWatch: StreamOutlet {
         self.tell(Result { () throws(GRPCError) in try message.message() })
     }
 
+    func send(_ start: ByteBuffer, _ rest: SharedBytes) {
+        var (message, rest) = (start, rest)
+        rest.read(atMost: rest.count, into: &message)
+        self.send(message)
+    }
+
     func fail(_ error: GRPCError) { self.tell(.failure(error)) }
     func succeed() { self.fail(.callerLeft) }
     func pauseReading() {}

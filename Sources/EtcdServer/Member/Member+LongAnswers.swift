@@ -1,0 +1,71 @@
+import GRPCTransport
+import NIOCore
+import ReplicaCore
+
+/// An answer that the core makes in pieces.
+struct LongAnswer {
+    /// The pieces that came before the answer's length was known.
+    var buffered = ByteBuffer()
+    /// Where pieces go from then on.
+    var outlet: (any PieceOutlet)?
+}
+
+/// Long answers, which the core makes as fast as their connections take them.
+extension Member {
+    /// Sends a piece on, or buffers it.
+    ///
+    /// With the first piece the call begins to be watched: what a client no longer waits for is not
+    /// gone on with. Short answers do without, since that would cost each of them an allocation.
+    func take(piece: ByteBuffer?, _ token: UInt64) {
+        guard var piece else { return }
+        if let outlet = self.longAnswers[token]?.outlet { return self.send(piece, outlet, token) }
+        if self.longAnswers[token]?.buffered.writeBuffer(&piece) != nil { return }
+        self.longAnswers[token] = LongAnswer(buffered: ByteBuffer(buffer: piece))
+        guard case .call(let call)? = self.pending.waiter(token) else { return }
+        call.way.onCancel(on: self.loop) { self.giveUp(token) }
+    }
+
+    /// Begins to send an answer whose length has become known.
+    func beginSending(_ token: UInt64, remainder: Int) {
+        guard case .call(let call)? = self.pending.waiter(token), let outlet = call.way.pieces,
+            let buffered = self.longAnswers[token]?.buffered
+        else { return }
+        self.longAnswers[token] = LongAnswer(outlet: outlet)
+        outlet.begin(length: buffered.readableBytes + remainder) {
+            self.core.blockAnswer(token, false)
+            self.scheduleTurn()
+        }
+        // The port may have refused the length.
+        guard call.way.isOpen else { return self.giveUp(token) }
+        self.send(buffered, outlet, token)
+    }
+
+    private func send(_ piece: ByteBuffer, _ outlet: any PieceOutlet, _ token: UInt64) {
+        self.counts.sentBytes &+= piece.readableBytes
+        outlet.send(piece)
+        if !outlet.isWritable { self.core.blockAnswer(token, true) }
+    }
+
+    /// Ends a call with the last piece of its answer.
+    func finish(_ answer: consuming LongAnswer, with last: ByteBuffer, _ call: Call) {
+        guard let outlet = answer.outlet else {
+            answer.buffered.writeImmutableBuffer(last)
+            return self.reply(to: call, bytes: answer.buffered)
+        }
+        self.countSent(last, call.method)
+        self.noteEnd(of: call, .ok)
+        outlet.send(last)
+    }
+
+    private func giveUp(_ token: UInt64) {
+        guard case .call(let call)? = self.pending.take(token) else { return }
+        self.longAnswers[token] = nil
+        self.core.cancel(token)
+        self.refuse(call, .callerLeft)
+    }
+
+    func takeLongAnswer(_ token: UInt64) -> LongAnswer? {
+        // There nearly never is one.
+        self.longAnswers.isEmpty ? nil : self.longAnswers.removeValue(forKey: token)
+    }
+}

@@ -1,0 +1,34 @@
+/// Joins the JSON objects of a message's pieces to the object of the whole message.
+///
+/// The pieces come in the order of their fields, and the message has one list at most, which may go on from
+/// one piece to the next: `{"a":1,"l":[2]}` and `{"l":[3],"z":4}` make `{"a":1,"l":[2,3],"z":4}`.
+struct JSONJoiner {
+    private var hasMembers = false
+    /// Whether the last piece ended with a list, whose closing bracket was left out.
+    private var isInList = false
+
+    /// Returns what is to be written for the next piece: punctuation, and then a part of its text.
+    mutating func join(_ object: [UInt8]) -> (joint: String, members: ArraySlice<UInt8>) {
+        var members = object.dropFirst().dropLast()
+        guard !members.isEmpty else { return ("", members) }
+        var joint = self.hasMembers ? "," : "{"
+        if self.isInList {
+            // Names have no colon.
+            let value = members.drop { $0 != UInt8(ascii: ":") }.dropFirst()
+            if value.first == UInt8(ascii: "[") {
+                members = value.dropFirst()
+            } else {
+                joint = "],"
+            }
+        }
+        self.hasMembers = true
+        self.isInList = members.last == UInt8(ascii: "]")
+        return (joint, self.isInList ? members.dropLast() : members)
+    }
+
+    /// Returns the end of the object, and gets ready for the next.
+    mutating func end() -> String {
+        defer { self = JSONJoiner() }
+        return self.isInList ? "]}" : self.hasMembers ? "}" : "{}"
+    }
+}

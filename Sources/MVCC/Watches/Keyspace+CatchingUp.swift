@@ -1,0 +1,163 @@
+import Basics
+import EtcdAPI
+
+/// Events for watchers that are behind, read from the store in bounded steps.
+extension Keyspace {
+    /// A row that concerns watchers of a batch.
+    private struct ReadRow {
+        var revision: Revision
+        var isDeletion: Bool
+        var bytes: [UInt8]
+        var handle: UInt32?
+        var groups: [UInt32]
+    }
+
+    /// Reads up to `rowsMax` rows, and about `bytesMax` bytes of events, for watchers that are behind.
+    ///
+    /// Up to `watchersMax` watchers whose streams are not blocked take part, in turn. A watcher that asks
+    /// for what is compacted is cancelled. Returns whether there was anything to do.
+    public func watchStep(
+        rowsMax: Int = 4096,
+        bytesMax: Int = 256 << 10,
+        watchersMax: Int = 1024
+    ) -> Bool {
+        precondition(
+            rowsMax > 0 && bytesMax > 0 && watchersMax > 0,
+            "a step must read a row for a watcher at least"
+        )
+        if self.watches.batch == nil {
+            let chosen = self.watches.chooseBehind(limit: watchersMax)
+            guard !chosen.isEmpty else { return false }
+            self.watches.beginBatch(self.cancelCompacted(chosen))
+        }
+        guard var batch = self.watches.batch.take() else { return true }
+        guard batch.cursor.main >= self.compactRevision else {
+            for slot in batch.slots { self.watches.watchers[Int(slot)]?.batchGroup = nil }
+            return true
+        }
+        let (rows, unread) = self.readRows(for: batch, rowsMax: rowsMax, bytesMax: bytesMax)
+        let next = self.collect(rows, into: &batch, bytesMax: bytesMax) ?? unread
+        if let next, next.main <= batch.openRevision {
+            (batch.cursor, batch.isResumed) = (next, true)
+            self.watches.batch = batch
+        } else {
+            self.finish(batch, next: next?.main ?? self.currentRevision + 1)
+        }
+        return true
+    }
+
+    /// Cancels those of `chosen` that start before what can be read, and returns the others.
+    private func cancelCompacted(_ chosen: [UInt32]) -> [UInt32] {
+        chosen.filter { slot in
+            guard let watcher = self.watches.watchers[Int(slot)] else { return false }
+            guard watcher.next < self.compactRevision else { return true }
+            let (header, compacted) = (self.watchHeader, self.compactRevision)
+            self.watchMessages.add(watcher.stream) { writer in
+                // etcd sends no revision with this one, and no reason.
+                Self.write(header, at: 0, into: &writer)
+                writer.int64(2, watcher.id)
+                writer.bool(4, true)
+                writer.int64(5, compacted)
+            }
+            self.watches.remove(slot)
+            self.payProgress(watcher.stream)
+            return false
+        }
+    }
+
+    /// The next rows that concern a batch, and the first row that was not looked at, if there is one.
+    private func readRows(
+        for batch: CatchUpBatch,
+        rowsMax: Int,
+        bytesMax: Int
+    ) -> (rows: [ReadRow], unread: Revision?) {
+        var rows: [ReadRow] = []
+        var unread: Revision?
+        var (work, bytes) = (0, 0)
+        let start = RevisionKey.encode(batch.cursor)
+        self.store.scan(.key, from: start.span) { key, value in
+            let (revision, isDeletion) = RevisionKey.decode(key)
+            let isBeyond = batch.isResumed && revision.main > batch.openRevision
+            guard work < rowsMax, bytes < bytesMax, !isBeyond else {
+                unread = revision
+                return false
+            }
+            let name = Self.name(ofRow: value)
+            var groups: [UInt32] = []
+            batch.index.forEach(name.span) {
+                guard batch.groups[Int($0)].wants(revision.main, isDeletion: isDeletion) else {
+                    return
+                }
+                groups.append($0)
+            }
+            // Comparing with a range or adding to a list costs a fraction of reading a row.
+            work += 1 + (batch.index.rangeCount + groups.count) / 8
+            guard !groups.isEmpty else { return true }
+            bytes += value.count
+            let needsHandle = groups.contains { batch.groups[Int($0)].selection.wantsPrevious }
+            rows.append(
+                ReadRow(
+                    revision: revision,
+                    isDeletion: isDeletion,
+                    bytes: value.copied,
+                    handle: needsHandle ? self.index.keys.find(name.span) : nil,
+                    groups: groups
+                )
+            )
+            return true
+        }
+        return (rows, unread)
+    }
+
+    /// Adds the events of rows to their groups; returns the first row that `bytesMax` left out.
+    private func collect(
+        _ rows: [ReadRow],
+        into batch: inout CatchUpBatch,
+        bytesMax: Int
+    ) -> Revision? {
+        var bytes = 0
+        for row in rows {
+            guard bytes < bytesMax else { return row.revision }
+            var event = EncodedEvent()
+            for group in row.groups {
+                let full = batch.groups[Int(group)].selection.wantsPrevious
+                let known = event[full: full]
+                let encoded =
+                    known
+                    ?? self.encodeEvent(
+                        row.bytes.span,
+                        at: row.revision.main,
+                        isDeletion: row.isDeletion,
+                        row.handle,
+                        full: full
+                    )
+                if known == nil { bytes += encoded.count }
+                event[full: full] = encoded
+                batch.groups[Int(group)].list.append(encoded, at: row.revision.main)
+            }
+            batch.openRevision = row.revision.main
+        }
+        return nil
+    }
+
+    /// Hands a complete batch to its watchers, which go on with revision `next`.
+    private func finish(_ batch: CatchUpBatch, next: Int64) {
+        let header = self.encodedWatchHeader
+        // The slot of a watcher that was cancelled meanwhile may have a new one, which is in no group.
+        let slots = batch.slots.filter { self.watches.watchers[Int($0)]?.batchGroup != nil }
+        for slot in slots.sorted() {
+            guard let watcher = self.watches.watchers[Int(slot)], let group = watcher.batchGroup
+            else { continue }
+            self.send(batch.groups[group].list, to: watcher, slot, header)
+        }
+        for slot in slots {
+            guard let watcher = self.watches.watchers[Int(slot)] else { continue }
+            self.watches.watchers[Int(slot)]?.batchGroup = nil
+            self.watches.watchers[Int(slot)]?.next = max(watcher.next, next)
+            guard max(watcher.next, next) > self.currentRevision else { continue }
+            self.watches.sync(slot)
+            self.payProgress(watcher.stream)
+        }
+        self.watches.sweptTo = next > self.currentRevision ? 0 : next
+    }
+}
