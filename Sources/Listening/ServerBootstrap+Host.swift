@@ -23,6 +23,13 @@ extension ServerBootstrap {
         return self.serverChannelOption(isOnlyIPv6, value: 0).bind(host: "::", port: port)
     }
 
+    /// Has the socket accept connections only within a limit.
+    package func limited(by limit: ConnectionLimit.Shared) -> ServerBootstrap {
+        self.serverChannelInitializer { listener in
+            listener.eventLoop.makeCompletedFuture { try limit.value.apply(to: listener) }
+        }
+    }
+
     /// Whether the kernel knows the family at all; it can be booted without.
     private static var hasIPv6: Bool {
         let descriptor = socket(AF_INET6, Int32(SOCK_STREAM.rawValue) | O_CLOEXEC, 0)

@@ -24,15 +24,22 @@ package final class PeerListener: Sendable {
     /// - Parameters:
     ///   - urls: Where to listen; port 0 lets the system choose.
     ///   - tls: For the URLs that ask for TLS.
+    ///   - connectionsMax: How many connections may be open; idle ones are closed to keep room for peers.
     ///   - loop: The loop that serves the connections; the transport's.
     /// - Returns: The listener, or `PeerTransportError` with the URL and the system's reason.
     package static func bind(
         _ urls: [MemberURL],
         tls: TLSContext? = nil,
+        connectionsMax: Int = .max,
         on loop: any EventLoop
     ) -> EventLoopFuture<PeerListener> {
         let server = NIOLoopBoundBox<PeerTransport?>.makeBoxSendingValue(nil, eventLoop: loop)
-        let bound = urls.map { Self.bind($0, $0.isSecure ? tls : nil, loop, server) }
+        let limit = ConnectionLimit.make(connectionsMax, on: loop) { channel in
+            let handler = try? channel.pipeline.syncOperations.handler(type: PeerServerHandler.self)
+            guard case .idle? = handler?.state else { return false }
+            return true
+        }
+        let bound = urls.map { Self.bind($0, $0.isSecure ? tls : nil, limit, loop, server) }
         return EventLoopFuture.whenAllComplete(bound, on: loop).flatMapThrowing { results in
             let channels = results.compactMap { try? $0.get() }
             for case .failure(let error) in results {
@@ -73,6 +80,7 @@ package final class PeerListener: Sendable {
     private static func bind(
         _ url: MemberURL,
         _ tls: TLSContext?,
+        _ limit: ConnectionLimit.Shared,
         _ loop: any EventLoop,
         _ server: NIOLoopBoundBox<PeerTransport?>
     ) -> EventLoopFuture<any Channel> {
@@ -86,6 +94,7 @@ package final class PeerListener: Sendable {
             .serverChannelOption(.backlog, value: 1024)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .serverChannelOption(.autoRead, value: false)
+            .limited(by: limit)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelOption(.recvAllocator, value: PeerChannels.receiveBuffers)
             .childChannelInitializer { channel in

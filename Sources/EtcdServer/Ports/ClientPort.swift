@@ -28,6 +28,7 @@ final class ClientPort: Sendable {
     ///   - tls: For the URLs that ask for TLS.
     ///   - protocols: What ALPN may agree on there, the preferred first.
     ///   - reusesPort: Whether other processes may listen there too.
+    ///   - limit: How many connections may be open, here and at other ports that share it.
     ///   - loop: Where connections are served.
     ///   - served: What takes them over; set before `serve` is called.
     /// - Returns: The port, which accepts nobody yet.
@@ -38,6 +39,7 @@ final class ClientPort: Sendable {
         tls: TLSContext?,
         protocols: [String],
         reusesPort: Bool,
+        limit: ConnectionLimit.Shared,
         on loop: any EventLoop,
         serving served: NIOLoopBoundBox<Accept?>
     ) throws(ProgramError) -> ClientPort {
@@ -57,6 +59,7 @@ final class ClientPort: Sendable {
             )
             do {
                 let channel = try Self.bootstrap(loop, reusesPort && !url.isUnix, doorway, served)
+                    .limited(by: limit)
                     .bind(listeningOn: url).wait()
                 listeners.append(channel)
             } catch {

@@ -47,7 +47,10 @@ final class RunningServer: Sendable {
     func run() throws(ProgramError) -> Int32 {
         // A start that is refused drops it otherwise, at which a debug build of NIO traps.
         defer { self.ended.succeed(0) }
-        let listener = try self.bindPeerPort()
+        Limits.raiseOpenFiles()
+        let descriptors = DescriptorBudget(limit: OwnUsage.openFilesMax)
+        let clientLimit = ConnectionLimit.make(descriptors.clients, on: self.loop)
+        let listener = try self.bindPeerPort(connectionsMax: descriptors.peers)
         defer { try? listener.close().wait() }
         // HTTP/2 carries gRPC alone here, whose clients offer nothing else.
         let isShared = self.configuration.listenClientHTTPURLs.isEmpty
@@ -55,18 +58,21 @@ final class RunningServer: Sendable {
             self.configuration.listenClientURLs,
             flag: "listen-client-urls",
             protocols: isShared ? ["http/1.1", "h2"] : ["h2"],
+            limit: clientLimit,
             self.clients
         )
         defer { port.close() }
         let httpPort = try self.bind(
             self.configuration.listenClientHTTPURLs,
             flag: "listen-client-http-urls",
+            limit: clientLimit,
             self.httpClients
         )
         defer { httpPort.close() }
         let probePort = try self.bind(
             self.configuration.listenMetricsURLs,
             flag: "listen-metrics-urls",
+            limit: ConnectionLimit.make(descriptors.probes, on: self.loop),
             self.probes
         )
         defer { probePort.close() }
@@ -96,6 +102,7 @@ final class RunningServer: Sendable {
         _ urls: [MemberURL],
         flag: String,
         protocols: [String] = ["http/1.1"],
+        limit: ConnectionLimit.Shared,
         _ served: NIOLoopBoundBox<ClientPort.Accept?>
     ) throws(ProgramError) -> ClientPort {
         try ClientPort.bind(
@@ -104,16 +111,21 @@ final class RunningServer: Sendable {
             tls: self.clientTLS,
             protocols: protocols,
             reusesPort: self.configuration.reusesPort,
+            limit: limit,
             on: self.loop,
             serving: served
         )
     }
 
-    private func bindPeerPort() throws(ProgramError) -> PeerListener {
+    private func bindPeerPort(connectionsMax: Int) throws(ProgramError) -> PeerListener {
         do {
             let urls = self.configuration.listenPeerURLs.sockets
-            return try PeerListener.bind(urls, tls: self.configuration.peerTLS, on: self.loop)
-                .wait()
+            return try PeerListener.bind(
+                urls,
+                tls: self.configuration.peerTLS,
+                connectionsMax: connectionsMax,
+                on: self.loop
+            ).wait()
         } catch {
             throw ProgramError("\(error); see --listen-peer-urls")
         }

@@ -1,0 +1,82 @@
+import Basics
+import EtcdAPI
+import GRPCTransport
+import NIOCore
+import NIOPosix
+import Platform
+import TestSupport
+import Testing
+
+/// A member that has more connections waiting than file descriptors.
+@Suite struct DescriptorTests {
+    private static func connect(_ count: Int, to port: Int) async throws -> [any Channel] {
+        var channels: [any Channel] = []
+        for _ in 0..<count {
+            channels.append(
+                try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+                    .connect(host: "127.0.0.1", port: port).get()
+            )
+        }
+        return channels
+    }
+
+    /// How long the threads of a process have run, in nanoseconds.
+    private static func processorTime(_ pid: Int32) throws -> Int {
+        try Files.list("/proc/\(pid)/task").reduce(0) { sum, task in
+            let text = (try? Files.readText("/proc/\(pid)/task/\(task)/schedstat")) ?? ""
+            return sum + (Int(text.prefix(while: \.isNumber)) ?? 0)
+        }
+    }
+
+    @Test(arguments: ["client", "metrics", "peer"])
+    func `idle connections take no descriptors from the WAL or from other ports`(
+        flooded: String
+    ) async throws {
+        let stage = try Stage()
+        let free = try FreePorts.pick(3)
+        let (client, metrics, peer) = (free[0], free[1], free[2])
+        let command = Stage.member(
+            try BuiltTool.path("ternd"),
+            "a",
+            client: "http://127.0.0.1:\(client)",
+            peer: "http://127.0.0.1:\(peer)"
+        )
+        let pid = try stage.start(
+            "a",
+            ["prlimit", "--nofile=128:128"] + command + [
+                "--snapshot-count=10", "--listen-metrics-urls=http://127.0.0.1:\(metrics)",
+            ]
+        )
+        try await stage.hear("a", Stage.ready)
+        let port = flooded == "client" ? client : flooded == "peer" ? peer : metrics
+        let writer = try await GRPCConnection.connect(
+            host: "127.0.0.1",
+            port: client,
+            group: MultiThreadedEventLoopGroup.singleton
+        )
+        let idle = try await Self.connect(150, to: port)
+
+        let put = ByteBuffer(bytes: PutRequest(key: [1]).encode())
+        for _ in 0..<40 {
+            _ = try await writer.unary(RPC.put, put, deadline: .now() + .seconds(60))
+        }
+        try await stage.hear("a", "saved snapshot", times: 2)
+        #expect(try Files.list("/proc/\(pid)/fd").count < 100)
+        // Idle connections to the peer port make way for a peer.
+        for other in [client, metrics, peer] where other != port || other == peer {
+            #expect(
+                askHTTP(other, other == metrics ? "GET /health" : "GET /version").hasPrefix("200 ")
+            )
+        }
+        let sleeps = try await eventually(within: .seconds(10)) {
+            let before = try Self.processorTime(pid)
+            try await Task.sleep(for: .milliseconds(200))
+            return try Self.processorTime(pid) - before < 5_000_000
+        }
+        #expect(sleeps)
+
+        for channel in idle { channel.close(promise: nil) }
+        #expect(askHTTP(port, port == metrics ? "GET /health" : "GET /version").hasPrefix("200 "))
+        await writer.close()
+    }
+}
