@@ -5,22 +5,51 @@ import PeerTransport
 import ReplicaCore
 
 extension Member {
-    /// Hands over leadership, answers what waits, makes durable what is applied, and ends.
-    func shutDown(_ body: @escaping () -> Void) {
+    /// How long the calls of clients may go on after they were told to leave.
+    private static let drainTime: TimeAmount = .milliseconds(500)
+
+    /// Hands over leadership, sends the clients away, makes durable what is applied, and ends.
+    ///
+    /// - Parameters:
+    ///   - dismissClients: Stops accepting connections and tells the open ones to begin no more calls;
+    ///     its result succeeds when they are closed.
+    ///   - body: Called at the end.
+    func shutDown(
+        dismissClients: @escaping () -> EventLoopFuture<Void>,
+        _ body: @escaping () -> Void
+    ) {
         guard !self.isEnding else { return }
         self.isEnding = true
         self.ask(.handOver, by: .member) { _ in
-            // What was applied is in the log; the commit only spares the next start its replay.
-            self.ask(.commitBarrier, by: .member) { _ in
-                // Another one that stops may have handed over to this one meanwhile.
-                self.ask(.handOver, by: .member) { _ in self.stopCore(body) }
+            self.drain(until: dismissClients()) {
+                // What was applied is in the log; the commit only spares the next start its replay.
+                self.ask(.commitBarrier, by: .member) { _ in
+                    // Another one that stops may have handed over to this one meanwhile.
+                    self.ask(.handOver, by: .member) { _ in self.stopCore(body) }
+                }
             }
         }
     }
 
-    private func stopCore(_ body: @escaping () -> Void) {
+    /// Ends the watches, and serves the other calls until the connections are closed or the time is over.
+    ///
+    /// Watches must end after their clients were sent away. etcd's Go client logs in before it opens a
+    /// watch again, and gives the watch up if a stopping member refuses the login.
+    private func drain(until closed: EventLoopFuture<Void>, _ body: @escaping () -> Void) {
+        self.endWatches()
+        let done = self.loop.makePromise(of: Void.self)
+        closed.cascade(to: done)
+        self.loop.scheduleTask(in: Self.drainTime) { done.succeed() }
+        done.futureResult.assumeIsolated().whenComplete { _ in body() }
+    }
+
+    private func endWatches() {
         for stream in self.watchStreams.values { stream.end(self.status(.stopped)) }
         self.v2.endWatches()
+    }
+
+    private func stopCore(_ body: @escaping () -> Void) {
+        self.endWatches()
         self.core.stop()
         self.scheduleTurn()
         let bound = NIOLoopBound((self, body), eventLoop: self.loop)

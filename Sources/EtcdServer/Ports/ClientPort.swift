@@ -108,6 +108,11 @@ final class ClientPort: Sendable {
         for listener in self.listeners { try? listener.close().wait() }
     }
 
+    /// Does the same at once, on the loop's thread.
+    func stopListening() {
+        for listener in self.listeners { listener.close(promise: nil) }
+    }
+
     /// The system's words, in lower case as Go prints them.
     static func reason(_ error: any Error) -> String {
         guard let error = error as? IOError else { return "\(error)" }
@@ -121,8 +126,11 @@ final class ClientService {
     private let grpc: GRPCService
     private let router: ClientRouter
     private let pacer: LoopPacer
+    private let ports: [ClientPort]
+    private var isDismissing = false
 
-    init(grpc: GRPCService, router: ClientRouter, pacer: LoopPacer) {
+    init(grpc: GRPCService, router: ClientRouter, pacer: LoopPacer, ports: [ClientPort]) {
+        self.ports = ports
         self.grpc = grpc
         self.pacer = pacer
         self.router = router
@@ -135,6 +143,7 @@ final class ClientService {
     }
 
     func acceptGRPC(_ channel: any Channel) throws {
+        guard !self.isDismissing else { throw ChannelError.ioOnClosedChannel }
         try self.grpc.attach(to: channel, pacedBy: self.pacer)
     }
 
@@ -143,6 +152,13 @@ final class ClientService {
         router.isSecure = TLSHandler.of(channel) != nil
         router.commonName = TLSHandler.of(channel)?.commonName
         try HTTPConnection.serve(channel, router.route)
+    }
+
+    /// Stops listening and sends GOAWAY; the result succeeds when all gRPC connections are closed.
+    func dismissClients(on loop: any EventLoop) -> EventLoopFuture<Void> {
+        self.isDismissing = true
+        for port in self.ports { port.stopListening() }
+        return self.grpc.announceShutdown(on: loop)
     }
 
     /// Lets open calls end, for this long at most; `done` is called from any thread.

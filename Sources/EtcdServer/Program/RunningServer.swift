@@ -145,7 +145,8 @@ final class RunningServer: Sendable {
                 handlers: GRPCAdapter.methods(of: NIOLoopBound(member, eventLoop: self.loop))
             ),
             router: ClientRouter(member),
-            pacer: member.pacer
+            pacer: member.pacer,
+            ports: ports
         )
         self.service.value = service
         let isShared = self.configuration.listenClientHTTPURLs.isEmpty
@@ -236,7 +237,8 @@ final class RunningServer: Sendable {
     }
 
     private func end(_ signal: Int32) {
-        guard let member = self.member.value, !member.isEnding else { return }
+        guard let member = self.member.value, let service = self.service.value, !member.isEnding
+        else { return }
         self.logger.info(
             "received signal; shutting down",
             .text("signal", Signals.name(of: signal))
@@ -246,11 +248,10 @@ final class RunningServer: Sendable {
         // The last commit waits for room on a full disk, and only spares the next start a replay.
         let patience = 2 * self.configuration.requestTimeoutMilliseconds
         self.loop.scheduleTask(in: .milliseconds(Int64(patience))) { ended.succeed(signal) }
-        member.shutDown {
-            guard let service = self.service.value else { return ended.succeed(signal) }
-            let bound = NIOLoopBound(service, eventLoop: self.loop)
-            bound.value.shutDown(grace: .milliseconds(500), on: self.loop) { ended.succeed(signal) }
-        }
+        member.shutDown(
+            dismissClients: { service.dismissClients(on: self.loop) },
+            { service.shutDown(grace: .milliseconds(100), on: self.loop) { ended.succeed(signal) } }
+        )
     }
 }
 
