@@ -130,11 +130,17 @@ extension ReplicaCore {
                     limit: self.slice,
                     into: &self.answers
                 )
-                if let long { return self.begin(token, long, read) }
+                if let long { return self.begin(token, .range(long), read) }
             case .txn(let txn):
                 try self.check(.txn(txn), by: read.caller)
                 if self.cluster.hasAlarm(.corrupt) { throw .corrupt }
-                try self.keyspace.txn(txn, header: self.header, into: &self.answers)
+                let long = try self.keyspace.txn(
+                    reading: txn,
+                    header: self.header,
+                    limit: self.slice,
+                    into: &self.answers
+                )
+                if let long { return self.begin(token, .txn(long), read) }
             case .memberList:
                 let members = self.cluster.members.map(\.message)
                 MemberListResponse(header: self.header, members: members)

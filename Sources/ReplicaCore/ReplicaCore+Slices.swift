@@ -12,8 +12,8 @@ extension ReplicaCore {
         RangeLimit(keys: self.options.sliceRows, bytes: self.options.sliceBytes)
     }
 
-    /// Takes up a range that is too long for a turn.
-    func begin(_ token: UInt64, _ range: LongRange, _ read: PendingRead) {
+    /// Takes up a read that is too long for a turn.
+    func begin(_ token: UInt64, _ range: LongRead, _ read: PendingRead) {
         self.wantsTurn = true
         if self.snapshots.isRestored {
             self.chores.ranges.waiting.append(read)
@@ -48,7 +48,7 @@ extension ReplicaCore {
         if case .measuring(var ahead, var bytes) = answer.phase {
             // Leaves `ahead` the only owner of its arrays.
             answer.phase = .flowing
-            let isMeasured = self.keyspace.rangeStep(&ahead, limit: slice, into: &self.answers)
+            let isMeasured = self.keyspace.readStep(&ahead, limit: slice, into: &self.answers)
             bytes += self.answers.bytes.count - start
             self.answers.removeAll(from: start)
             if isMeasured {
@@ -60,7 +60,7 @@ extension ReplicaCore {
         }
         // Any number of ranges may flow, and each has a piece in memory.
         if answer.isFlowing { slice.bytes = max(1, slice.bytes / 4) }
-        if self.keyspace.rangeStep(&answer.range, limit: slice, into: &self.answers) {
+        if self.keyspace.readStep(&answer.range, limit: slice, into: &self.answers) {
             self.answer(answer.token, from: start)
             return true
         }

@@ -86,7 +86,48 @@ struct Pair {
         #expect(got == .success(expected), "\(request)")
     }
 
+    /// So has a transaction that only reads, however short the pieces are.
+    private func expectSamePieces(_ request: TxnRequest) {
+        let whole = Result { () throws(EtcdError) in
+            var writer = WireWriter()
+            try self.keyspace.txn(request, header: self.header, into: &writer)
+            return writer.bytes
+        }
+        for limit in [RangeLimit(keys: 2, bytes: 40), RangeLimit(keys: 1000, bytes: 1 << 20)] {
+            let pieces = Result { () throws(EtcdError) in
+                var writer = WireWriter()
+                let long = try self.keyspace.txn(
+                    reading: request,
+                    header: self.header,
+                    limit: limit,
+                    into: &writer
+                )
+                guard var read = long.map(LongRead.txn) else { return writer.bytes }
+                while !self.keyspace.readStep(&read, limit: limit, into: &writer) {}
+                return writer.bytes
+            }
+            #expect(pieces == whole, "\(request)")
+        }
+    }
+
+    private static func withoutWrites(_ request: TxnRequest) -> TxnRequest {
+        func reads(_ operations: [RequestOp]) -> [RequestOp] {
+            operations.compactMap { operation in
+                switch operation.request {
+                case .requestRange?: operation
+                case .requestTxn(let nested)?:
+                    RequestOp(request: .requestTxn(Self.withoutWrites(nested)))
+                default: nil
+                }
+            }
+        }
+        var request = request
+        (request.success, request.failure) = (reads(request.success), reads(request.failure))
+        return request
+    }
+
     mutating func txn(_ request: TxnRequest) {
+        self.expectSamePieces(Self.withoutWrites(request))
         let got: Result<TxnResponse, EtcdError> = self.answer { writer throws(EtcdError) in
             try self.keyspace.txn(request, header: self.header, into: &writer)
         }

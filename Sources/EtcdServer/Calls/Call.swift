@@ -61,7 +61,7 @@ enum CallWay {
     var pieces: (any PieceOutlet)? {
         switch self {
         case .grpc(let call): call
-        case .other(let outlet): outlet as? any PieceOutlet
+        case .other(let outlet): outlet.pieces
         }
     }
 
@@ -80,12 +80,17 @@ enum CallWay {
 protocol CallOutlet: AnyObject {
     var context: CallContext { get }
     var isOpen: Bool { get }
+    var pieces: (any PieceOutlet)? { get }
 
     func finish(_ result: Result<ByteBuffer, GRPCError>)
     func onCancel(_ body: @escaping () -> Void)
 }
 
-/// A port's end of a call whose one answer is sent in pieces, each of whole fields.
+extension CallOutlet {
+    var pieces: (any PieceOutlet)? { nil }
+}
+
+/// A port's end of a call whose one answer is sent in pieces.
 protocol PieceOutlet {
     var isWritable: Bool { get }
 

@@ -4,10 +4,12 @@ import ReplicaCore
 
 /// An answer that the core makes in pieces.
 struct LongAnswer {
-    /// The pieces that came before the answer's length was known.
+    /// The pieces that came before the answer's length was known; later, the piece that completes it.
     var buffered = ByteBuffer()
     /// Where pieces go from then on.
     var outlet: (any PieceOutlet)?
+    /// How many bytes the outlet has yet to get.
+    var missingBytes = 0
 }
 
 /// Long answers, which the core makes as fast as their connections take them.
@@ -30,8 +32,9 @@ extension Member {
         guard case .call(let call)? = self.pending.waiter(token), let outlet = call.way.pieces,
             let buffered = self.longAnswers[token]?.buffered
         else { return }
-        self.longAnswers[token] = LongAnswer(outlet: outlet)
-        outlet.begin(length: buffered.readableBytes + remainder) {
+        let length = buffered.readableBytes + remainder
+        self.longAnswers[token] = LongAnswer(outlet: outlet, missingBytes: length)
+        outlet.begin(length: length) {
             self.core.blockAnswer(token, false)
             self.scheduleTurn()
         }
@@ -42,6 +45,12 @@ extension Member {
 
     private func send(_ piece: ByteBuffer, _ outlet: any PieceOutlet, _ token: UInt64) {
         self.counts.sentBytes &+= piece.readableBytes
+        self.longAnswers[token]?.missingBytes -= piece.readableBytes
+        // The core may take further steps that add nothing; the call ends with the last of them.
+        guard self.longAnswers[token]?.missingBytes != 0 else {
+            self.longAnswers[token]?.buffered = piece
+            return
+        }
         outlet.send(piece)
         if !outlet.isWritable { self.core.blockAnswer(token, true) }
     }
@@ -54,7 +63,7 @@ extension Member {
         }
         self.countSent(last, call.method)
         self.noteEnd(of: call, .ok)
-        outlet.send(last)
+        outlet.send(answer.missingBytes == 0 ? answer.buffered : last)
     }
 
     private func giveUp(_ token: UInt64) {

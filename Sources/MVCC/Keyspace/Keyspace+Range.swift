@@ -38,6 +38,17 @@ extension Keyspace {
         let start = writer.bytes.count
         if self.answer(request, at: revision, header, limit, into: &writer) { return nil }
         writer.removeAll(from: start)
+        return self.longRange(request, at: revision, header)
+    }
+
+    func longRange(
+        _ request: RangeRequest,
+        at revision: Int64,
+        _ header: ResponseHeader
+    ) -> LongRange {
+        var request = request
+        // The walk over the index needs an end.
+        if request.rangeEnd.isEmpty { request.rangeEnd = request.key + [0] }
         let isCurrent = revision == self.revisionInTransaction
         return LongRange(
             request,
@@ -49,7 +60,7 @@ extension Keyspace {
     }
 
     /// Answers a request; false when that is longer than the limit allows.
-    private func answer(
+    func answer(
         _ request: RangeRequest,
         at revision: Int64,
         _ header: ResponseHeader,

@@ -37,6 +37,45 @@ extension Keyspace {
         writer.raw(body.bytes.span)
     }
 
+    /// Answers a transaction that only reads if that is short; otherwise appends nothing, and returns what
+    /// `readStep` takes the answer from.
+    ///
+    /// - Throws: `compacted` or `futureRev` when a revision cannot be read.
+    public func txn(
+        reading request: TxnRequest,
+        header: ResponseHeader,
+        limit: RangeLimit,
+        into writer: inout WireWriter
+    ) throws(EtcdError) -> LongTxn? {
+        var path: [Bool] = []
+        self.decide(request, &path)
+        var step = 0
+        try self.checkRanges(request, path, &step)
+        var ranges: [RangeRequest] = []
+        step = 0
+        let shape = TxnShape(request, path, &step, &ranges)
+        self.counts.ranges &+= ranges.count
+        if ranges.count > 1 { self.counts.transactions &+= 1 }
+        let revisions = ranges.map { $0.revision > 0 ? $0.revision : self.currentRevision }
+        let start = writer.bytes.count
+        Self.write(header, at: self.currentRevision, into: &writer)
+        let headerEnd = writer.bytes.count
+        let inner = ResponseHeader()
+        var isShort = true
+        shape.write(to: &writer) { place, writer in
+            isShort =
+                isShort && writer.bytes.count - start <= limit.bytes
+                && self.answer(ranges[place], at: revisions[place], inner, limit, into: &writer)
+        }
+        guard !isShort else { return nil }
+        defer { writer.removeAll(from: start) }
+        return LongTxn(
+            header: Array(writer.bytes[start..<headerEnd]),
+            shape: shape,
+            ranges: zip(ranges, revisions).map { self.longRange($0, at: $1, inner) }
+        )
+    }
+
     /// What earlier operations of a transaction do to keys that later ones keep something of.
     struct TxnCheck {
         var deletions: [(key: [UInt8], end: [UInt8], order: Int)] = []

@@ -29,7 +29,7 @@ struct Hashing {
     var hashing: KeyspaceHashing?
 }
 
-/// A long range on its way to a client.
+/// A long range, or a transaction of ranges, on its way to a client.
 ///
 /// A gRPC message begins with its length. So the first pieces are buffered by the shell; if more follows,
 /// the rest is read once to measure it, and once more as fast as the client takes it.
@@ -37,12 +37,12 @@ struct RangeAnswer {
     enum Phase {
         case buffering(bytes: Int)
         /// A copy of the range runs ahead.
-        case measuring(LongRange, bytes: Int)
+        case measuring(LongRead, bytes: Int)
         case flowing
     }
 
     let token: UInt64
-    var range: LongRange
+    var range: LongRead
     var phase = Phase.buffering(bytes: 0)
     /// Whether the client's connection is full.
     var isBlocked = false
@@ -64,7 +64,7 @@ struct LongRanges {
 
     var isEmpty: Bool { self.ranges.isEmpty }
 
-    mutating func begin(_ token: UInt64, _ range: LongRange) {
+    mutating func begin(_ token: UInt64, _ range: LongRead) {
         self.ranges.append(RangeAnswer(token: token, range: range))
     }
 
@@ -77,7 +77,7 @@ struct LongRanges {
     ///
     /// Returns false when there was none.
     mutating func step(
-        isUrgent: (LongRange) -> Bool,
+        isUrgent: (LongRead) -> Bool,
         _ body: (inout RangeAnswer) -> Bool
     ) -> Bool {
         var preparing = 0
@@ -88,7 +88,9 @@ struct LongRanges {
             }
             return !self.ranges[place].isBlocked || isUrgent(self.ranges[place].range)
         }
-        guard let place = ready.first(where: { $0 > self.turn }) ?? ready.first else { return false }
+        guard let place = ready.first(where: { $0 > self.turn }) ?? ready.first else {
+            return false
+        }
         self.turn = place
         if body(&self.ranges[place]) { self.ranges.remove(at: place) }
         return true

@@ -124,6 +124,9 @@ final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
 
     // An answer in pieces.
 
+    /// Only the pieces of a range consist of whole fields, which can be encoded by themselves.
+    var pieces: (any PieceOutlet)? { self.method.shape.path == RPC.range ? self : nil }
+
     var isWritable: Bool { self.output?.isWritable ?? false }
 
     func begin(length: Int, onWritable: @escaping () -> Void) {

@@ -1,0 +1,88 @@
+public import Basics
+
+/// A read whose answer is made in steps.
+public enum LongRead: Sendable {
+    case range(LongRange)
+    case txn(LongTxn)
+
+    /// Whether a compaction at a revision would delete what it has yet to read.
+    public func isTouched(byCompactionAt compacted: Int64) -> Bool {
+        switch self {
+        case .range(let range): range.isTouched(byCompactionAt: compacted)
+        case .txn(let txn): txn.ranges.contains { $0.isTouched(byCompactionAt: compacted) }
+        }
+    }
+}
+
+/// A transaction that only reads, and is too long to be answered at once.
+///
+/// The answer of each range stands behind its length. So all ranges are read once to measure them, and then
+/// once more.
+public struct LongTxn: Sendable {
+    let header: [UInt8]
+    let shape: TxnShape
+    let ranges: [LongRange]
+    /// The range that is being read, and its position.
+    var current: LongRange?
+    var place = 0
+    var lengths: [Int]
+    /// The bytes before each range's answer and behind the last; empty until all are measured.
+    var frames: [[UInt8]] = []
+
+    init(header: [UInt8], shape: TxnShape, ranges: [LongRange]) {
+        self.header = header
+        self.shape = shape
+        self.ranges = ranges
+        self.lengths = ranges.map { _ in 0 }
+    }
+}
+
+extension Keyspace {
+    /// Goes on with a read, as far as the limit allows, and appends the next piece of its answer.
+    ///
+    /// Returns true when that was the last.
+    public func readStep(
+        _ read: inout LongRead,
+        limit: RangeLimit,
+        into writer: inout WireWriter
+    ) -> Bool {
+        // Consuming it leaves one owner of its arrays, which are then changed in place.
+        switch consume read {
+        case .range(var range):
+            let isDone = self.rangeStep(&range, limit: limit, into: &writer)
+            read = .range(range)
+            return isDone
+        case .txn(var txn):
+            let isDone = self.step(&txn, limit, into: &writer)
+            read = .txn(txn)
+            return isDone
+        }
+    }
+
+    private func step(
+        _ txn: inout LongTxn,
+        _ limit: RangeLimit,
+        into writer: inout WireWriter
+    ) -> Bool {
+        let isMeasuring = txn.frames.isEmpty
+        if !isMeasuring, txn.current == nil {
+            let frame = txn.frames[txn.place]
+            writer.raw(frame.span)
+        }
+        guard txn.place < txn.ranges.count else {
+            if isMeasuring {
+                (txn.frames, txn.place) = (txn.shape.frames(txn.lengths, behind: txn.header), 0)
+            }
+            return !isMeasuring
+        }
+        var range = txn.current.take() ?? txn.ranges[txn.place]
+        let start = writer.bytes.count
+        let isDone = self.rangeStep(&range, limit: limit, into: &writer)
+        if isMeasuring {
+            txn.lengths[txn.place] += writer.bytes.count - start
+            writer.removeAll(from: start)
+        }
+        if isDone { txn.place += 1 } else { txn.current = range }
+        return false
+    }
+}
