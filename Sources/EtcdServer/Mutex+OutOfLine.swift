@@ -1,0 +1,1 @@
+../Platform/Mutex+OutOfLine.swift
