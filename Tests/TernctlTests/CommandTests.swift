@@ -47,7 +47,7 @@ import Testing
                 Snapshot saved at s.db
                 Server version 3.6.0
                 600
-                Error: creating none/s.db.part: No such file or directory
+                Error: creating none/s.db: No such file or directory
                 [5]
                 """#
             )

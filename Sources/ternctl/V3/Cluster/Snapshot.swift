@@ -1,6 +1,5 @@
 import EtcdAPI
 import EtcdClient
-import Glibc
 import Platform
 
 extension Command {
@@ -57,24 +56,16 @@ private enum SnapshotSaving {
 
     /// Returns the version of the stored form, which members tell from 3.6 on.
     private static func save(from client: EtcdClient, to path: String) async throws -> String {
-        let part = path + ".part"
-        // It holds every secret of the cluster; what an earlier attempt left may be open to others.
-        unlink(part)
-        let file = open(part, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-        guard file >= 0 else { throw PlatformError("creating", part) }
+        let file = try PendingFile(path)
         let progress = ProgressLine("fetching the snapshot")
-        defer {
-            progress.end()
-            close(file)
-            unlink(part)
-        }
+        defer { progress.end() }
         let digest = Digest(.sha256)
         var (version, size, tail) = ("", 0, [UInt8]())
         // A stream is not tried again elsewhere; this moves on to a member that has a leader.
         if client.endpoints.count > 1 { _ = try await client.status() }
         var pieces = try await client.snapshot().makeAsyncIterator()
         while let piece = try await pieces.next() {
-            try Files.write(piece.blob, to: file, path: part)
+            try file.write(piece.blob)
             size += piece.blob.count
             progress.show(size, of: UInt128(size) + UInt128(piece.remainingBytes))
             if version.isEmpty { version = piece.version }
@@ -85,10 +76,7 @@ private enum SnapshotSaving {
         guard tail == digest.finish() else {
             throw Failure("the \(size) bytes that came do not end with their SHA-256", .interrupted)
         }
-        guard fsync(file) == 0, rename(part, path) == 0 else {
-            throw PlatformError("keeping", path)
-        }
-        try Files.syncDirectory(Files.parent(of: path))
+        try file.commit()
         return version
     }
 
