@@ -5,6 +5,7 @@ import Platform
 @main
 struct Ternctl {
     static func main() async {
+        Signals.exitAtTerminationAsProcessOne()
         // A closed pipe is noticed where it is written to.
         Signals.ignoreBrokenPipes()
         let words = OwnArguments.all

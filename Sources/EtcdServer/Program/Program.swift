@@ -6,6 +6,7 @@ import ReplicaCore
 public enum Program {
     public static func main() -> Never {
         Signals.reportTraps()
+        Signals.exitAtTerminationAsProcessOne()
         Signals.unblock([Signals.terminate, Signals.interrupt])
         Limits.raiseOpenFiles()
         let arguments = Array(CommandLine.arguments.dropFirst())
@@ -52,7 +53,8 @@ public enum Program {
             exit(error.status)
         }
         logger.info("ended")
-        if signal != 0 { Self.raise(signal) }
+        // As etcd: the sender sees its signal, and a container that was stopped gracefully exits with 0.
+        if signal != 0, !Signals.isProcessOne { Signals.exit(by: signal) }
     }
 
     /// Names the database in whatever is said last when it cannot be read, and what to do then.
@@ -64,14 +66,6 @@ public enum Program {
         Signals.adviseAtTraps(
             "if it ends so at every start, \(path) is damaged: \(StopReason.replacement)"
         )
-    }
-
-    /// Ends the process as the signal would have, so that whoever sent it sees what they expect.
-    private static func raise(_ signal: Int32) {
-        Signals.restoreDefault(signal)
-        kill(getpid(), signal)
-        // The signal may be taken by another thread a moment later.
-        Pause.milliseconds(1_000)
     }
 
     /// Ends the process at once because going on would break a promise; nothing leaves any more.

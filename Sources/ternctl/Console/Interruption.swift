@@ -10,7 +10,10 @@ enum Interruption {
     private static let listening: Void = {
         for number in [SIGINT, SIGTERM] {
             try? Signals.handle(number) { number in
-                (Self.pending.withLock { $0.take() } ?? Self.die)(number)
+                guard let action = Self.pending.withLock({ $0.take() }) else {
+                    Signals.exit(by: number)
+                }
+                action(number)
             }
         }
     }()
@@ -32,7 +35,7 @@ enum Interruption {
     ) throws(Failure) -> Value {
         self.expect {
             cleanUp()
-            Self.die($0)
+            Signals.exit(by: $0)
         }
         defer { self.expect(nil) }
         return try body()
@@ -49,11 +52,5 @@ enum Interruption {
     private static func expect(_ action: (@Sendable (Int32) -> Void)?) {
         self.pending.withLock { $0 = action }
         self.listening
-    }
-
-    @Sendable private static func die(_ number: Int32) {
-        Signals.restoreDefault(number)
-        Signals.unblock([number])
-        raise(number)
     }
 }
