@@ -1,4 +1,5 @@
 import Basics
+import Glibc
 
 /// Where a member listens for clients.
 public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
@@ -17,15 +18,17 @@ public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
         self.port = port
     }
 
-    /// Reads `http://host:port`, `host:port` or `unix://path`, or the same with `https` and `unixs`;
-    /// the port is 2379 when there is none.
+    /// Reads an endpoint as etcd's Go client does: `host:port`, `http://host:port`, `unix:path` or
+    /// `unix://path`, or the same with `https` and `unixs`.
+    ///
+    /// A URL's user, path and query are ignored. An empty host before a port is this machine. The port is
+    /// 2379 when there is none, and may be a name from `/etc/services`.
     ///
     /// - Throws: `EndpointError`, which says what is wrong with the text.
     public init(parsing text: String) throws(EndpointError) {
         do throws(MemberURL.Flaw) {
-            let whole = text.contains("://") ? text : "http://\(text)"
-            let url = try MemberURL(parsing: whole, defaultPort: 2379)
-            guard url.isUnix || url.isBare && !url.host.isEmpty else { throw .more }
+            let url = try MemberURL(parsing: Self.url(of: text.trimmed), defaultPort: 2379)
+            guard url.isUnix || !url.host.isEmpty else { throw .more }
             guard url.isUnix || url.port > 0 else { throw .port }
             self.isSecure = url.isSecure
             self.host = url.host
@@ -36,6 +39,37 @@ public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
             let problem = error == .scheme ? schemes : "\(error)"
             throw EndpointError(text: text, problem: problem)
         }
+    }
+
+    /// Any spelling of an endpoint as `scheme://host:port` or `scheme://path`.
+    private static func url(of text: String) -> String {
+        for scheme in ["unix:", "unixs:"] where text.lowercased().hasPrefix(scheme) {
+            return scheme + "//" + text.dropFirst(scheme.count).trimmingPrefix("//")
+        }
+        let mark = text.firstRange(of: "://")
+        let scheme = mark.map { text[..<$0.lowerBound] } ?? "http"
+        let authority = text[(mark?.upperBound ?? text.startIndex)...].prefix {
+            !"/?#".contains($0)
+        }
+        var address = String(authority.split(separator: "@").last ?? "")
+        // A URL escapes the percent sign before an IPv6 zone.
+        if mark != nil { address.replace("%25", with: "%") }
+        if address.first == ":" { address = "localhost" + address }
+        if let colon = address.lastIndex(of: ":"),
+            let port = Self.port(ofService: String(address[colon...].dropFirst()))
+        {
+            address = "\(address[...colon])\(port)"
+        }
+        return "\(scheme)://\(address)"
+    }
+
+    private static func port(ofService name: String) -> UInt16? {
+        guard name.first?.isLetter == true else { return nil }
+        var entry = servent()
+        var found: UnsafeMutablePointer<servent>?
+        var buffer = [CChar](repeating: 0, count: 1_024)
+        getservbyname_r(name, "tcp", &entry, &buffer, buffer.count, &found)
+        return found == nil ? nil : UInt16(bigEndian: UInt16(truncatingIfNeeded: entry.s_port))
     }
 
     /// As `init(parsing:)` reads it.

@@ -86,6 +86,8 @@ struct EndpointTests {
     @Test(arguments: [
         ("http://127.0.0.1:2379", "127.0.0.1", 2379), ("n1:80", "n1", 80), ("n1", "n1", 2379),
         ("http://[::1]:5", "::1", 5), ("http://n1:1/", "n1", 1), ("[::1]", "::1", 2379),
+        (":5", "localhost", 5), ("HTTP://me:secret@n1:1/path?query", "n1", 1),
+        ("http://[fe80::1%25eth0]:5", "fe80::1%eth0", 5),
     ])
     func `are read from URLs`(text: String, host: String, port: Int) throws {
         #expect(try Endpoint(parsing: text) == Endpoint(host: host, port: port))
@@ -95,7 +97,7 @@ struct EndpointTests {
 
     @Test(arguments: [
         "ftp://n1:2379", "unixs://", "", "http://", "n1:0", "n1:65536", "n1:x", "a:b:c", "[::1",
-        "http://n1:1/path", "[::1]5", ":2379", "unix://",
+        "[::1]5", ":", "unix://", "unix:",
     ])
     func `that are wrong are refused with a sentence that quotes them`(text: String) {
         let error = #expect(throws: EndpointError.self) { try Endpoint(parsing: text) }

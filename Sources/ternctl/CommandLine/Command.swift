@@ -3,6 +3,8 @@ struct Command: Sendable {
     typealias Action = @Sendable (Invocation) async throws -> Void
 
     let name: String
+    /// A prefix that names it in etcdctl, and that a command which etcdctl lacks would make ambiguous.
+    var abbreviation: String?
     /// What follows the name, for the help: `KEY [RANGE_END]`.
     var operands = ""
     /// One line of at most 56 columns.
@@ -22,6 +24,7 @@ struct Command: Sendable {
     /// The command of this group that a word names, or begins the name of if no other's, as with etcdctl.
     func command(named word: String) -> Command? {
         let begun = self.commands.filter { $0.name.hasPrefix(word) }
-        return begun.first { $0.name == word } ?? (begun.count == 1 ? begun.first : nil)
+        return begun.first { $0.name == word || $0.abbreviation == word }
+            ?? (begun.count == 1 ? begun.first : nil)
     }
 }

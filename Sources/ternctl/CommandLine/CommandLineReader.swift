@@ -1,6 +1,8 @@
 import Basics
 
 /// Reads a command line as etcdctl does: options anywhere, `--name=value`, `--flag=false`, `-wjson`.
+///
+/// Like cobra, it first finds the command, and then reads all other words with that command's options.
 struct CommandLineReader {
     private let program: Program
     private let root: Command
@@ -11,7 +13,9 @@ struct CommandLineReader {
 
     func read(_ words: [[UInt8]]) throws(Failure) -> Invocation {
         var invocation = Invocation(program: self.program, path: [self.root])
-        try self.take(words, into: &invocation)
+        var rest = words
+        try self.takeCommands(from: &rest, into: &invocation)
+        try self.takeArguments(rest, into: &invocation)
         if self.program != .etcdutl, !invocation.isOn(.help) {
             try invocation.addVariables()
         }
@@ -24,41 +28,105 @@ struct CommandLineReader {
         var root = self.root
         root.options += Command.v3.options + Command.v2.options
         var invocation = Invocation(program: self.program, path: [root])
-        try? self.take(words, into: &invocation)
+        var rest = words
+        try? self.takeCommands(from: &rest, into: &invocation)
         return invocation.path.dropFirst().prefix { words.contains(Array($0.name.utf8)) }.map(
             \.self
         )
     }
 
-    private func take(_ words: [[UInt8]], into invocation: inout Invocation) throws(Failure) {
+    /// Moves the names of the command and its groups from `words` to the invocation's path.
+    private func takeCommands(
+        from words: inout [[UInt8]],
+        into invocation: inout Invocation
+    ) throws(Failure) {
+        while !invocation.command.commands.isEmpty {
+            let (index, unknown) = self.findName(in: words, for: invocation)
+            let group = invocation.command
+            // `--prefix get k` names no command, since `get` counts as the option's value.
+            if index.flatMap({ group.command(named: words[$0].text) }) == nil,
+                let (option, value) = unknown.first(where: { group.command(named: $0.value) != nil }
+                )
+            {
+                throw Failure(
+                    unknown: .option,
+                    "unknown flag: \(option); if it is a flag of \(value), put it after the command"
+                )
+            }
+            guard let index else { return }
+            try self.take(command: words.remove(at: index).text, into: &invocation)
+        }
+    }
+
+    /// The first word that is neither an option nor an option's value, and the options before it that the
+    /// group does not know.
+    ///
+    /// As in cobra, such an option takes the next word unless it has a value attached.
+    private func findName(
+        in words: [[UInt8]],
+        for group: Invocation
+    ) -> (index: Int?, unknown: [(option: String, value: String)]) {
+        var unknown: [(option: String, value: String)] = []
+        var rest = words[...]
+        while let word = rest.popFirst() {
+            if ["", "-", "--"].contains(word.text) { continue }
+            guard Self.isOption(word) else { return (rest.startIndex - 1, unknown) }
+            do {
+                var scratch = group
+                try self.take(option: word, from: &rest, into: &scratch)
+            } catch {
+                // A wrong value is reported when the line is read with the command's options.
+                guard error.unknown == .option, !word.contains(UInt8(ascii: "=")),
+                    word.count == 2 || word[1] == UInt8(ascii: "-"), let value = rest.popFirst()
+                else { continue }
+                unknown.append((word.text, value.text))
+            }
+        }
+        return (nil, unknown)
+    }
+
+    private func takeArguments(
+        _ words: [[UInt8]],
+        into invocation: inout Invocation
+    ) throws(Failure) {
         var rest = words[...]
         while let word = rest.popFirst() {
             if invocation.separator == nil, word == Array("--".utf8) {
                 invocation.separator = invocation.operands.count
-            } else if invocation.separator == nil, word.count > 1, word[0] == UInt8(ascii: "-") {
+            } else if invocation.separator == nil, Self.isOption(word) {
                 try self.take(option: word, from: &rest, into: &invocation)
             } else if invocation.command.commands.isEmpty {
                 try self.take(operand: word, into: &invocation)
             } else {
-                try self.take(command: word.text, into: &invocation)
+                throw self.unknown(command: word.text, in: invocation)
             }
         }
     }
 
+    private static func isOption(_ word: [UInt8]) -> Bool {
+        word.count > 1 && word[0] == UInt8(ascii: "-")
+    }
+
     private func take(command word: String, into invocation: inout Invocation) throws(Failure) {
-        if word == "help" { return invocation.values[Option.help.name] = [Array("true".utf8)] }
-        guard let command = invocation.command.command(named: word) else {
-            let group = "\(self.program) \(invocation.name)".trimmed
-            let names = invocation.command.commands.map(\.name)
-            // `delete` is far from `del` by its letters.
-            let hint = Suggestion.clause(for: names.first(where: word.hasPrefix) ?? word, in: names)
-            throw Failure(
-                unknown: .command,
-                "unknown command \(GoValue.quoted(word)) for \"\(group)\""
-                    + (hint.isEmpty ? "; \(group) --help lists them" : hint)
-            )
+        if let command = invocation.command.command(named: word) {
+            invocation.path.append(command)
+        } else if "help".hasPrefix(word) {
+            invocation.values[Option.help.name] = [Array("true".utf8)]
+        } else {
+            throw self.unknown(command: word, in: invocation)
         }
-        invocation.path.append(command)
+    }
+
+    private func unknown(command word: String, in invocation: Invocation) -> Failure {
+        let group = "\(self.program) \(invocation.name)".trimmed
+        let names = invocation.command.commands.map(\.name)
+        // `delete` is far from `del` by its letters.
+        let hint = Suggestion.clause(for: names.first(where: word.hasPrefix) ?? word, in: names)
+        return Failure(
+            unknown: .command,
+            "unknown command \(GoValue.quoted(word)) for \"\(group)\""
+                + (hint.isEmpty ? "; \(group) --help lists them" : hint)
+        )
     }
 
     private func take(operand: [UInt8], into invocation: inout Invocation) throws(Failure) {

@@ -47,9 +47,14 @@ struct Invocation: Sendable {
         return min(max(span, .zero), .year)
     }
 
+    /// Each value is a line of CSV, whose fields may be quoted.
     func list(_ option: Option) -> [String] {
-        (self.values[option.name]?.map(\.text) ?? [option.standard])
-            .flatMap { $0.split(separator: ",") }.map { String($0).trimmed }.filter { !$0.isEmpty }
+        let fields = (self.values[option.name]?.map(\.text) ?? [option.standard])
+            .flatMap { $0.split(separator: ",") }.map { String($0).trimmed }
+        return fields.map { field in
+            let isQuoted = field.hasPrefix("\"") && field.hasSuffix("\"")
+            return isQuoted ? String(field.dropFirst().dropLast()).trimmed : field
+        }.filter { !$0.isEmpty }
     }
 
     /// The operands as texts, if they are so many; `complaint` is etcdctl's sentence when they are not.

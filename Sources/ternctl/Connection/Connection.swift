@@ -1,5 +1,6 @@
 import Basics
 import EtcdClient
+import GRPCTransport
 import NIOCore
 import NIOPosix
 import Platform
@@ -58,7 +59,7 @@ struct Connection: Sendable {
 
     /// A client of all endpoints, or of one, that has logged in.
     func client(of endpoint: String? = nil) async throws -> EtcdClient {
-        let endpoints = try (endpoint.map { [$0] } ?? self.endpoints).map(self.endpoint)
+        let endpoints = try self.resolve(endpoint.map { [$0] } ?? self.endpoints)
         var options = self.options
         if endpoints.count > 1, self.avoidsLeaderless { options.requireLeader = true }
         options.mode = .application(
@@ -75,17 +76,34 @@ struct Connection: Sendable {
         // With a context the client would speak TLS to all; as with etcdctl, `http://` means plain text.
         if !endpoints.contains(where: \.isSecure) { options.tls = nil }
         let client = EtcdClient(endpoints: endpoints, group: Self.loop, options: options)
-        if options.credentials != nil {
-            try await Failure.with(.badConnection) { try await client.logIn() }
+        guard let credentials = options.credentials else { return client }
+        do {
+            try await client.logIn()
+            return client
+        } catch {
+            guard credentials.password.isEmpty, error.origin == .server else {
+                throw Failure(error, .badConnection)
+            }
+            // For etcdctl an empty password means no login; a certificate may still name the user.
+            options.credentials = nil
+            return EtcdClient(endpoints: endpoints, group: Self.loop, options: options)
         }
-        return client
     }
 
-    /// Without a scheme it is secure when anything was said of TLS.
-    func endpoint(_ text: String) throws -> Endpoint {
-        var endpoint = try Endpoint(parsing: text)
-        if !text.contains("://") { endpoint.isSecure = self.options.tls != nil }
-        return endpoint
+    func endpoint(_ text: String) throws -> Endpoint { try self.resolve([text])[0] }
+
+    /// As with etcdctl, an endpoint that leaves TLS open (no scheme, or `unix:`) follows the first one, and
+    /// that one is secure when any option of TLS is given.
+    private func resolve(_ texts: [String]) throws -> [Endpoint] {
+        var endpoints: [Endpoint] = []
+        for text in texts {
+            var endpoint = try Endpoint(parsing: text)
+            if !endpoint.isSecure, !text.trimmed.lowercased().hasPrefix("http://") {
+                endpoint.isSecure = endpoints.first?.isSecure ?? (self.options.tls != nil)
+            }
+            endpoints.append(endpoint)
+        }
+        return endpoints
     }
 
     private static func endpoints(of invocation: Invocation) throws -> [String] {
@@ -152,7 +170,8 @@ struct Connection: Sendable {
         guard !user.isEmpty else { return nil }
         guard password.isEmpty else { return EtcdCredentials(name: user, password: password) }
         if let joined = EtcdCredentials(joined: user) { return joined }
-        return EtcdCredentials(name: user, password: try Console.readPassword(identity.prompt))
+        let typed = try Console.readPassword(identity.prompt, isRequired: false)
+        return EtcdCredentials(name: user, password: typed)
     }
 
     private static func describe(_ invocation: Invocation) {

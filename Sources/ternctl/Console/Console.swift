@@ -41,8 +41,9 @@ enum Console {
         return Array(line)
     }
 
-    /// Asks for a line that a terminal does not show.
-    static func readPassword(_ prompt: String) throws(Failure) -> String {
+    /// Asks for a line that a terminal does not show; unless `isRequired`, the end of the input is an
+    /// empty one.
+    static func readPassword(_ prompt: String, isRequired: Bool = true) throws(Failure) -> String {
         // Where the input is no terminal, all of this fails and does no harm.
         var mode = termios()
         tcgetattr(STDIN_FILENO, &mode)
@@ -55,8 +56,8 @@ enum Console {
         let line = try Interruption.cleaningUp(restore) { () throws(Failure) in try self.readLine()
         }
         self.note("")
-        guard let line else { throw .usage("failed to ask password: the input has ended") }
-        return line.text
+        if line == nil, isRequired { throw .usage("failed to ask password: the input has ended") }
+        return line?.text ?? ""
     }
 
     private static func setTerminal(_ mode: termios) {

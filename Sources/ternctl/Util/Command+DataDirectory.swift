@@ -65,7 +65,8 @@ extension Command {
 
 extension Invocation {
     func required(_ option: Option) throws(Failure) -> String {
-        guard self.operands.isEmpty else {
+        // etcdutl ignores operands.
+        guard self.operands.isEmpty || self.program != .ternctl && self.isGiven(option) else {
             throw .usage("\(self.name) takes no arguments; name the directory by --data-dir")
         }
         guard self.text(option).isEmpty else { return self.text(option) }

@@ -6,7 +6,7 @@ extension Command {
         example: "util version",
         options: [.writeOut],
         commands: [
-            Completion.command(example: "util completion bash"),
+            V2Backup.command(in: "util "), Completion.command(example: "util completion bash"),
             .defragOffline, .fileHash, .migrate,
             Command(
                 name: "snapshot",

@@ -9,7 +9,7 @@ extension Command {
             V2Printer.form, V2Client.noSync, .version, API.option,
         ],
         commands: (V2Keys.commands + V2Watching.commands + V2Accounts.commands + [
-            V2Members.command, V2Members.health, V2Import.command, V2Backup.command,
+            V2Members.command, V2Members.health, V2Import.command, V2Backup.command(),
             Completion.command(example: "completion bash"),
         ]).sorted { $0.name < $1.name }
     )

@@ -13,21 +13,24 @@ enum V2Backup {
         "Changes nothing: v3's keys are always copied."
     )
 
-    static let command = Command(
-        name: "backup",
-        summary: "Copy the data directory of a member, running or not",
-        details: "Start a member on the copy with --force-new-cluster.",
-        example: "backup --data-dir default.etcd --backup-dir copy.etcd",
-        options: [.dataDirectory, .walDirectory, target, targetLog, withV3],
-        isOffline: true
-    ) { invocation in
-        func given(_ option: Option) -> String? {
-            invocation.text(option).isEmpty ? nil : invocation.text(option)
+    /// `group` precedes its name in the example.
+    static func command(in group: String = "") -> Command {
+        Command(
+            name: "backup",
+            summary: "Copy the data directory of a member, running or not",
+            details: "Start a member on the copy with --force-new-cluster.",
+            example: group + "backup --data-dir default.etcd --backup-dir copy.etcd",
+            options: [.dataDirectory, .walDirectory, target, targetLog, withV3],
+            isOffline: true
+        ) { invocation in
+            func given(_ option: Option) -> String? {
+                invocation.text(option).isEmpty ? nil : invocation.text(option)
+            }
+            let (source, copy) = (
+                try invocation.required(.dataDirectory), try invocation.required(target)
+            )
+            try DirectoryCopy(dataDirectory: source, walDirectory: given(.walDirectory))
+                .write(to: copy, walDirectory: given(targetLog))
         }
-        let (source, copy) = (
-            try invocation.required(.dataDirectory), try invocation.required(target)
-        )
-        try DirectoryCopy(dataDirectory: source, walDirectory: given(.walDirectory))
-            .write(to: copy, walDirectory: given(targetLog))
     }
 }

@@ -5,6 +5,7 @@ import EtcdClient
 extension Command {
     static let user = Command(
         name: "user",
+        abbreviation: "u",
         summary: "Add, change and delete users",
         example: "user add alice",
         commands: [
@@ -167,13 +168,9 @@ private enum Users {
         of name: String,
         _ invocation: Invocation
     ) throws(Failure) -> String {
-        let isAsked = invocation.isOn(self.asks)
-        let password =
-            isAsked
-            ? try Console.readPassword("Password of \(name): ")
-            : try Console.readLine()?.text.trimmed ?? ""
+        guard invocation.isOn(self.asks) else { return try Console.readLine()?.text.trimmed ?? "" }
+        let password = try Console.readPassword("Password of \(name): ")
         guard !password.isEmpty else { throw .usage("empty password") }
-        guard isAsked else { return password }
         let again = try Console.readPassword("Type password of \(name) again for confirmation: ")
         guard again == password else { throw .usage("given passwords are different") }
         return password
