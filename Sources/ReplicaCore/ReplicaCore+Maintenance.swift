@@ -27,7 +27,8 @@ extension ReplicaCore {
             guard !isBehind else { return }
             self.commits.isDirty = true
             self.commits.changes += (self.options.sliceRows + 1) / 2
-            guard self.keyspace.compactStep(limit: self.options.sliceRows) else {
+            guard self.keyspace.compactStep(limit: self.options.sliceRows, bytesMax: Self.hashBytes)
+            else {
                 self.out.hasMore = true
                 return
             }
@@ -45,6 +46,9 @@ extension ReplicaCore {
 
     private func hashStep() {
         guard var first = self.chores.hashings.first else { return }
+        if let stored = self.keyspace.compactionHash(at: first.revision) {
+            return self.finishHashing(stored)
+        }
         do throws(EtcdError) {
             var hashing: KeyspaceHashing
             if let begun = first.hashing {
@@ -60,11 +64,7 @@ extension ReplicaCore {
             switch step {
             case .unfinished: first.hashing = hashing
             case .compacted: first.hashing = nil
-            case .finished(let hash):
-                self.chores.hashings.removeFirst()
-                self.answer(first.token, hash)
-                self.out.hasMore = self.out.hasMore || !self.chores.hashings.isEmpty
-                return
+            case .finished(let hash): return self.finishHashing(hash)
             }
             self.chores.hashings[0] = first
         } catch {
@@ -74,7 +74,10 @@ extension ReplicaCore {
         self.out.hasMore = self.out.hasMore || !self.chores.hashings.isEmpty
     }
 
-    private func answer(_ token: UInt64, _ hash: KeyspaceHash) {
+    /// Answers the oldest HashKV request.
+    private func finishHashing(_ hash: KeyspaceHash) {
+        let token = self.chores.hashings.removeFirst().token
+        self.out.hasMore = self.out.hasMore || !self.chores.hashings.isEmpty
         self.answer(
             token,
             HashKVResponse(

@@ -70,22 +70,28 @@ extension Member {
         let (revision, keyspace) = (self.core.revision, self.core.keyspace)
         // Without a key that lives, etcd hashes the rows that its compaction has not deleted yet.
         guard keyspace.keyCount > 0 || keyspace.compactRevision <= 0 else { return body(nil, 0) }
-        self.ask(.hashKV(HashKVRequest(revision: revision)), by: .member) { outcome in
-            guard case .message(let bytes) = outcome, let own = try? HashKVResponse(decoding: bytes)
+        // At a compaction's revision members answer with its stored hash, which misses later damage and is lost
+        // in a restart. Revision 0 is hashed afresh, and is the same one for as long as nothing is written.
+        let wanted = revision == keyspace.compactRevision ? 0 : revision
+        let isCurrent = { (hash: HashKVResponse) in wanted != 0 || hash.header?.revision == revision
+        }
+        self.ask(.hashKV(HashKVRequest(revision: wanted)), by: .member) { outcome in
+            guard case .message(let bytes) = outcome,
+                let own = try? HashKVResponse(decoding: bytes), isCurrent(own)
             else {
                 return body(nil, 0)
             }
             // A learner tells no hash.
             let voters = self.core.members.filter { !$0.isLearner }.map(\.id)
             let peers = voters.filter { self.readStreams[$0] ?? 0 > 0 }
-            let asked = peers.map { self.askHash(of: $0, at: revision) }
+            let asked = peers.map { self.askHash(of: $0, at: wanted) }
             EventLoopFuture.whenAllComplete(asked, on: self.loop).assumeIsolated().whenSuccess {
                 results in
                 var hashes = [self.core.id: own.hash]
                 for (id, result) in zip(peers, results) {
                     guard let response = try? result.get(), response.status == 200,
                         let theirs = try? PeerHash.answer(decodingJSON: response.body),
-                        theirs.compactRevision == own.compactRevision
+                        theirs.compactRevision == own.compactRevision, isCurrent(theirs)
                     else { continue }
                     hashes[id] = theirs.hash
                 }

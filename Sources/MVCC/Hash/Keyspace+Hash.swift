@@ -50,7 +50,7 @@ extension Keyspace {
             compactRevision: self.compactRevision,
             keptRevision: self.holdsAnyKey(at: hashed) ? hashed : self.compactRevision
         )
-        hashing.crc = CRC32C.update(0, Array(Bucket.key.name.utf8))
+        hashing.crc = self.emptyHash(at: hashed).hash
         return hashing
     }
 
@@ -103,6 +103,28 @@ extension Keyspace {
         while true {
             if case .finished(let hash) = self.hashStep(&hashing, limit: 10_000) { return hash }
         }
+    }
+
+    /// The hash that the compaction at `revision` took before it deleted rows; nil when none is stored.
+    ///
+    /// It names the compaction before it, and is what HashKV answers for that revision. As in etcd 3.5 and 3.6,
+    /// the last ten are kept, in memory only, and a compaction stores none if it was interrupted or began before
+    /// the previous one had finished.
+    public func compactionHash(at revision: Int64) -> KeyspaceHash? {
+        revision > 0 ? self.compactionHashes.last { $0.revision == revision } : nil
+    }
+
+    func remember(compactionHash hash: KeyspaceHash) {
+        self.compactionHashes = self.compactionHashes.suffix(9) + [hash]
+    }
+
+    /// A hash at `revision` before its first row.
+    func emptyHash(at revision: Int64) -> KeyspaceHash {
+        KeyspaceHash(
+            hash: CRC32C.update(0, Array(Bucket.key.name.utf8)),
+            revision: revision,
+            compactRevision: self.compactRevision
+        )
     }
 
     /// Whether a row is what a read of its key at revision `main` sees.

@@ -5,6 +5,8 @@ public import EtcdAPI
 struct CompactionProgress: Equatable, Sendable {
     var revision: Int64
     var next: Revision
+    /// The hash of the rows before `next`; nil if an earlier deletion may have removed some that count.
+    var hash: KeyspaceHash?
 }
 
 /// The rows of the bucket `meta` in which compactions are noted.
@@ -28,6 +30,8 @@ enum CompactionRows {
 /// crash the scheduled revision stands above the finished one, and the deletion begins again from
 /// the first row: what is already gone does not matter, since each row tells what it needs (cf.
 /// etcd #17780). Both notes are rows of the same batches as everything else.
+///
+/// The deletion also hashes the rows that it goes over; see `compactionHash(at:)`.
 extension Keyspace {
     /// Whether rows are still to be deleted.
     public var isCompacting: Bool { self.compaction != nil }
@@ -40,55 +44,60 @@ extension Keyspace {
     public func compact(_ revision: Int64) throws(EtcdError) {
         guard revision > self.compactRevision else { throw .compacted }
         guard revision <= self.currentRevision else { throw .futureRev }
+        // An earlier deletion that has a hash finishes first; any other goes up to the new revision instead.
+        if self.compaction?.hash == nil {
+            let hash = self.isCompacting ? nil : self.emptyHash(at: revision)
+            self.compaction = CompactionProgress(revision: revision, next: Revision(0), hash: hash)
+        }
         self.compactRevision = revision
         #if PlantedBugs
-        if PlantedBug.compactRevisionForgotten.isAlive {
-            self.compaction = CompactionProgress(revision: revision, next: Revision(0))
-            return
-        }
+        if PlantedBug.compactRevisionForgotten.isAlive { return }
         #endif
         self.store.put(
             .meta,
             CompactionRows.scheduledKey.span,
             RevisionKey.encode(Revision(revision)).span
         )
-        // An earlier deletion that is not done goes up to the new revision instead.
-        self.compaction = CompactionProgress(revision: revision, next: Revision(0))
     }
 
-    /// Deletes compacted rows, looking at no more than `limit` of them.
+    /// Deletes compacted rows, looking at up to `limit` of them, and no more once they have `bytesMax` bytes.
     ///
     /// Returns true when the deletion has come to its end.
-    public func compactStep(limit: Int) -> Bool {
+    public func compactStep(limit: Int, bytesMax: Int = Int.max) -> Bool {
         precondition(limit > 0, "a step must look at a row at least")
         guard let progress = self.compaction else { return true }
-        var doomed: [(key: [UInt8], revision: Revision)] = []
-        var seen = 0
+        var doomed: [[UInt8]] = []
+        var (hash, seen, bytes) = (progress.hash, 0, 0)
         var next: Revision?
         let start = RevisionKey.encode(progress.next)
-        var names: [[UInt8]] = []
         self.store.scan(.key, from: start.span) { key, value in
             let revision = RevisionKey.decode(key).revision
             guard revision.main <= progress.revision else { return false }
-            guard seen < limit else {
+            guard seen < limit, bytes < bytesMax else {
                 next = revision
                 return false
             }
             seen += 1
-            doomed.append((key.copied, revision))
-            names.append(Self.name(ofRow: value))
+            bytes += value.count
+            let survives = self.survives(Self.name(ofRow: value), revision, progress.revision)
+            if !survives { doomed.append(key.copied) }
+            if let begun = hash, survives || revision.main > begun.compactRevision {
+                hash?.hash = CRC32C.update(CRC32C.update(begun.hash, key), value)
+            }
             return true
         }
-        for (place, row) in doomed.enumerated()
-        where !self.survives(names[place], row.revision, progress.revision) {
-            self.store.delete(.key, row.key.span)
-        }
-        guard let next else {
+        for key in doomed { self.store.delete(.key, key.span) }
+        if let next {
+            self.compaction = CompactionProgress(
+                revision: progress.revision,
+                next: next,
+                hash: hash
+            )
+        } else {
+            if let hash { self.remember(compactionHash: hash) }
             self.finishCompaction(progress.revision)
-            return true
         }
-        self.compaction?.next = next
-        return false
+        return !self.isCompacting
     }
 
     /// Whether a row stays when everything before revision `main` is forgotten.
@@ -99,7 +108,9 @@ extension Keyspace {
     }
 
     private func finishCompaction(_ revision: Int64) {
-        self.compaction = nil
+        self.compaction =
+            revision < self.compactRevision
+            ? CompactionProgress(revision: self.compactRevision, next: Revision(0)) : nil
         #if PlantedBugs
         if PlantedBug.compactRevisionForgotten.isAlive { return }
         #endif

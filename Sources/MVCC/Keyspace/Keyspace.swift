@@ -24,6 +24,8 @@ public final class Keyspace<Store: Backend> {
     /// The oldest revision that can be read; -1 when nothing was compacted.
     public internal(set) var compactRevision: Int64
     var compaction: CompactionProgress?
+    /// The hashes of the last compactions, oldest first.
+    var compactionHashes: [KeyspaceHash] = []
     public internal(set) var counts = KeyspaceCounts()
 
     var index: KeyIndex

@@ -8,11 +8,17 @@ public enum PeerHash {
     /// - Throws: `JSONError` when the text is no such question.
     public static func revision(decodingJSON text: [UInt8]) throws(JSONError) -> Int64 {
         var reader = JSONReader(text)
+        let revision = try Self.revision(in: &reader)
+        try reader.end()
+        return revision
+    }
+
+    /// Reads an object, and returns its member `revision`.
+    private static func revision(in reader: inout JSONReader) throws(JSONError) -> Int64 {
         var revision: UInt64 = 0
         try reader.object { (reader: inout JSONReader, name) throws(JSONError) in
             if name == "revision" { revision = try reader.uint64() } else { try reader.skip() }
         }
-        try reader.end()
         return Int64(clamping: revision)
     }
 
@@ -22,12 +28,13 @@ public enum PeerHash {
         return writer.bytes
     }
 
-    /// The hash and the revision compacted at that an answer tells.
+    /// The hash, the revision compacted at and the current revision that an answer tells.
     public static func answer(decodingJSON text: [UInt8]) throws(JSONError) -> HashKVResponse {
         var reader = JSONReader(text)
         var answer = HashKVResponse()
         try reader.object { (reader: inout JSONReader, name) throws(JSONError) in
             switch name {
+            case "header": answer.header = ResponseHeader(revision: try Self.revision(in: &reader))
             case "hash": answer.hash = UInt32(truncatingIfNeeded: try reader.uint64())
             case "compact_revision": answer.compactRevision = Int64(try reader.number()) ?? 0
             default: try reader.skip()
