@@ -14,6 +14,7 @@ extension ReplicaCore {
             self.lookAfterCluster()
             self.lookAfterLeases()
             self.chooseSuccessor()
+            self.handleStall()
             self.proposeQueue()
             self.askForReads()
             self.turnRaft()

@@ -15,7 +15,7 @@ extension ReplicaCore {
             self.counts.lateHeartbeats += 1
         }
         self.raft.catchUp(ticks: Int(clamping: count))
-        self.keyspace.lessor.advance(ticks: count)
+        self.countRunningTime(count)
         self.keyspace.advanceWatches(ticks: count)
         self.leadership.checksLeases = true
         self.checksDeadlines = true

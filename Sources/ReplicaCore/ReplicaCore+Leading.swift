@@ -42,9 +42,20 @@ extension ReplicaCore {
         if PlantedBug.leaseRevokedByDeposed.isAlive { return self.revokeWithoutAsking() }
         #endif
         guard self.leads else { return }
+        if self.keyspace.lessor.hasOverdue() { self.spareRenewedLeases() }
         if self.keyspace.lessor.needsConfirmation() { self.confirmLeadership() }
         self.revokeExpired()
         self.noteCheckpoints()
+    }
+
+    /// Keeps leases from running out while their renewals wait here, as behind a slow sync.
+    private func spareRenewedLeases() {
+        #if PlantedBugs
+        if PlantedBug.waitingRenewalIgnored.isAlive { return }
+        #endif
+        for lease in self.reads.renewedLeases + self.proposals.pending.renewedLeases {
+            self.keyspace.lessor.extendIfOverdue(lease)
+        }
     }
 
     func confirmLeadership() {

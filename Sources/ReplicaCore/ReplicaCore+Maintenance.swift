@@ -108,6 +108,7 @@ extension ReplicaCore {
         status.raftAppliedIndex = self.appliedIndex
         status.isLearner = self.isLearner
         if self.raft.leader == 0 { status.errors.append(EtcdError.noLeader.message) }
+        if self.isWALStalled { status.errors.append(Self.stallMessage) }
         for alarm in self.cluster.alarms {
             status.errors.append("memberID:\(alarm.memberID) alarm:\(alarm.type.name) ")
         }

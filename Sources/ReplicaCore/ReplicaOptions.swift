@@ -100,6 +100,9 @@ public struct ReplicaOptions: Sendable {
     /// How long a request waits, in ticks: 5 s and two elections, as in etcd.
     public var requestTicks: UInt64 { UInt64(5 * self.ticksPerSecond + 2 * self.electionTicks) }
 
+    /// After how many ticks a pending WAL write is a stall: an election timeout, and at least a second.
+    public var stallTicks: UInt64 { UInt64(max(self.electionTicks, self.ticksPerSecond)) }
+
     /// What is wrong with the options, nil when nothing is.
     public func validate() -> String? {
         if self.ticksPerSecond < 1 { return "\(self.ticksPerSecond) ticks a second" }

@@ -139,6 +139,15 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     /// replicas.
     case leaseKeysForgotten = "lease-keys-forgotten"
 
+    // Stalled disks.
+
+    /// A leader whose WAL is stalled never hands leadership over. Caught by the liveness of handovers.
+    case stalledLeaderKeepsLeading = "stalled-leader-keeps-leading"
+    /// Time counts against leases while the leader's WAL is stalled. Caught by lease renewal.
+    case leaseTimeCountsInStall = "lease-time-counts-in-stall"
+    /// A lease expires although its renewal waits at the leader. Caught by lease renewal.
+    case waitingRenewalIgnored = "waiting-renewal-ignored"
+
     // Users.
 
     /// Only the member that proposes a write asks whether its user may, and that one may not have heard

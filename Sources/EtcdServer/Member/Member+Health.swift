@@ -6,7 +6,7 @@ import ReplicaCore
 
 /// What probes ask.
 extension Member {
-    /// Answers `/health`: alarms first, then the leader, then a read, as in etcd.
+    /// Answers `/health`: alarms first, then the leader, the WAL, and a read.
     func checkHealth(_ request: HTTPRequest, _ answer: @escaping HTTPAnswer) {
         func tell(_ failure: String?) {
             if failure == nil { self.counts.healthy += 1 } else { self.counts.unhealthy += 1 }
@@ -23,6 +23,7 @@ extension Member {
             if !request.values("exclude").contains(name) { return tell("ALARM \(name)") }
         }
         if !isSerializable, self.core.leader == 0 { return tell("RAFT NO LEADER") }
+        if !isSerializable, self.core.isWALStalled { return tell("WAL STALLED") }
         self.readForHealth(isSerializable: isSerializable) { tell($0.map { "RANGE ERROR:\($0)" }) }
     }
 
@@ -115,6 +116,8 @@ extension Member {
             next(isCorrupt ? "alarm activated: CORRUPT" : nil)
         case .serializableRead:
             self.readForHealth(isSerializable: true) { next($0.map { "range error: \($0)" }) }
+        case .linearizableRead where self.core.isWALStalled:
+            next(type(of: self.core).stallMessage)
         case .linearizableRead:
             self.readForHealth(isSerializable: false) { next($0.map { "range error: \($0)" }) }
         case .nonLearner:

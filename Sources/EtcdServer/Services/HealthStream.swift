@@ -2,8 +2,11 @@ import Basics
 import EtcdAPI
 import GRPCTransport
 import NIOCore
+import ReplicaCore
 
-/// A stream of gRPC's health protocol: the state, which does not change while the member serves.
+/// A stream of gRPC's health protocol: it says once that the member serves.
+///
+/// Only `Check` reports a stall.
 final class HealthStream: StreamHandler {
     private let stream: any StreamOutlet
 
@@ -31,6 +34,7 @@ extension Member {
         guard request.service.isEmpty else {
             return self.refuse(call, GRPCError(code: .notFound, message: "unknown service"))
         }
-        self.reply(to: call, with: HealthCheckResponse(status: .serving))
+        let response = HealthCheckResponse(status: self.core.isWALStalled ? .notServing : .serving)
+        self.reply(to: call, with: response)
     }
 }

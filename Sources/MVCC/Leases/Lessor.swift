@@ -14,7 +14,8 @@ import EtcdAPI
 /// passed makes `needsConfirmation` true; the member asks a quorum whether it still leads; and only
 /// what had expired when that round began is proposed.
 ///
-/// Time is the number of ticks that the member has counted. It may advance by many at once.
+/// Time is the number of ticks that the member has counted against leases. It may advance by many at once,
+/// and stands still while the member cannot answer renewals.
 public struct Lessor: Sendable {
     public enum Renewal: Equatable, Sendable {
         /// The lease has its whole time again, in seconds.
@@ -66,6 +67,9 @@ public struct Lessor: Sendable {
     public var tick: UInt64 { self.now }
 
     public func exists(_ id: Int64) -> Bool { self.leases[id] != nil }
+
+    /// Whether this member has proposed to revoke the lease because it expired.
+    public func isBeingRevoked(_ id: Int64) -> Bool { self.leases[id]?.retry ?? 0 > 0 }
 
     public mutating func advance(ticks: UInt64) {
         self.now += ticks
@@ -192,6 +196,22 @@ extension Lessor {
         let clears = lease.row.remaining > 0 || lease.hasCheckpoint
         self.setDeadline(id, seconds: lease.row.ttl, extra: 0)
         return .renewed(ttl: lease.row.ttl, clearsCheckpoint: clears)
+    }
+
+    /// Whether any lease is past its deadline.
+    public mutating func hasOverdue() -> Bool {
+        self.dropVoid()
+        return self.queue.first.map { $0.tick <= self.now } ?? false
+    }
+
+    /// Gives a lease that is past its deadline its whole time again, unless it is being revoked.
+    ///
+    /// Unlike `renew` this promises a client nothing, so it needs no confirmed leadership.
+    public mutating func extendIfOverdue(_ id: Int64) {
+        guard let lease = self.leases[id], lease.retry == 0, let deadline = lease.deadline,
+            deadline <= self.now
+        else { return }
+        self.setDeadline(id, seconds: lease.row.ttl, extra: 0)
     }
 
     /// Whether leases have expired that no confirmed leadership covers yet.

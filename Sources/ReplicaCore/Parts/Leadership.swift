@@ -21,6 +21,9 @@ struct Leadership {
     var transfer: Transfer?
     /// When the leader was asked last to hand over before it is removed.
     var handoverTick: UInt64?
+    /// The last probe of a stall, and the last follower that was asked to take over because of one.
+    var probe: SyncProbe?
+    var lastSuccessor: UInt64 = 0
 }
 
 /// So many of something in each span of ticks.

@@ -7,6 +7,10 @@ struct LogWriting {
     var durable: [LogWrite] = []
     /// What is done to the files beside the batches.
     var housekeeping: Housekeeping
+    /// The number of the last batch.
+    private(set) var batchNumber: UInt64 = 0
+    /// For how long that batch has been pending; 0 once it is durable.
+    private(set) var pendingTicks: UInt64 = 0
 
     private var wal: WALWriter
     /// The state that the log was last given.
@@ -17,7 +21,6 @@ struct LogWriting {
     /// A snapshot of this member's own whose file is to be written, and the one that the batch writes.
     private var snapshotToSave: Snapshot?
     private var snapshotInBatch: Snapshot?
-    private var batchNumber: UInt64 = 0
     private var isBatchOnItsWay = false
     /// Whether that batch takes the room that was prepared.
     private var takesSpare = false
@@ -30,6 +33,10 @@ struct LogWriting {
     }
 
     mutating func add(_ write: LogWrite) { self.waiting.append(write) }
+
+    mutating func advance(ticks: UInt64) {
+        if self.isBatchOnItsWay { self.pendingTicks += ticks }
+    }
 
     /// Has a snapshot written whose commit is durable.
     mutating func save(_ snapshot: Snapshot) { self.snapshotToSave = snapshot }
@@ -83,6 +90,7 @@ struct LogWriting {
             "batch \(number) is done, which is not on its way"
         )
         self.isBatchOnItsWay = false
+        self.pendingTicks = 0
         self.takesSpare = false
         self.durable.append(contentsOf: self.inBatch)
         self.inBatch.removeAll(keepingCapacity: true)

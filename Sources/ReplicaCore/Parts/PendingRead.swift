@@ -95,6 +95,23 @@ struct PendingReads {
         return taken
     }
 
+    /// The leases whose renewals wait for a round or for an entry.
+    var renewedLeases: [Int64] {
+        ([self.next, self.asked] + self.confirmed.map(\.reads)).joined().compactMap { read in
+            if case .keepAlive(let lease) = read.kind { lease } else { nil }
+        }
+    }
+
+    /// Takes out the requests about leases that wait for the next round or for an entry.
+    mutating func takeLeaseRequests() -> [PendingRead] {
+        var taken: [PendingRead] = []
+        for place in self.confirmed.indices {
+            Self.move(from: &self.confirmed[place].reads, to: &taken, where: \.needsLeader)
+        }
+        Self.move(from: &self.next, to: &taken, where: \.needsLeader)
+        return taken
+    }
+
     mutating func takeExpired(_ now: UInt64) -> [PendingRead] {
         var expired: [PendingRead] = []
         Self.takeExpired(now, &self.next, &expired)
@@ -113,9 +130,17 @@ struct PendingReads {
         _ reads: inout [PendingRead],
         _ expired: inout [PendingRead]
     ) {
-        guard reads.contains(where: { $0.deadline <= now }) else { return }
-        expired += reads.filter { $0.deadline <= now }
-        reads.removeAll { $0.deadline <= now }
+        Self.move(from: &reads, to: &expired) { $0.deadline <= now }
+    }
+
+    private static func move(
+        from reads: inout [PendingRead],
+        to taken: inout [PendingRead],
+        where isTaken: (PendingRead) -> Bool
+    ) {
+        guard reads.contains(where: isTaken) else { return }
+        taken += reads.filter(isTaken)
+        reads.removeAll(where: isTaken)
     }
 
     mutating func takeAll() -> [PendingRead] {

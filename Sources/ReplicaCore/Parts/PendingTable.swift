@@ -45,6 +45,13 @@ struct PendingTable {
 
     var nextID: UInt64 { self.firstID &+ UInt64(self.slots.count - self.head) }
 
+    /// The leases whose renewals wait for a checkpoint to be cleared.
+    var renewedLeases: [Int64] {
+        self.slots[self.head...].compactMap { slot in
+            if slot.token != nil, case .keepAlive(let lease) = slot.kind { lease } else { nil }
+        }
+    }
+
     /// Opens a slot under `nextID`; without a token nobody waits.
     mutating func open(_ token: UInt64?, _ kind: PendingKind, start: UInt64, bytes: Int) {
         if token != nil {

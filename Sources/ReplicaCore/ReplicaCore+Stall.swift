@@ -1,0 +1,82 @@
+import Basics
+import MVCC
+import Raft
+
+/// A WAL write that does not finish, because the disk hangs or is full.
+///
+/// Such a member applies nothing more, so as the leader it can neither answer renewals nor expire leases,
+/// although its followers go on committing. It hands leadership over if they are clearly faster; see
+/// `SyncProbe`.
+extension ReplicaCore {
+    /// What the member's status and health checks say of a stall.
+    public static var stallMessage: String { "WAL write stalled: the disk is slow or full" }
+
+    /// Whether a WAL write has been pending for `ReplicaOptions.stallTicks`.
+    public var isWALStalled: Bool { self.log.pendingTicks >= self.options.stallTicks }
+
+    /// Lets time pass for the pending WAL write and for leases.
+    ///
+    /// Leases lose no time while renewals cannot be answered: while the WAL is stalled, and while the process
+    /// was paused, which shows as many ticks at once. A pause is no evidence against the disk either.
+    func countRunningTime(_ ticks: UInt64) {
+        let running = min(
+            ticks,
+            max(UInt64(self.options.heartbeatTicks), self.options.stallTicks / 2)
+        )
+        self.log.advance(ticks: running)
+        var counted = self.isWALStalled ? 0 : running
+        #if PlantedBugs
+        if PlantedBug.leaseTimeCountsInStall.isAlive { counted = running }
+        if PlantedBug.leaseRevokedByDeposed.isAlive, counted > 0 { counted = ticks }
+        #endif
+        if counted > 0 { self.keyspace.lessor.advance(ticks: counted) }
+    }
+
+    func handleStall() {
+        guard self.isWALStalled else { return }
+        guard self.isLeader else { return self.redirectLeaseRequests() }
+        #if PlantedBugs
+        if PlantedBug.stalledLeaderKeepsLeading.isAlive { return }
+        #endif
+        guard self.raft.transferTarget == 0 else { return }
+        let (batch, term) = (self.log.batchNumber, self.raft.term)
+        guard let probe = self.leadership.probe, probe.batch == batch, probe.term == term else {
+            return self.sendProbe()
+        }
+        if let retry = probe.retryTick {
+            if retry <= self.now { self.sendProbe() }
+        } else if self.raft.commitIndex >= probe.index {
+            self.leadership.probe?.retryTick = self.now + self.options.stallTicks
+            guard probe.isFast(at: self.now, pendingTicks: self.log.pendingTicks) else { return }
+            self.transferLeadership(toHolderOf: probe.index)
+        }
+    }
+
+    private func sendProbe() {
+        guard (try? self.raft.propose([Entry()])) != nil else { return }
+        self.leadership.probe = SyncProbe(
+            batch: self.log.batchNumber,
+            term: self.raft.term,
+            index: self.raft.lastIndex,
+            sentTick: self.now
+        )
+    }
+
+    /// Chooses the most advanced voter that has synced the entry, and not the same one twice if there are two.
+    private func transferLeadership(toHolderOf index: UInt64) {
+        let holders = self.raft.progress.filter {
+            $0.match >= index && self.raft.configuration.isVoter($0.id)
+        }
+        let untried = holders.filter { $0.id != self.leadership.lastSuccessor }
+        guard let best = untried.max(by: { $0.match < $1.match }) ?? holders.first else { return }
+        self.leadership.lastSuccessor = best.id
+        self.raft.transferLeadership(to: best.id)
+    }
+
+    /// Passes the requests that this member accepted as the leader on to its successor.
+    private func redirectLeaseRequests() {
+        for read in self.reads.takeLeaseRequests() {
+            if let token = read.token { self.askLeader(token, read.kind, read) }
+        }
+    }
+}
