@@ -36,6 +36,8 @@ extension PlantedBug {
             .watchTellsTooEarly, .progressAheadOfEvents, .previousPairIsCurrent:
             [.watches]
         case .leaseRevokedByDeposed, .keepAliveByDeposed, .leaseTimeLost: [.leases]
+        case .stalledLeaderKeepsLeading: [.handover]
+        case .leaseTimeCountsInStall, .waitingRenewalIgnored: [.leaseRenewal]
         case .rightsAskedByProposer, .deniedWhileBehind, .readRightsAskedEarly,
             .comparisonNeedsNoRight:
             [.rights]

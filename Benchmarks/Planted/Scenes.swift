@@ -12,6 +12,9 @@ enum Scenes {
         ("etcd-15247", .leaseRevokedByDeposed),
         ("etcd-18667", .transactionHalfApplied),
         ("two-changes", .overlappingChanges),
+        ("full-leader", .stalledLeaderKeepsLeading),
+        ("shared-stall", .leaseTimeCountsInStall),
+        ("waiting-renewal", .waitingRenewalIgnored),
     ]
 
     /// Seeds decide only latencies and elections.

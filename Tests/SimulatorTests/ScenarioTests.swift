@@ -41,4 +41,9 @@ import Testing
     @Test func `two voters removed at once, as only a leader that is cut off knows`() throws {
         try self.play("two-changes")
     }
+
+    @Test(arguments: ["full-leader", "shared-stall", "waiting-renewal"])
+    func `leases survive and expire whatever the leader's disk does`(_ name: String) throws {
+        try self.play(name)
+    }
 }

@@ -34,6 +34,8 @@ public enum Property: String, CaseIterable, Hashable, Sendable {
     case progress = "liveness-progress"
     /// Healed members apply the same entries in time.
     case convergence = "liveness-convergence"
+    /// A leader whose WAL is stalled hands leadership over in time if a quorum of its followers is healthy.
+    case handover = "liveness-handover"
     /// Members that applied the same have the same rows.
     case equalReplicas = "equal-replicas"
     /// What watches tell is what happened, in order and without gaps; `Violation.Kind` of the checkers
@@ -42,6 +44,8 @@ public enum Property: String, CaseIterable, Hashable, Sendable {
     /// A lease does not end before its time, and its keys end with it, all at once; the sentence
     /// begins like that of `watches`.
     case leases = "lease-guarantees"
+    /// A lease loses no time while the leader's WAL is stalled, and does not expire while its renewal waits.
+    case leaseRenewal = "lease-renewal"
     /// Users are served exactly as far as their roles allow; the sentence begins like that of `watches`.
     case rights = "user-rights"
     /// The log in memory and on disk stays within its bounds.
@@ -70,9 +74,11 @@ extension Property {
         case .election: "A healed majority elected no leader in time."
         case .progress: "A healed majority answered no request in time."
         case .convergence: "Healed members did not come to the same entries in time."
+        case .handover: "A leader with a stalled disk kept leading beside healthy followers."
         case .equalReplicas: "Members that applied the same hold different data."
         case .watches: "A watch broke its promise."
         case .leases: "A lease broke its promise."
+        case .leaseRenewal: "Time counted against a lease while renewals could not be answered."
         case .rights: "A user was served beyond its rights, or denied within them."
         case .boundedLog: "A member's log outgrew its bounds."
         case .answeredInTime: "A request was neither answered nor refused in time."

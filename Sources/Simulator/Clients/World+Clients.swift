@@ -189,6 +189,7 @@ extension World {
             request = .range(range)
         }
         self.calls.update(place) { $0.state = .open(life: node.life) }
+        self.recordRenewal(request, place, serial, at: node)
         core.request(CallTable.token(place, serial), request, by: self.caller(of: call))
         self.planTurn(node)
     }

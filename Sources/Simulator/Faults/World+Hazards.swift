@@ -22,6 +22,9 @@ extension World {
     func strikeAnybody(_ kind: HazardKind) {
         let places = self.nodes.filter { $0.state == .up }.map(\.place)
         guard !places.isEmpty else { return }
+        if kind == .stalledDisk, let leader = self.leader, self.random.chance(0.7) {
+            return self.strike(self.nodes[leader], kind)
+        }
         self.strike(self.nodes[places[self.random.below(places.count)]], kind)
     }
 
@@ -54,11 +57,24 @@ extension World {
         case .fullDisk:
             self.count(.hazard(kind), node)
             node.fullUntil = self.now + 100_000_000 + self.random.upTo(5_000_000_000)
+        case .stalledDisk: self.stallDisk(of: node)
         case .bitRot: self.damage(node, misdirects: false)
         case .misdirectedWrite: self.damage(node, misdirects: true)
         case .lostDisk, .olderCopy: self.ruin(node, kind)
         }
     }
+
+    /// Stalls a node's disk; one time in ten all nodes share it.
+    private func stallDisk(of node: Node) {
+        let end = self.now + 500_000_000 + self.random.upTo(19_500_000_000)
+        for struck in self.random.chance(0.1) ? self.nodes.filter(\.isUp) : [node] {
+            self.count(.hazard(.stalledDisk), struck)
+            struck.stalledUntil = end
+        }
+    }
+
+    /// Whether a node's syncs hang; no stall outlasts the faults.
+    func isStalled(_ node: Node) -> Bool { self.phase == .faults && self.now < node.stalledUntil }
 
     /// Has a node die after some of its effects, so that every place between two of them is tried.
     func lightFuse(_ node: Node, within effects: Int? = nil, cutsPower: Bool) {

@@ -62,6 +62,8 @@ package final class Node {
     package var nextCleaning = 0
     /// The last time that it was seen to lead, where that is dangerous.
     var reign = Reign()
+    var stall = StallRecord()
+    var renewals = RenewalRecord()
     package var commit: UInt64?
     package var install: StoredFile?
     /// The received database that a restart finds already, while the core still reads its rows.
@@ -78,6 +80,8 @@ package final class Node {
     var failsNextSync = false
     /// Until when its disk takes nothing more.
     var fullUntil: Int64 = 0
+    /// Until when the syncs of its WAL hang.
+    var stalledUntil: Int64 = 0
     /// Whether synced data of it was destroyed.
     var isDamaged = false
     /// What happens to its data before it starts again.
@@ -258,6 +262,7 @@ package final class Node {
         self.commit = nil
         self.install = nil
         self.failsNextSync = false
+        self.renewals = RenewalRecord()
     }
 }
 

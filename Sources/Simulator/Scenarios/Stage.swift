@@ -66,8 +66,13 @@ final class Stage {
     }
 
     /// Asks a node something that is no part of the history, and waits a little.
-    func ask(_ node: Int, _ request: ReplicaRequest, _ chore: ChoreKind) {
-        self.world.call(.chore(chore), node, .other(request, chore.shape), -1, timeout: Self.second)
+    func ask(
+        _ node: Int,
+        _ request: ReplicaRequest,
+        _ chore: ChoreKind,
+        timeout: Int64 = Stage.second
+    ) {
+        self.world.call(.chore(chore), node, .other(request, chore.shape), -1, timeout: timeout)
         self.run(for: Self.second / 10)
     }
 

@@ -24,6 +24,7 @@ extension SwarmOptions {
         // Drawn last, so that a stored seed of another workload stays the run that it was.
         if random.chance(0.5), self.workload.kind == .register { self.workload.kind = .users }
         self.usesTokens = random.chance(0.5)
+        self.drawStalls(&random)
     }
 
     private mutating func drawCluster(_ random: inout SeededRandom) {
@@ -77,8 +78,10 @@ extension SwarmOptions {
 
     private mutating func drawFaults(_ random: inout SeededRandom) {
         for (place, kind) in HazardKind.allCases.enumerated() {
-            // Accidents are drawn last.
-            guard kind != .lostDisk, kind != .olderCopy, random.chance(0.45) else { continue }
+            // Accidents and stalls are drawn last.
+            guard ![.lostDisk, .olderCopy, .stalledDisk].contains(kind), random.chance(0.45) else {
+                continue
+            }
             self.hazards[place] = random.pick([1, 3, 10, 30]) * 1_000_000_000
         }
         // Where a clock jumps, a lease may end at any time.
@@ -119,6 +122,12 @@ extension SwarmOptions {
             self.hazards[place] = random.pick([1, 3, 10]) * 1_000_000_000
             self.space(kind, by: self.downTime / 2)
         }
+    }
+
+    private mutating func drawStalls(_ random: inout SeededRandom) {
+        guard random.chance(0.45), let place = HazardKind.allCases.firstIndex(of: .stalledDisk)
+        else { return }
+        self.hazards[place] = random.pick([10, 20]) * 1_000_000_000
     }
 
     /// Has a hazard strike no more often than that on average.

@@ -144,6 +144,8 @@ package enum HazardKind: String, CaseIterable, Sendable {
     case lostDisk = "lost-disk"
     /// A member's data are put back to an older copy, on a minority at a time.
     case olderCopy = "older-copy"
+    /// The syncs of a WAL hang for up to twenty seconds: mostly the leader's, sometimes those of all members.
+    case stalledDisk = "stalled-disk"
 
     /// Whether data are lost of it that were synced.
     package var destroysData: Bool {

@@ -175,6 +175,7 @@ extension World {
         }
         node.lastTick = self.now
         node.core?.tick()
+        self.checkStall(node)
         self.queue.push(.tick(Int32(place), life: life), at: self.now + node.tickTime)
         self.planTurn(node)
     }

@@ -49,6 +49,7 @@ extension World {
         if let wedge = self.wedge { self.drive(wedge, at: node) }
         if node.reign.exile <= self.now { self.exile(node) }
         guard node.life == life, let core = node.core else { return }
+        self.checkRenewals(node, core)
         if node.effects.hasMore || core.wantsTurn { self.planTurn(node) }
     }
 
@@ -64,6 +65,7 @@ extension World {
             node.batch = batch.steps
             node.batchNumber = batch.number
             node.nextStep = 0
+            node.stall = StallRecord()
             guard self.workOnLog(node) else { return }
         }
         if let batch = node.effects.housekeeping {
@@ -149,6 +151,7 @@ extension World {
             _ = self.workOnLog(node)
             return
         }
+        if self.isStalled(node) { return self.plan(event, within: 50_000_000) }
         if node.failsNextSync {
             if case .sync(let file) = step { node.disk.failSync(file) }
             self.count(.hazard(.failedSync), node)
