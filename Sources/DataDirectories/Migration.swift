@@ -111,6 +111,7 @@ package struct Migration {
         MemberRows.write(storage: version, to: &rows)
         guard rows.database != nil else {
             if MemberRows.storageVersion(rows) != stored { try rows.replaceFile() }
+            try self.finishMoveToEtcd()
             return version
         }
         var (log, steps) = (ReplicaLog(recovered), [DiskStep]())
@@ -124,8 +125,20 @@ package struct Migration {
         try self.mend(recovered)
         try self.disk.perform(steps)
         try rows.replaceFile()
-        try Files.remove("\(rows.path)-lock")
+        try self.finishMoveToEtcd()
         return version
+    }
+
+    /// Whether the last step of `toEtcd` is still to be done.
+    package var isMoveToEtcdUnfinished: Bool { Files.exists(self.readersPath) }
+
+    /// LMDB's lock file, which goes only after etcd's database is durably in place.
+    private var readersPath: String { "\(self.directory.databasePath)-lock" }
+
+    private func finishMoveToEtcd() throws {
+        guard self.isMoveToEtcdUnfinished else { return }
+        try self.disk.perform(.syncDirectory(.snap))
+        try Files.remove(self.readersPath)
     }
 
     private static let oldest = ClusterVersion(major: 3, minor: 4)

@@ -41,20 +41,19 @@ package struct Restore: Sendable {
         let site = try RestoreSite(data, wal: self.walDirectory.isEmpty ? nil : self.walDirectory)
 
         let backup = try Backup(path)
-        if self.checksHash {
-            guard backup.hasHash else {
-                throw DataError(
-                    "snapshot missing hash but --skip-hash-check=false: \(path) was cut short, or"
-                        + " copied from a data directory"
-                )
-            }
-            try backup.checkHash { try progress($0 / 5) }
+        guard backup.hasHash || !self.checksHash else {
+            throw DataError(
+                "snapshot missing hash but --skip-hash-check=false: \(path) was cut short, or"
+                    + " copied from a data directory"
+            )
         }
-        var rows = backup.rows
-        if self.revisionBump > 0 { _ = try RevisionBump.apply(self.revisionBump, to: &rows) }
-        var steps: [DiskStep] = []
-        try ReplicaLog.restore(metadata, members: members, rows: &rows, into: &steps)
+        // All slow steps come after the site is marked: a kill during one leaves no empty directory.
         try site.build { directory in
+            if self.checksHash { try backup.checkHash { try progress($0 / 5) } }
+            var rows = backup.rows
+            if self.revisionBump > 0 { _ = try RevisionBump.apply(self.revisionBump, to: &rows) }
+            var steps: [DiskStep] = []
+            try ReplicaLog.restore(metadata, members: members, rows: &rows, into: &steps)
             try rows.write(to: directory.databasePath) { try progress((1 + 4 * $0) / 5) }
             // They end by syncing the directory that the database is in.
             try FileDisk(directory).perform(steps)

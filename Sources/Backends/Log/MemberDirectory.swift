@@ -47,11 +47,7 @@ package final class MemberDirectory: Sendable {
     }
 
     deinit {
-        for lock in self.locks {
-            // Closing alone would leave the lock with a child that is being forked at this moment.
-            flock(lock, LOCK_UN)
-            close(lock)
-        }
+        self.locks.forEach(Self.unlock)
     }
 
     package var databasePath: String { "\(self.path)/snap/db" }
@@ -110,17 +106,21 @@ package final class MemberDirectory: Sendable {
     }
 
     /// Makes a directory that only its owner enters, and its name durable.
+    ///
+    /// Missing parents are made first and synced last, so that a kill during a sync leaves all of them.
     private static func make(_ path: String) throws(PlatformError) {
-        if Files.isDirectory(path) { return }
-        let parent = Files.parent(of: path)
-        if !Files.isDirectory(parent) { try self.make(parent) }
-        guard mkdir(path, 0o700) == 0 || errno == EEXIST else {
-            throw PlatformError("making the directory", path)
+        let missing = Array(
+            sequence(first: path, next: Files.parent).prefix { !Files.isDirectory($0) && $0 != "." }
+        )
+        for path in missing.reversed() {
+            guard mkdir(path, 0o700) == 0 || errno == EEXIST else {
+                throw PlatformError("making the directory", path)
+            }
+            guard Files.isDirectory(path) else {
+                throw PlatformError("opening", path, reason: "it is no directory; name another one")
+            }
         }
-        guard Files.isDirectory(path) else {
-            throw PlatformError("opening", path, reason: "it is no directory; name another one")
-        }
-        try Files.syncDirectory(parent)
+        for path in missing { try Files.syncDirectory(Files.parent(of: path)) }
     }
 
     private static func checkAccess(_ path: String) throws(PlatformError) {
@@ -129,7 +129,14 @@ package final class MemberDirectory: Sendable {
         }
     }
 
-    private static func lock(_ path: String) throws(PlatformError) -> Int32 {
+    package static func unlock(_ descriptor: Int32) {
+        // Closing alone would leave the lock with a child that is being forked at this moment.
+        flock(descriptor, LOCK_UN)
+        close(descriptor)
+    }
+
+    /// Takes a directory's lock, for `unlock`; fails when another process has it.
+    package static func lock(_ path: String) throws(PlatformError) -> Int32 {
         let descriptor = try Files.openDirectory(path)
         if flock(descriptor, LOCK_EX | LOCK_NB) == 0 { return descriptor }
         let code = errno

@@ -44,11 +44,14 @@ struct MemberStart {
         let data = self.configuration.dataDirectory
         let wal = self.configuration.walDirectory
         let free = try MemberDirectory.freeBytes(dataDirectory: data, walDirectory: wal)
+        let restore = try InterruptedRestore(dataDirectory: data, walDirectory: wal)
+        try restore.check()
         let keeper = try Keeper(ofDatabase: "\(data)/member/snap/db")
         if try MemberDirectory.holdsMember(dataDirectory: data, walDirectory: wal) {
             self.logger.info("server has already been initialized", .text("data-dir", data))
             if let warning = FreeSpace.warning(bytes: free, data) { self.logger.warn(warning) }
             let directory = try self.openDirectory()
+            try restore.finish()
             if keeper == .etcd { try self.takeOver(directory) }
             return try self.restart(directory)
         }

@@ -48,6 +48,19 @@ final class MovingMember {
         try await self.stage.hear("\(self.starts)", Stage.ready)
     }
 
+    /// Starts `ternd`; false when its log has `refusal` instead of saying that it serves.
+    func start(unless refusal: String, _ flags: [String]) async throws -> Bool {
+        self.starts += 1
+        try self.stage.start("\(self.starts)", try self.command("ternd", flags))
+        let log = { try Files.readText("\(self.stage.path)/\(self.starts).log") }
+        let hasAnswered = try await eventually {
+            try [Stage.ready, refusal].contains(where: log().contains)
+        }
+        let said = try log()
+        try #require(hasAnswered, "\(said.suffix(3_000))")
+        return said.contains(Stage.ready)
+    }
+
     func end(by signal: Int32 = SIGKILL) {
         self.stage.end("\(self.starts)", by: signal)
         shortenLog(in: self.data, to: 65_536 + self.written)
