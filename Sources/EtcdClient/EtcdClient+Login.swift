@@ -26,7 +26,7 @@ extension EtcdClient {
         }
         // etcd 3.4 refuses even a login that comes with a token which has ended.
         guard shape.path != RPC.authenticate else { return self.pass(with: nil) }
-        let outcome = await self.login.pass(deadline: deadline) {
+        let outcome = await self.login.pass(at: slot.endpoint, deadline: deadline) {
             await self.logIn(credentials, at: slot, deadline: deadline)
         }
         switch outcome {
@@ -51,9 +51,14 @@ extension EtcdClient {
         showing pass: Pass,
         isDoubted: Bool = false
     ) -> EtcdClientError {
-        guard self.options.credentials != nil, isDoubted || pass.isOutdated(by: error.message)
-        else { return error }
-        self.login.forget(pass)
+        if self.options.credentials != nil {
+            guard isDoubted || pass.isOutdated(by: error.message) else { return error }
+            self.login.forget(pass)
+        } else {
+            // A certificate is authenticated with every request, so the retry is its new login.
+            guard self.policy != nil, !pass.hasToken, Pass.isOldRevision(error.message)
+            else { return error }
+        }
         var error = error
         error.wantsLogin = true
         error.isTransient = true

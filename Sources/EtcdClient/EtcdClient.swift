@@ -21,13 +21,13 @@ public final class EtcdClient: Sendable {
     public let options: Options
 
     let login: Login
-    private let slots: [ConnectionSlot]
+    let slots: [ConnectionSlot]
     /// Which endpoint calls go to; moves on when it fails.
     ///
     /// Invariant: below `slots.count`.
-    private let preferred = Atomic(0)
-    private let random: Mutex<SeededRandom>
-    private let isShutDown = Atomic(false)
+    let preferred = Atomic(0)
+    let random: Mutex<SeededRandom>
+    let isShutDown = Atomic(false)
 
     /// Makes a client; nothing is connected yet.
     ///
@@ -71,69 +71,15 @@ public final class EtcdClient: Sendable {
         timeout: Duration?
     ) async throws(EtcdClientError) -> Response {
         let deadline = NIODeadline.now() + TimeAmount(timeout ?? self.options.timeout)
-        return try await self.trying(shape, until: deadline) {
+        let onlyReads = (request as? TxnRequest)?.onlyReads ?? false
+        return try await self.trying(shape, isIdempotent: onlyReads, until: deadline) {
             (slot, deadline) async throws(EtcdClientError) in
             try await self.attempt(shape, request, at: slot, deadline: deadline)
         }
     }
 
-    /// Does `body` once in lab mode, and as often as the policy allows in application mode.
-    func trying<Value: Sendable>(
-        _ shape: RPCShape,
-        until deadline: NIODeadline,
-        _ body: (ConnectionSlot, NIODeadline) async throws(EtcdClientError) -> Value
-    ) async throws(EtcdClientError) -> Value {
-        guard case .application(let policy) = self.options.mode else {
-            return try await body(self.slots[0], deadline)
-        }
-        return try await self.retrying(shape, policy, policy.attemptsMax, until: deadline, body)
-    }
-
-    /// The loop behind `trying`, also used by streams that come back after a loss.
-    func retrying<Value: Sendable>(
-        _ shape: RPCShape,
-        _ policy: RetryPolicy,
-        _ attemptsMax: Int,
-        until deadline: NIODeadline,
-        _ body: (ConnectionSlot, NIODeadline) async throws(EtcdClientError) -> Value
-    ) async throws(EtcdClientError) -> Value {
-        var attempt = 1
-        var earlier: EtcdClientError?
-        while true {
-            let isBrief = .now() + TimeAmount(policy.backoffMax) > deadline
-            let index = self.preferred.load(ordering: .relaxed)
-            let attemptEnd =
-                shape.effect == .none
-                ? min(deadline, .now() + TimeAmount(policy.attemptTimeout)) : deadline
-            do throws(EtcdClientError) {
-                return try await body(self.slots[index], attemptEnd)
-            } catch {
-                self.leave(index, after: error)
-                guard self.mayRetry(error), attempt < attemptsMax,
-                    await self.pause(policy, after: attempt, before: deadline)
-                else {
-                    throw error.yields(to: earlier, isBrief: isBrief) ? earlier ?? error : error
-                }
-                if !error.wantsLogin, !error.yields(to: earlier, isBrief: isBrief) {
-                    earlier = error
-                }
-                attempt += 1
-            }
-        }
-    }
-
-    /// Waits before another attempt; false when there is no time for it or the task is cancelled.
-    func pause(
-        _ policy: RetryPolicy,
-        after attempt: Int,
-        before deadline: NIODeadline = .distantFuture
-    ) async -> Bool {
-        let wait = self.random.withLock { policy.backoff(after: attempt, using: &$0) }
-        guard NIODeadline.now() + TimeAmount(wait) < deadline else { return false }
-        return (try? await Task.sleep(for: wait)) != nil
-    }
-
-    private func attempt<Request: WireMessage, Response: WireMessage>(
+    /// Logs in if necessary, and sends one request.
+    func attempt<Request: WireMessage, Response: WireMessage>(
         _ shape: RPCShape,
         _ request: Request,
         at slot: ConnectionSlot,
@@ -198,35 +144,6 @@ public final class EtcdClient: Sendable {
             )
         }
     }
-
-    private func mayRetry(_ error: EtcdClientError) -> Bool {
-        // Reads are definite by the table, so one rule says it for them and for writes.
-        error.outcome == .definite && error.isTransient && !Task.isCancelled
-            && !self.isShutDown.load(ordering: .acquiring)
-    }
-
-    /// Sends the next calls elsewhere, if they would go to this endpoint.
-    func leave(_ endpoint: Endpoint) {
-        if let index = self.endpoints.firstIndex(of: endpoint) { self.leave(index) }
-    }
-
-    /// Sends the next calls elsewhere after an endpoint failed.
-    ///
-    /// Other calls may have moved on already, which the exchange leaves alone.
-    private func leave(_ index: Int, after error: EtcdClientError) {
-        guard !error.wantsLogin,
-            error.isTransient || error.code == .unavailable || error.code == .deadlineExceeded
-        else { return }
-        self.leave(index)
-    }
-
-    private func leave(_ index: Int) {
-        _ = self.preferred.compareExchange(
-            expected: index,
-            desired: (index + 1) % self.slots.count,
-            ordering: .relaxed
-        )
-    }
 }
 
 extension EtcdClientOptions {
@@ -241,15 +158,5 @@ extension EtcdClientOptions {
         if let bytes = self.maxReceiveBytes { transport.maxReceiveBytes = bytes }
         if let bytes = self.maxSendBytes { transport.maxSendBytes = bytes }
         return transport
-    }
-}
-
-extension EtcdClientError {
-    /// Whether it says less than an earlier attempt's error: that one member was not reached, after another
-    /// gave a reason, or that a last moment was too short.
-    fileprivate func yields(to earlier: EtcdClientError?, isBrief: Bool) -> Bool {
-        guard let earlier, self.origin == .client, self.outcome == .definite else { return false }
-        return self.code == .deadlineExceeded
-            ? isBrief : self.code == .unavailable && earlier.origin == .server
     }
 }

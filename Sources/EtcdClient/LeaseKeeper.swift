@@ -1,17 +1,25 @@
 public import EtcdAPI
 import GRPCTransport
 import NIOCore
+import Synchronization
 
 /// A stream on which leases are renewed, one renewal at a time.
 ///
-/// A renewal that fails ends the stream.
+/// In lab mode a renewal that fails ends the stream. In application mode the stream moves to another
+/// endpoint: renewing twice does no harm, so a renewal whose outcome is unknown is repeated.
 public final class LeaseKeepAliveStream: Sendable {
-    private let call: StreamCall
-    private let timeout: Duration
+    private struct State {
+        /// Nil when the next renewal has to open one.
+        var call: StreamCall?
+        var isClosed = false
+    }
 
-    init(call: StreamCall, timeout: Duration) {
-        self.call = call
-        self.timeout = timeout
+    private let client: EtcdClient
+    private let state: Mutex<State>
+
+    init(_ client: EtcdClient, call: StreamCall? = nil) {
+        self.client = client
+        self.state = Mutex(State(call: call))
     }
 
     /// Renews a lease.
@@ -25,14 +33,57 @@ public final class LeaseKeepAliveStream: Sendable {
         _ id: Int64,
         timeout: Duration? = nil
     ) async throws(EtcdClientError) -> LeaseKeepAliveResponse {
-        try await self.call.send(LeaseKeepAliveRequest(id: id))
-        let deadline = NIODeadline.now() + TimeAmount(timeout ?? self.timeout)
-        return try await self.call.next(deadline: deadline)
+        try await self.exchange(id, timeout: timeout).response
     }
 
     /// Ends the stream.
     public func close() {
-        self.call.cancel()
+        self.state.withLock {
+            $0.isClosed = true
+            $0.call?.cancel()
+        }
+    }
+
+    fileprivate func exchange(
+        _ id: Int64,
+        timeout: Duration?
+    ) async throws(EtcdClientError) -> (response: LeaseKeepAliveResponse, call: StreamCall) {
+        let deadline = NIODeadline.now() + TimeAmount(timeout ?? self.client.options.timeout)
+        return try await self.client.trying(.leaseKeepAlive, isIdempotent: true, until: deadline) {
+            (slot, deadline) async throws(EtcdClientError) in
+            let call = try await self.call(at: slot, deadline: deadline)
+            do throws(EtcdClientError) {
+                try await call.send(LeaseKeepAliveRequest(id: id))
+                return (try await call.next(LeaseKeepAliveResponse.self, deadline: deadline), call)
+            } catch {
+                if self.client.policy != nil {
+                    self.state.withLock { if $0.call === call { $0.call = nil } }
+                }
+                throw error
+            }
+        }
+    }
+
+    /// The open call if it is at `slot`, or else a new one.
+    private func call(
+        at slot: ConnectionSlot,
+        deadline: NIODeadline
+    ) async throws(EtcdClientError) -> StreamCall {
+        let (open, isClosed) = self.state.withLock { ($0.call, $0.isClosed) }
+        if isClosed {
+            let closed = GRPCError(
+                code: .cancelled,
+                message: "the stream is closed",
+                requestMayHaveLeft: false
+            )
+            var error = self.client.failure(.leaseKeepAlive, closed, at: slot)
+            error.isTransient = false
+            throw error
+        }
+        if let open, open.slot === slot { return open }
+        let call = try await StreamCall(self.client, .leaseKeepAlive, at: slot, deadline: deadline)
+        self.state.withLock { if $0.isClosed { call.cancel() } else { $0.call = call } }
+        return call
     }
 }
 
@@ -49,7 +100,7 @@ extension EtcdClient {
         return try await self.trying(.leaseKeepAlive, until: deadline) {
             (slot, deadline) async throws(EtcdClientError) in
             let call = try await StreamCall(self, .leaseKeepAlive, at: slot, deadline: deadline)
-            return LeaseKeepAliveStream(call: call, timeout: self.options.timeout)
+            return LeaseKeepAliveStream(self, call: call)
         }
     }
 
@@ -64,25 +115,16 @@ extension EtcdClient {
         _ request: LeaseKeepAliveRequest,
         timeout: Duration? = nil
     ) async throws(EtcdClientError) -> LeaseKeepAliveResponse {
-        let end = ContinuousClock.now + (timeout ?? self.options.timeout)
-        func renew() async throws(EtcdClientError) -> LeaseKeepAliveResponse {
-            let stream = try await self.leaseKeepAliveStream(timeout: end - .now)
-            defer { stream.close() }
-            return try await stream.renew(request.id, timeout: end - .now)
-        }
-        do throws(EtcdClientError) {
-            return try await renew()
-        } catch {
-            guard self.reopens(after: error) else { throw error }
-            return try await renew()
-        }
+        let stream = LeaseKeepAliveStream(self)
+        defer { stream.close() }
+        return try await stream.renew(request.id, timeout: timeout)
     }
 
     /// Renews a lease again and again, until the task is cancelled or the lease is gone.
     ///
-    /// It renews every third of the time to live. In application mode a lost stream is opened again:
-    /// renewing twice does no harm, so a renewal whose outcome is unknown may be repeated. In lab
-    /// mode the first failure ends it.
+    /// It renews every third of the time to live. In application mode it tries every endpoint within
+    /// the next third, and goes on for the policy's `resumeTimeout`. In lab mode the first failure
+    /// ends it.
     ///
     /// - Parameters:
     ///   - id: The lease.
@@ -92,36 +134,38 @@ extension EtcdClient {
         _ id: Int64,
         onRenewal: @Sendable (LeaseKeepAliveResponse) -> Void = { _ in }
     ) async throws(EtcdClientError) {
-        var stream = try await self.leaseKeepAliveStream()
+        let stream = try await self.leaseKeepAliveStream()
+        defer { stream.close() }
+        var timeout = self.options.timeout
         var lastSuccess = NIODeadline.now()
         var failures = 0
         while !Task.isCancelled {
             do throws(EtcdClientError) {
-                let response = try await stream.renew(id)
-                guard response.ttl > 0 else { throw stream.leaseIsGone() }
+                let (response, call) = try await stream.exchange(id, timeout: timeout)
+                guard response.ttl > 0 else { throw call.leaseIsGone() }
                 lastSuccess = .now()
                 failures = 0
                 onRenewal(response)
                 let third = Duration.seconds(response.ttl) / 3
+                if self.slots.count > 1 { timeout = min(self.options.timeout, third) }
                 guard (try? await Task.sleep(for: third)) != nil else { return }
             } catch {
                 if Task.isCancelled { return }
-                guard case .application(let policy) = self.options.mode,
+                guard let policy = self.policy, !self.isShutDown.load(ordering: .acquiring),
                     error.etcdError != .leaseNotFound,
                     NIODeadline.now() < lastSuccess + TimeAmount(policy.resumeTimeout)
                 else { throw error }
                 failures += 1
                 guard await self.pause(policy, after: failures) else { return }
-                stream = try await self.leaseKeepAliveStream(timeout: policy.resumeTimeout)
             }
         }
     }
 }
 
-extension LeaseKeepAliveStream {
+extension StreamCall {
     /// etcd says so with a TTL of 0; callers expect the error that other lease calls give.
     fileprivate func leaseIsGone() -> EtcdClientError {
-        var error = self.call.failure(.notFound, EtcdError.leaseNotFound.message)
+        var error = self.failure(.notFound, EtcdError.leaseNotFound.message)
         error.origin = .server
         error.outcome = .definite
         error.reason = "the lease has expired or was revoked"

@@ -26,18 +26,23 @@ struct Pass: Sendable {
     /// Only their ends are the same everywhere: a watch's reason begins with its status, and Lock and
     /// Election, like etcd 3.4 for an old revision, pass on the words of the store of users.
     func isOutdated(by refusal: String) -> Bool {
-        let words = [
-            ": invalid auth token", ": user name is empty", ": revision of auth store is old",
-            ": revision in header is old",
-        ]
+        let words = [": invalid auth token", ": user name is empty"]
         // Without a token a client is who its certificate says, and is refused as that user.
-        return words.contains(where: refusal.hasSuffix) || !self.hasToken && Self.denies(refusal)
+        return words.contains(where: refusal.hasSuffix) || Self.isOldRevision(refusal)
+            || !self.hasToken && Self.denies(refusal)
+    }
+
+    /// Whether users or roles changed between the request's authentication and its execution.
+    static func isOldRevision(_ refusal: String) -> Bool {
+        [": revision of auth store is old", ": revision in header is old"]
+            .contains(where: refusal.hasSuffix)
     }
 
     static func denies(_ refusal: String) -> Bool { refusal.hasSuffix(": permission denied") }
 }
 
-/// The pass that a client's calls share, and the one login under way when there is none.
+/// The pass that a client's calls share, and the logins in progress when there is none: one per endpoint,
+/// so that a silent member delays only the calls that go to it.
 ///
 /// The login is a task of its own: a call that gives up takes it from nobody else.
 final class Login: Sendable {
@@ -45,8 +50,8 @@ final class Login: Sendable {
 
     private struct State {
         var pass: Pass?
-        /// Who waits for the login; nil when none is under way.
-        var waiters: [AsyncStream<Outcome>.Continuation]?
+        /// The waiting calls, for each endpoint with a login in progress.
+        var waiters: [Endpoint: [AsyncStream<Outcome>.Continuation]] = [:]
         var count: UInt64 = 0
     }
 
@@ -61,6 +66,7 @@ final class Login: Sendable {
     /// The pass there is, or what comes of the login under way, or else of `logIn`; nil when the
     /// deadline or a cancellation comes first.
     func pass(
+        at endpoint: Endpoint,
         deadline: NIODeadline,
         logIn: @escaping @Sendable () async -> Outcome
     ) async -> Outcome? {
@@ -71,10 +77,10 @@ final class Login: Sendable {
                 waiter.yield(.success(pass))
                 return false
             }
-            defer { state.waiters = (state.waiters ?? []) + [waiter] }
-            return state.waiters == nil
+            defer { state.waiters[endpoint, default: []].append(waiter) }
+            return state.waiters[endpoint] == nil
         }
-        if isFirst { Task { self.end(with: await logIn()) } }
+        if isFirst { Task { self.end(at: endpoint, with: await logIn()) } }
         let timer = self.group.next().scheduleTask(deadline: deadline) { waiter.finish() }
         defer { timer.cancel() }
         for await outcome in outcomes { return outcome }
@@ -86,7 +92,7 @@ final class Login: Sendable {
         self.state.withLock { if $0.pass?.number == pass.number { $0.pass = nil } }
     }
 
-    private func end(with outcome: Outcome) {
+    private func end(at endpoint: Endpoint, with outcome: Outcome) {
         self.state.withLock { state in
             state.count += 1
             let told = outcome.map { pass in
@@ -96,8 +102,7 @@ final class Login: Sendable {
                 pass.isFresh = true
                 return pass
             }
-            for waiter in state.waiters ?? [] { waiter.yield(told) }
-            state.waiters = nil
+            for waiter in state.waiters.removeValue(forKey: endpoint) ?? [] { waiter.yield(told) }
         }
     }
 }

@@ -1,44 +1,86 @@
 public import Basics
 public import EtcdAPI
+import GRPCTransport
 import NIOCore
 
 /// The responses of a call with one request and many responses, for one reader.
 ///
-/// It ends when the member ends the call, and throws when the call fails; it is never resumed.
+/// It ends when the member ends the call, and throws when the call fails. In application mode a call that
+/// fails before its first response is made again at another endpoint. Only `observe` is resumed later too.
 public struct ResponseStream<Response: WireMessage>: AsyncSequence, Sendable {
     /// What it is made of.
     public typealias Element = Response
     /// How it fails.
     public typealias Failure = EtcdClientError
 
-    typealias Opening = @Sendable () async throws(EtcdClientError) -> StreamCall
+    typealias Opening =
+        @Sendable (NIODeadline, _ attemptsMax: Int?) async throws(EtcdClientError) -> StreamCall
 
     let call: StreamCall
     let opening: Opening
+    let timeout: Duration
+    /// For a stream that is resumed: whether a new call's first response repeats the last one.
+    var repeats: (@Sendable (Response, Response) -> Bool)?
 
     /// The sequence's only iterator.
     public func makeAsyncIterator() -> Iterator {
-        Iterator(call: self.call, opening: self.opening)
+        Iterator(stream: self, call: self.call)
     }
 
     /// Reads one response after the other.
     public struct Iterator: AsyncIteratorProtocol {
+        let stream: ResponseStream
         var call: StreamCall
-        /// Opens the call again, until the first response: only then is it known to be let in.
-        var opening: Opening?
+        var last: Response?
 
         /// The next response, or nil at the end.
         public mutating func next(
             isolation actor: isolated (any Actor)? = #isolation
         ) async throws(EtcdClientError) -> Response? {
-            let opening = self.opening.take()
-            do throws(EtcdClientError) {
-                return try await self.call.next()
-            } catch {
-                guard let opening, self.call.client.reopens(after: error) else { throw error }
-                self.call = try await opening()
+            let client = self.call.client
+            guard let policy = client.policy, self.last == nil || self.stream.repeats != nil else {
                 return try await self.call.next()
             }
+            let resumes = self.stream.repeats != nil
+            var (failures, end) = (0, NIODeadline.now())
+            while true {
+                let start = ContinuousClock.now
+                do throws(EtcdClientError) {
+                    return try await self.read(isReopened: failures > 0)
+                } catch {
+                    // An election without a leader is silent, so a call that lasted counts as a success.
+                    if resumes, .now - start > self.stream.timeout { failures = 0 }
+                    if failures == 0 {
+                        end =
+                            .now()
+                            + TimeAmount(resumes ? policy.resumeTimeout : self.stream.timeout)
+                    }
+                    failures += 1
+                    // Election reports a denial with the status Unknown, which counts as transient.
+                    guard client.mayRetry(error), error.wantsLogin || !Pass.denies(error.message),
+                        resumes || failures < policy.attemptsMax,
+                        await client.pause(policy, after: failures, before: end)
+                    else { throw error }
+                    self.call = try await self.stream.opening(end, resumes ? .max : nil)
+                }
+            }
+        }
+
+        private mutating func read(
+            isReopened: Bool,
+            isolation actor: isolated (any Actor)? = #isolation
+        ) async throws(EtcdClientError) -> Response? {
+            var response: Response? = try await self.call.next()
+            if isReopened, let first = response, let last, self.stream.repeats?(first, last) == true
+            {
+                response = try await self.call.next()
+            }
+            // etcd ends an Observe call with OK when its member fails.
+            guard response != nil || self.stream.repeats == nil else {
+                throw self.call.failure(.unavailable, "the member ended the stream")
+            }
+            self.last = response
+            return response
         }
     }
 }
@@ -71,6 +113,8 @@ extension EtcdClient {
 
     /// Follows who leads an election.
     ///
+    /// In application mode it goes on at another endpoint, from the leader at that time.
+    ///
     /// - Parameters:
     ///   - request: The election's name.
     ///   - timeout: How long it may take until the call stands.
@@ -80,7 +124,13 @@ extension EtcdClient {
         _ request: LeaderRequest,
         timeout: Duration? = nil
     ) async throws(EtcdClientError) -> ResponseStream<LeaderResponse> {
-        try await self.open(.observe, request, timeout: timeout)
+        var leaders: ResponseStream<LeaderResponse> = try await self.open(
+            .observe,
+            request,
+            timeout: timeout
+        )
+        leaders.repeats = { $0.kv == $1.kv }
+        return leaders
     }
 
     private func open<Request: WireMessage, Response: WireMessage>(
@@ -88,9 +138,9 @@ extension EtcdClient {
         _ request: Request,
         timeout: Duration?
     ) async throws(EtcdClientError) -> ResponseStream<Response> {
-        let opening: ResponseStream<Response>.Opening = { () async throws(EtcdClientError) in
-            let deadline = NIODeadline.now() + TimeAmount(timeout ?? self.options.timeout)
-            return try await self.trying(shape, until: deadline) {
+        let opening: ResponseStream<Response>.Opening = {
+            (deadline, attemptsMax) async throws(EtcdClientError) in
+            try await self.trying(shape, attemptsMax: attemptsMax, until: deadline) {
                 (slot, deadline) async throws(EtcdClientError) in
                 let call = try await StreamCall(self, shape, at: slot, deadline: deadline)
                 try await call.send(request)
@@ -98,6 +148,8 @@ extension EtcdClient {
                 return call
             }
         }
-        return ResponseStream(call: try await opening(), opening: opening)
+        let timeout = timeout ?? self.options.timeout
+        let call = try await opening(.now() + TimeAmount(timeout), nil)
+        return ResponseStream(call: call, opening: opening, timeout: timeout)
     }
 }

@@ -4,13 +4,16 @@ public import Basics
 ///
 /// Only two kinds of failure are tried again: those that surely had no effect and may pass, and
 /// transient failures of reads. A write whose outcome is unknown is never repeated behind the
-/// caller's back: it may have happened, and would then happen twice.
+/// caller's back: it may have happened, and would then happen twice. Lease renewals are the exception,
+/// since a second one does no harm. A membership change refused as "unhealthy cluster" is not retried.
 public struct RetryPolicy: Sendable {
     /// How many times a call is tried in all, at least once.
     public var attemptsMax: Int
     /// How long one attempt of a read may take; a member that hangs must not eat the whole call's
     /// time.
     ///
+    /// Where that is more than an endpoint's share of the call's time, the read is also sent to the next
+    /// endpoint after each share, and the first answer wins.
     /// Writes have the whole time at once, since a write that timed out is not tried again.
     public var attemptTimeout: Duration
     /// How long a broken watch or keep-alive tries to go on before it gives up.

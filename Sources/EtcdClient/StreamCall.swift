@@ -99,7 +99,9 @@ final class StreamCall: Sendable {
 
     private func failure(_ error: GRPCError) -> EtcdClientError {
         let failure = self.client.failure(self.shape, error, at: self.slot)
-        return self.client.refused(failure, showing: self.pass)
+        let classified = self.client.refused(failure, showing: self.pass)
+        self.client.leave(self.slot, after: classified)
+        return classified
     }
 }
 

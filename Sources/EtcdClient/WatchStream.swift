@@ -182,8 +182,11 @@ public final class WatchStream: AsyncSequence, Sendable {
         request.startRevision = revision
         let deadline = NIODeadline.now() + TimeAmount(policy.resumeTimeout)
         let again = request
-        let (call, created) = try await self.client.retrying(.watch, policy, .max, until: deadline)
-        {
+        let (call, created) = try await self.client.trying(
+            .watch,
+            attemptsMax: .max,
+            until: deadline
+        ) {
             (slot, deadline) async throws(EtcdClientError) in
             try await Self.open(self.client, again, at: slot, deadline: deadline)
         }

@@ -1,4 +1,6 @@
+import Basics
 import EtcdAPI
+import NIOCore
 
 /// A lease: the keys that are written with it are deleted when it ends.
 public struct EtcdLease: Hashable, Sendable {
@@ -31,7 +33,7 @@ extension EtcdClient {
     ///
     /// The store lengthens what is shorter than about one and a half election timeouts.
     public func grantLease(ttl: Duration) async throws(EtcdClientError) -> EtcdLease {
-        EtcdLease(id: try await self.grant(ttl).id)
+        EtcdLease(id: try await self.leaseGrant(Self.grant(ttl)).id)
     }
 
     /// Ends a lease, and deletes its keys.
@@ -55,9 +57,11 @@ extension EtcdClient {
         _ body: @escaping @Sendable (EtcdLease) async throws -> Value
     ) async throws -> Value {
         // A grant whose answer was lost has no keys, and ends by itself.
-        let (asked, grant) = try await Self.repeating(for: self.options.timeout) {
-            (Moment.now, try await self.grant(ttl))
-        }
+        let (asked, grant) = try await self.idempotent(
+            .leaseGrant,
+            Self.grant(ttl),
+            LeaseGrantResponse.self
+        )
         let lease = EtcdLease(id: grant.id)
         let result = await withTaskGroup(of: Result<Value, any Error>?.self) { group in
             group.addTask {
@@ -73,14 +77,29 @@ extension EtcdClient {
         }
         // In a task of its own, since this one may be cancelled; a lease that stays ends by itself.
         await Task {
-            try? await Self.repeating(for: self.options.timeout) { try await self.revoke(lease) }
+            let request = LeaseRevokeRequest(id: lease.id)
+            _ = try? await self.idempotent(.leaseRevoke, request, LeaseRevokeResponse.self)
         }.value
         return try (result ?? .failure(CancellationError())).get()
     }
 
-    private func grant(_ ttl: Duration) async throws(EtcdClientError) -> LeaseGrantResponse {
+    /// Makes a write that is harmless to repeat; also returns when the answered request was sent.
+    private func idempotent<Request: WireMessage, Response: WireMessage>(
+        _ shape: RPCShape,
+        _ request: Request,
+        _ type: Response.Type
+    ) async throws(EtcdClientError) -> (Moment, Response) {
+        let deadline = NIODeadline.now() + TimeAmount(self.options.timeout)
+        return try await self.trying(shape, isIdempotent: true, attemptsMax: .max, until: deadline)
+        {
+            (slot, deadline) async throws(EtcdClientError) in
+            (Moment.now, try await self.attempt(shape, request, at: slot, deadline: deadline))
+        }
+    }
+
+    private static func grant(_ ttl: Duration) -> LeaseGrantRequest {
         let (seconds, fraction) = min(max(ttl, .zero), .seconds(Int64.max)).components
-        return try await self.leaseGrant(LeaseGrantRequest(ttl: seconds + (fraction > 0 ? 1 : 0)))
+        return LeaseGrantRequest(ttl: seconds + (fraction > 0 ? 1 : 0))
     }
 
     /// Renews a lease until it is lost; nil when the task is cancelled before.
@@ -96,7 +115,6 @@ extension EtcdClient {
         while (try? await Task.sleep(until: due)) != nil {
             let sent = Moment.now
             do throws(EtcdClientError) {
-                // One member that hangs must leave time for another.
                 let request = LeaseKeepAliveRequest(id: lease.id)
                 let renewed = try await self.leaseKeepAlive(
                     request,
@@ -108,7 +126,6 @@ extension EtcdClient {
                 if Task.isCancelled { return nil }
                 due = Moment.now + .milliseconds(100)
                 guard due < end else { return EtcdLeaseLost(lease: lease, cause: error) }
-                self.leave(error.endpoint)
             }
         }
         return nil

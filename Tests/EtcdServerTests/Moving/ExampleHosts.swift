@@ -92,6 +92,13 @@ final class ExampleHosts {
         let prelude = """
             PATH=\(programs):$PATH; export ETCDCTL_ENDPOINTS=localhost:2379 ETCDCTL_COMMAND_TIMEOUT=60s
             chown() { test -d "$3"; }; sleep() { /bin/sleep 0.05; }
+            # As the page says, a membership change that is refused as unhealthy is repeated.
+            ternctl() {
+              if [ "$1" != member ] || [ "$2" = list ]; then command ternctl "$@"; return; fi
+              until said=$(command ternctl "$@" 2>&1); do
+                case $said in *"unhealthy cluster"*) sleep;; *) echo "$said" >&2; return 1;; esac
+              done
+            }
 
             """
         let result = try await self.stage.run(["sh", "-ec", self.local(prelude + script, host)])

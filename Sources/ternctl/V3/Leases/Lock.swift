@@ -109,26 +109,9 @@ private enum Hold {
 
     static func observe(_ name: [UInt8], at client: EtcdClient, _ printer: Printer) async throws {
         Interruption.endWell()
-        var last: KeyValue?
-        // A member that is lost ends the stream; the next one begins with the present leader.
-        repeat {
-            var leaders = try await client.observe(LeaderRequest(name: name)).makeAsyncIterator()
-            while let leader = try await self.next(of: &leaders) {
-                guard let pair = leader.kv, pair != last else { continue }
-                last = pair
-                try printer.show(Get.answer(RangeResponse(header: leader.header, kvs: [pair])))
-            }
-        } while (try? await Task.sleep(for: .milliseconds(100))) != nil
-    }
-
-    private static func next(
-        of leaders: inout ResponseStream<LeaderResponse>.Iterator
-    ) async throws(EtcdClientError) -> LeaderResponse? {
-        do {
-            return try await leaders.next()
-        } catch {
-            guard error.isTransient else { throw error }
-            return nil
+        for try await leader in try await client.observe(LeaderRequest(name: name)) {
+            guard let pair = leader.kv else { continue }
+            try printer.show(Get.answer(RangeResponse(header: leader.header, kvs: [pair])))
         }
     }
 }
