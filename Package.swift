@@ -160,10 +160,13 @@ let package = Package(
         edge("PeerTransport", ["Basics", "Listening", "Raft", "TLS", nioHTTP] + nio),
         edge("GRPCTransport", ["Basics", "CNGHTTP2", "TLS"] + nio),
         edge("EtcdClient", ["Basics", "EtcdAPI", "GRPCTransport", "TLS"] + nio),
+        edge("YAMLLimits", [yams]),
         edge(
             "Clusters",
-            ["Basics", "EtcdAPI", "EtcdClient", "Faults", "GRPCTransport", "Platform", "TLS", yams]
-                + nio
+            [
+                "Basics", "EtcdAPI", "EtcdClient", "Faults", "GRPCTransport", "Platform", "TLS",
+                "YAMLLimits", yams,
+            ] + nio
         ),
         edge("Chaos", ["Basics", "Clusters", "Faults", "Platform", "TLS"] + nio),
         edge(
@@ -172,7 +175,7 @@ let package = Package(
                 "Access", "Backends", "Basics", "COpenSSL", "DataDirectories",
                 "EtcdAPI", "EtcdClient",
                 "GRPCTransport", "Listening", "MVCC", "PeerTransport", "Platform", "Raft",
-                "ReplicaCore", "Storage", "TLS", "V2", nioHTTP, yams,
+                "ReplicaCore", "Storage", "TLS", "V2", "YAMLLimits", nioHTTP, yams,
             ] + nio
         ),
         edge("Reports", ["Basics", "Checkers", "Faults", "Histories", "Verdicts"]),

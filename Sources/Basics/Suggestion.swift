@@ -3,8 +3,11 @@ package enum Suggestion {
     /// The candidate nearest to `word`, when it is near enough to be a slip of the fingers.
     package static func nearest(to word: String, in candidates: [String]) -> String? {
         let limit = max(1, word.count / 3)
-        let scored = candidates.map { candidate in
-            (candidate, Self.distance(word.lowercased(), candidate.lowercased()))
+        let lowercased = word.lowercased()
+        let length = lowercased.count
+        // The distance is at least the difference in length.
+        let scored = candidates.filter { abs($0.count - length) <= limit }.map { candidate in
+            (candidate, Self.distance(lowercased, candidate.lowercased()))
         }
         guard let best = scored.min(by: { $0.1 < $1.1 }), best.1 <= limit else { return nil }
         return best.0

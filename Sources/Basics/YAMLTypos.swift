@@ -228,16 +228,17 @@ private struct Scanner {
 
     /// Notes a lookalike and puts what was meant in its place, unless it is a letter like others here.
     private mutating func judge(_ character: Lookalike) {
-        let rest = self.scalars[(self.place + 1)...]
+        // No slice is kept, since it would make each replacement copy the line.
+        let next = self.scalars.dropFirst(self.place + 1).first
         switch character.role {
         case .blank: break
         case .joiner:
             let before = self.place == 0 ? nil : self.scalars[self.place - 1]
-            guard before?.isASCII != false || rest.first?.isASCII != false else { return }
-        case .dash: guard self.opensValue, rest.first == " " else { return }
+            guard before?.isASCII != false || next?.isASCII != false else { return }
+        case .dash: guard self.opensValue, next == " " else { return }
         case .quote:
             guard self.opensValue else { return }
-            let end = rest.firstIndex { Lookalike($0)?.role == .quote }
+            let end = self.scalars[(self.place + 1)...].firstIndex { Lookalike($0)?.role == .quote }
             if let end, let mark = character.replacement { self.scalars[end] = mark }
         }
         if let meant = character.replacement {

@@ -86,6 +86,11 @@ public struct History: Sendable {
     /// The position of a label, new or known.
     public mutating func label(_ text: String) -> UInt16 {
         if let known = self.labels.firstIndex(of: text) { return UInt16(known) }
+        return self.addLabel(text)
+    }
+
+    /// The position of a label that is known to be new, without a search.
+    mutating func addLabel(_ text: String) -> UInt16 {
         if self.labels.count == Self.labelsMax - 1 { self.labels.append(Self.labelBeyondMax) }
         if self.labels.count == Self.labelsMax { return UInt16(Self.labelsMax - 1) }
         self.labels.append(text)

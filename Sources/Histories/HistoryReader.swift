@@ -10,6 +10,8 @@ public struct HistoryReader: Sendable {
     var json = JSONReader([], depthMax: 72, readsLines: true)
     private let names = FieldTable()
     private var line = 0
+    /// The start of a line that has not ended; `json` gets whole lines only, and so each byte once.
+    private var unended: [UInt8] = []
     /// The version of the format that the header names; nil until the header's line has ended.
     public private(set) var version: Int64?
     /// What the lines that have ended so far held.
@@ -18,6 +20,9 @@ public struct HistoryReader: Sendable {
     private var texts = SymbolTable()
     private var labelOfText: [UInt16?] = []
     private var memberOfText: [Int16?] = []
+
+    /// Tells a file that is no history from one with a large response in it.
+    private var lineBytesMax: Int { self.version == nil ? 16 << 20 : 1 << 30 }
 
     public init() {}
 
@@ -29,13 +34,25 @@ public struct HistoryReader: Sendable {
 
     /// Reads the next part of a file; a line may end in a later part.
     public mutating func feed(_ bytes: [UInt8]) throws(HistoryError) {
-        self.json.feed(bytes)
-        while self.json.position < self.json.limit { try self.record() }
+        let end = bytes.lastIndex(of: 0x0A).map { $0 + 1 } ?? 0
+        if end > 0 {
+            self.json.feed(self.unended + bytes[..<end])
+            self.unended = []
+            while self.json.position < self.json.limit { try self.record() }
+        }
+        guard self.unended.count + bytes.count - end <= self.lineBytesMax else {
+            throw HistoryError(
+                line: self.line + 1,
+                what: "is longer than \(self.lineBytesMax) bytes"
+            )
+        }
+        self.unended += bytes[end...]
     }
 
     public mutating func finish() throws(HistoryError) -> History {
-        if self.json.position < self.json.bytes.count {
-            self.json.feed([], isLast: true)
+        if !self.unended.isEmpty {
+            self.json.feed(self.unended, isLast: true)
+            self.unended = []
             do throws(HistoryError) {
                 try self.record()
             } catch {
@@ -502,7 +519,8 @@ extension HistoryReader {
     mutating func label() throws -> UInt16 {
         let text = try self.textPosition()
         if let known = self.labelOfText[text] { return known }
-        let label = self.history.label(self.texts.text(of: Symbol(index: UInt32(text))))
+        let name = self.texts.text(of: Symbol(index: UInt32(text)))
+        let label = name.isEmpty ? self.history.label(name) : self.history.addLabel(name)
         self.labelOfText[text] = label
         return label
     }

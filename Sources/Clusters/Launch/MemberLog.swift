@@ -6,6 +6,8 @@ import Synchronization
 ///
 /// The full file becomes `NAME.log.1`, replacing the one before it: at most twice the bound on disk.
 package final class MemberLog: Sendable {
+    package static let bytesMaxDefault = 16 << 20
+
     /// Where the newest output is.
     package let path: String
     private let bytesMax: Int
@@ -15,7 +17,7 @@ package final class MemberLog: Sendable {
     /// Opens the log, to be continued when it is there already.
     package init(
         path: String,
-        bytesMax: Int = 16 << 20,
+        bytesMax: Int = MemberLog.bytesMaxDefault,
         masksTokens: Bool = false
     ) throws(PlatformError) {
         self.masksTokens = masksTokens
@@ -27,6 +29,23 @@ package final class MemberLog: Sendable {
 
     deinit {
         self.file.withLock { _ = close($0.descriptor) }
+    }
+
+    /// The last lines of a log that are not empty, from at most its last `bytesMaxDefault` bytes.
+    package static func lastLines(
+        _ count: Int,
+        of path: String
+    ) throws(PlatformError) -> [Substring] {
+        let offset = max(0, (Files.size(path) ?? 0) - Self.bytesMaxDefault)
+        // The file may grow meanwhile.
+        var rest = try Files.read(path, from: offset, bytesMax: 2 * Self.bytesMaxDefault)[...]
+        var lines: [Substring] = []
+        while lines.count < count, let last = rest.lastIndex(where: { $0 != 10 }) {
+            let start = rest[..<last].lastIndex(of: 10).map { $0 + 1 } ?? 0
+            lines.append(String(decoding: rest[start...last], as: UTF8.self)[...])
+            rest = rest[..<start]
+        }
+        return lines.reversed()
     }
 
     /// A descriptor for a process to write to; the log follows it until every copy is closed.

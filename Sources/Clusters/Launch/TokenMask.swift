@@ -12,7 +12,8 @@ package struct TokenMask: Sendable {
     package mutating func pass(_ bytes: ArraySlice<UInt8>) -> [UInt8] {
         self.unended += bytes
         let isAll = bytes.isEmpty || self.unended.count > Self.lineBytesMax
-        let end = isAll ? self.unended.count : self.unended.lastIndex(of: 10).map { $0 + 1 } ?? 0
+        let newline = self.unended.suffix(bytes.count).lastIndex(of: 10)
+        guard let end = isAll ? self.unended.count : newline.map({ $0 + 1 }) else { return [] }
         defer { self.unended.removeFirst(end) }
         let lines = self.unended[..<end].split(separator: 10, omittingEmptySubsequences: false)
         return Array(lines.map(Self.masked).joined(separator: [10]))

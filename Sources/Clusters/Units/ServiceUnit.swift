@@ -113,13 +113,15 @@ extension UnitFile {
                 guard halves.count == 2, !halves[0].isEmpty else {
                     throw self.error("Environment=\(word) is no NAME=value")
                 }
-                let variable = EnvironmentVariable(String(halves[0]), String(halves[1]))
-                variables.removeAll { $0.name == variable.name }
-                variables.append(variable)
+                variables.append(EnvironmentVariable(String(halves[0]), String(halves[1])))
             }
         }
-        return variables
+        var names: Set<String> = []
+        return variables.reversed().filter { names.insert($0.name).inserted }.reversed()
     }
+
+    /// Linux's default limit for the arguments of a process.
+    private static let expansionBytesMax = 2 << 20
 
     fileprivate func arguments(
         environment: [EnvironmentVariable]
@@ -134,8 +136,19 @@ extension UnitFile {
         }
         // systemd looks variables up in arguments only, never in the executable's path.
         var arguments = [executable]
+        let values = Dictionary(environment.map { ($0.name, $0.value) }) { _, last in last }
+        var bytesLeft = Self.expansionBytesMax
         for word in words.dropFirst() {
-            arguments += Self.expandingVariables(word, environment)
+            arguments += Self.expandingVariables(word) { name in
+                let value = values[String(name)] ?? ""
+                bytesLeft -= value.utf8.count
+                return bytesLeft < 0 ? "" : value
+            }
+        }
+        guard bytesLeft >= 0 else {
+            throw self.error(
+                "the variables in ExecStart= expand to more than \(Self.expansionBytesMax) bytes"
+            )
         }
         return arguments
     }
@@ -144,23 +157,21 @@ extension UnitFile {
     /// `$$` is a dollar sign, and any other dollar sign is itself.
     private static func expandingVariables(
         _ word: String,
-        _ environment: [EnvironmentVariable]
+        value: (Substring) -> String
     ) -> [String] {
-        func value(_ name: some StringProtocol) -> String {
-            environment.last { $0.name == name }?.value ?? ""
-        }
         if word.first == "$", word.count > 1, word.dropFirst().allSatisfy(Self.isNamePart) {
             return value(word.dropFirst()).split(whereSeparator: \.isWhitespace).map(String.init)
         }
         var result = ""
         var rest = word[...]
+        let lastBrace = word.lastIndex(of: "}") ?? word.startIndex
         while let dollar = rest.firstIndex(of: "$") {
             result += rest[..<dollar]
             rest = rest[rest.index(after: dollar)...]
             if rest.first == "$" {
                 result += "$"
                 rest = rest.dropFirst()
-            } else if rest.first == "{", let end = rest.firstIndex(of: "}") {
+            } else if rest.first == "{", dollar < lastBrace, let end = rest.firstIndex(of: "}") {
                 result += value(rest[rest.index(after: rest.startIndex)..<end])
                 rest = rest[rest.index(after: end)...]
             } else {

@@ -86,8 +86,9 @@ private struct UnitReader {
     var sections: [UnitFile.Section] = []
     private var current: Int?
     private var line = 0
-    /// The beginning of a line that a backslash continued.
-    private var pending: String?
+    /// The parts of a line that backslashes continue.
+    private var pending: [Substring] = []
+    private var indexOfSection: [String: Int] = [:]
 
     init(unit: String) {
         self.unit = unit
@@ -99,25 +100,20 @@ private struct UnitReader {
         let isComment = text.first == "#" || text.first == ";"
         // A comment inside a continued line is skipped, and the continuation goes on.
         if isComment { return }
-        if text.isEmpty, self.pending == nil { return }
-        if text.last == "\\" {
-            self.pending = self.joined(Self.trimmed(text.dropLast()))
-            return
-        }
-        let whole = self.joined(text)
-        self.pending = nil
-        try self.take(whole)
+        if text.isEmpty, self.pending.isEmpty { return }
+        let isContinued = text.last == "\\"
+        self.pending.append(isContinued ? Self.trimmed(text.dropLast()) : text)
+        if !isContinued { try self.finish() }
     }
 
+    /// Takes the line that has been collected.
     mutating func finish() throws(UnitFileError) {
-        guard let pending = self.pending else { return }
-        self.pending = nil
-        try self.take(pending)
-    }
-
-    private func joined(_ text: Substring) -> String {
-        guard let pending = self.pending else { return String(text) }
-        return text.isEmpty ? pending : pending + " " + text
+        guard let first = self.pending.first else { return }
+        let whole = ([first] + self.pending.dropFirst().filter { !$0.isEmpty }).joined(
+            separator: " "
+        )
+        self.pending = []
+        try self.take(whole)
     }
 
     private mutating func take(_ text: String) throws(UnitFileError) {
@@ -141,10 +137,11 @@ private struct UnitReader {
     }
 
     private mutating func open(_ name: String) {
-        if let index = self.sections.firstIndex(where: { $0.name == name }) {
+        if let index = self.indexOfSection[name] {
             self.current = index
             return
         }
+        self.indexOfSection[name] = self.sections.count
         self.sections.append(UnitFile.Section(name))
         self.current = self.sections.count - 1
     }

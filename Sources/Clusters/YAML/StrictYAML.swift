@@ -1,5 +1,6 @@
 import Basics
-import FoundationEssentials
+import Platform
+import YAMLLimits
 import Yams
 
 /// Reads YAML (and therefore JSON) files that people write, refusing whatever is not understood.
@@ -8,13 +9,6 @@ import Yams
 /// experiment runs, and says nothing about what its author meant. So every key and value must be
 /// known, and all problems of a file are reported together, each with its place.
 package enum StrictYAML {
-    /// More than any cluster or experiment needs; keeps a mistaken argument from filling memory.
-    static let fileBytesMax = 1 << 20
-    /// Aliases let a small file describe an enormous tree; nobody needs more values than this.
-    static let valuesMax = 100_000
-    /// Deeper than any file of ours, shallow enough for recursion.
-    static let depthMax = 64
-
     /// Reads a text and checks it against `shape`, and throws all its problems together; `file` is the
     /// name that they carry.
     package static func parse(
@@ -44,24 +38,22 @@ package enum StrictYAML {
 
     /// The contents of a file; throws one sentence when there is none or it is no text.
     package static func text(ofFile path: String) throws(YAMLError) -> String {
-        let manager = FileManager.default
-        var isDirectory = false
-        guard manager.fileExists(atPath: path, isDirectory: &isDirectory) else {
-            throw Self.unusable(path, "there is no file \(path)")
-        }
-        guard !isDirectory else {
+        guard Files.exists(path) else { throw Self.unusable(path, "there is no file \(path)") }
+        guard !Files.isDirectory(path) else {
             throw Self.unusable(path, "\(path) is a directory; name a file in it")
         }
-        guard let data = manager.contents(atPath: path) else {
-            throw Self.unusable(path, "\(path) cannot be read; check its permissions")
-        }
-        guard data.count <= Self.fileBytesMax else {
-            let message =
-                "\(path) has \(data.count) bytes; at most \(Self.fileBytesMax) are read"
-            throw Self.unusable(path, message)
+        let bytes: [UInt8]
+        do throws(PlatformError) {
+            bytes = try Files.read(path, bytesMax: YAMLLimits.fileBytesMax)
+        } catch {
+            let isTooLarge = error.code == 0
+            throw Self.unusable(
+                path,
+                isTooLarge ? "\(error)" : "\(path) cannot be read; check its permissions"
+            )
         }
         do throws(UndecodableText) {
-            return try SavedText.decode([UInt8](data))
+            return try SavedText.decode(bytes)
         } catch {
             let place = SourcePosition(file: path, line: error.line, column: error.column)
             throw YAMLError([YAMLProblem(place, error.reason)])
@@ -85,53 +77,38 @@ package enum StrictYAML {
 struct NodeReader {
     let file: String
     var problems: [YAMLProblem] = []
-    private var count = 0
 
     init(file: String) {
         self.file = file
     }
 
-    mutating func value(of node: Node, depth: Int, near: SourcePosition) -> YAMLValue {
+    mutating func value(of node: Node, near: SourcePosition) -> YAMLValue {
         let position =
             node.mark.map { SourcePosition(file: self.file, line: $0.line, column: $0.column) }
             ?? near
-        guard self.admits(position, depth: depth) else { return YAMLValue(.null, at: position) }
+        guard self.problems.isEmpty else { return YAMLValue(.null, at: position) }
         switch node {
         case .scalar(let scalar):
             return Self.value(of: scalar, at: position)
         case .sequence(let sequence):
-            let items = sequence.map { self.value(of: $0, depth: depth + 1, near: position) }
+            let items = sequence.map { self.value(of: $0, near: position) }
             return YAMLValue(.list(items), at: position)
         case .mapping(let mapping):
-            return YAMLValue(.mapping(self.entries(of: mapping, depth, position)), at: position)
+            return YAMLValue(.mapping(self.entries(of: mapping, position)), at: position)
         case .alias:
             self.problems.append(YAMLProblem(position, "an alias to itself cannot be followed"))
             return YAMLValue(.null, at: position)
         }
     }
 
-    private mutating func admits(_ position: SourcePosition, depth: Int) -> Bool {
-        self.count += 1
-        guard self.problems.isEmpty else { return false }
-        if self.count > StrictYAML.valuesMax {
-            let message = "the file describes more than \(StrictYAML.valuesMax) values"
-            self.problems.append(YAMLProblem(position, message))
-        } else if depth > StrictYAML.depthMax {
-            let message = "values are nested more than \(StrictYAML.depthMax) deep"
-            self.problems.append(YAMLProblem(position, message))
-        }
-        return self.problems.isEmpty
-    }
-
     private mutating func entries(
         of mapping: Node.Mapping,
-        _ depth: Int,
         _ near: SourcePosition
     ) -> [YAMLEntry] {
         var entries: [YAMLEntry] = []
         for (keyNode, valueNode) in mapping {
-            let key = self.value(of: keyNode, depth: depth + 1, near: near)
-            let value = self.value(of: valueNode, depth: depth + 1, near: key.position)
+            let key = self.value(of: keyNode, near: near)
+            let value = self.value(of: valueNode, near: key.position)
             guard let text = key.scalarText else {
                 if self.problems.isEmpty {
                     self.problems.append(

@@ -1,4 +1,5 @@
 import Basics
+import YAMLLimits
 import Yams
 
 /// A file as far as it can be read, and what is wrong in it.
@@ -24,11 +25,11 @@ package struct YAMLDraft {
         let typos = YAMLTypos(in: text)
         var problems = typos.typos.map(problem)
         var source = typos.mended
-        var root = YAMLStumble.parse(source, file: file)
+        var root = try YAMLStumble.parse(source, file: file)
         if case .failure = root, let tabs = typos.tabs {
             problems.append(problem(tabs))
             source = source.replacing("\t", with: " ")
-            root = YAMLStumble.parse(source, file: file)
+            root = try YAMLStumble.parse(source, file: file)
         }
         let written = typos.mended.split(separator: "\n", omittingEmptySubsequences: false)
         var stumbles: [YAMLProblem] = []
@@ -42,13 +43,13 @@ package struct YAMLDraft {
                 throw YAMLError(problems + stumbles.prefix(1))
             }
             self.setAside.append(lines)
-            root = YAMLStumble.parse(source, file: file)
+            root = try YAMLStumble.parse(source, file: file)
         }
         problems += stumbles
         var reader = NodeReader(file: file)
         let start = SourcePosition(file: file, line: 1, column: 1)
         guard case .success(let node) = root else { preconditionFailure("the file was read") }
-        self.value = reader.value(of: node, depth: 0, near: start)
+        self.value = reader.value(of: node, near: start)
         guard reader.problems.isEmpty else { throw YAMLError(problems + reader.problems) }
         self.problems = problems
     }
@@ -68,7 +69,14 @@ private struct YAMLStumble: Error {
     /// Whether a key is there twice, so that one of the two can go without being missed.
     let isDouble: Bool
 
-    static func parse(_ text: String, file: String) -> Result<Node, YAMLStumble> {
+    /// Throws for a text beyond the limits, of which no part is read.
+    static func parse(_ text: String, file: String) throws(YAMLError) -> Result<Node, YAMLStumble> {
+        do throws(YAMLLimits.Violation) {
+            try YAMLLimits.check(text)
+        } catch {
+            let place = SourcePosition(file: file, line: error.line, column: error.column)
+            throw YAMLError([YAMLProblem(place, error.sentence)])
+        }
         let start = SourcePosition(file: file, line: 1, column: 1)
         do {
             if let root = try Parser(yaml: text).singleRoot() { return .success(root) }

@@ -1,5 +1,6 @@
 import Basics
 import Platform
+import YAMLLimits
 import Yams
 
 /// etcd's configuration file: YAML whose keys are the flags' names, with a few nested groups.
@@ -17,7 +18,7 @@ struct ConfigurationFile {
     init(reading path: String) throws(ProgramError) {
         let bytes: [UInt8]
         do throws(PlatformError) {
-            bytes = try Files.read(path)
+            bytes = try Files.read(path, bytesMax: YAMLLimits.fileBytesMax)
         } catch {
             throw ProgramError("open \(path): \(error.reason)")
         }
@@ -42,8 +43,10 @@ struct ConfigurationFile {
     /// The first document, as etcd reads no other; nil when it is empty or no YAML.
     private mutating func root(of typos: YAMLTypos) -> Node? {
         do {
-            let root = try Parser(yaml: typos.mended).nextRoot()
+            let root = try Self.parse(typos.mended)
             return root?.null == nil ? root : nil
+        } catch let violation as YAMLLimits.Violation {
+            self.problems.append((violation.line, violation.sentence))
         } catch YamlError.duplicatedKeysInMapping(let keys, let context) {
             let names = keys.joined(separator: ", ")
             self.problems.append((context.mark.line, "\(names) is given twice; keep one"))
@@ -54,9 +57,14 @@ struct ConfigurationFile {
             }
             self.problems.append((tabs.line, tabs.sentence))
             // Near enough to what the author means for the rest to be judged as well.
-            return try? Parser(yaml: typos.mended.replacing("\t", with: " ")).nextRoot()
+            return try? Self.parse(typos.mended.replacing("\t", with: " "))
         }
         return nil
+    }
+
+    private static func parse(_ text: String) throws -> Node? {
+        try YAMLLimits.check(text)
+        return try Parser(yaml: text).nextRoot()
     }
 
     private static func problem(of error: any Error) -> (line: Int, sentence: String) {

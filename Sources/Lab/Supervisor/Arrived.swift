@@ -3,25 +3,25 @@ import Synchronization
 
 /// One line that arrives on a pipe, piece by piece.
 final class Arrived: Sendable {
-    private let state = Mutex((bytes: [UInt8](), isEnded: false))
+    /// A longer line is cut here.
+    private static let bytesMax = 8 << 20
+
+    private let state = Mutex((line: [UInt8](), isWhole: false))
 
     func read(_ descriptor: Int32) {
         let bytes = Files.readSome(descriptor)
+        let part = bytes.prefix { $0 != UInt8(ascii: "\n") }
         self.state.withLock { state in
-            state.bytes += bytes
-            if bytes.isEmpty { state.isEnded = true }
+            guard !state.isWhole else { return }
+            state.line += part
+            state.isWhole =
+                bytes.isEmpty || part.count < bytes.count || state.line.count >= Self.bytesMax
         }
     }
 
     /// Whether the line is complete, or nothing more will come.
-    var isWhole: Bool {
-        self.state.withLock { $0.isEnded || $0.bytes.contains(UInt8(ascii: "\n")) }
-    }
+    var isWhole: Bool { self.state.withLock { $0.isWhole } }
 
     /// The line so far.
-    var text: String {
-        self.state.withLock { state in
-            String(decoding: state.bytes.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
-        }
-    }
+    var text: String { self.state.withLock { String(decoding: $0.line, as: UTF8.self) } }
 }

@@ -41,7 +41,7 @@ package struct ClusterLogs: Sendable {
         var lines: [(time: String, line: LogLine)] = []
         for source in self.sources where Files.exists(source.path) {
             var time = ""
-            for text in try Files.readText(source.path).split(separator: "\n").suffix(count) {
+            for text in try MemberLog.lastLines(count, of: source.path) {
                 // A line without a time of its own belongs to the one before it.
                 time = Self.timestamp(of: text) ?? time
                 lines.append((time, self.line(source, text)))
@@ -97,9 +97,13 @@ extension ClusterDirectory {
 
 /// A file that grows, read from where it ended, also across its rotation.
 private struct LogTail {
+    /// A longer line is shown in parts.
+    private static let lineBytesMax = 1 << 20
+
     let path: String
     private var offset: Int
-    private var partial = ""
+    /// The start of a line that has not ended.
+    private var partial: [UInt8] = []
 
     init(path: String) {
         self.path = path
@@ -113,10 +117,13 @@ private struct LogTail {
             return []
         }
         self.offset += bytes.count
-        let text = self.partial + String(decoding: bytes, as: UTF8.self)
-        var lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-        self.partial = lines.popLast() ?? ""
-        return lines.filter { !$0.isEmpty }
+        self.partial += bytes
+        let newline = self.partial.suffix(bytes.count).lastIndex(of: 10)
+        let end =
+            newline.map { $0 + 1 }
+            ?? (self.partial.count > Self.lineBytesMax ? self.partial.count : 0)
+        defer { self.partial.removeFirst(end) }
+        return self.partial[..<end].split(separator: 10).map { String(decoding: $0, as: UTF8.self) }
     }
 }
 

@@ -25,14 +25,33 @@ package enum Files {
         return stat(path, &status) == 0 ? status.st_mode & S_IFMT : nil
     }
 
+    /// The limit for a password, a key or a unit.
+    package static let smallFileBytesMax = 1 << 20
+    /// The limit for a JSON record of the lab.
+    package static let recordBytesMax = 64 << 20
+
     /// The whole content of a file, or what follows so many bytes of it.
+    ///
+    /// A regular file of more than `bytesMax` is refused unread; a pipe or a device when it delivers more.
     package static func read(
         _ path: String,
-        from offset: Int = 0
+        from offset: Int = 0,
+        bytesMax: Int = .max
     ) throws(PlatformError) -> [UInt8] {
+        func tooLarge(_ size: String) -> PlatformError {
+            PlatformError(
+                "reading",
+                path,
+                reason: "it has \(size) bytes; at most \(bytesMax) are read"
+            )
+        }
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw PlatformError("opening", path) }
         defer { self.close(descriptor) }
+        if bytesMax < .max, self.isFile(path), let size = self.size(path), size - offset > bytesMax
+        {
+            throw tooLarge("\(size)")
+        }
         if offset > 0 { lseek(descriptor, off_t(offset), SEEK_SET) }
         var content: [UInt8] = []
         var chunk = [UInt8](repeating: 0, count: 65_536)
@@ -40,6 +59,9 @@ package enum Files {
             let count = Glibc.read(descriptor, &chunk, chunk.count)
             if count == 0 { return content }
             if count > 0 {
+                guard count <= bytesMax - content.count else {
+                    throw tooLarge("more than \(bytesMax)")
+                }
                 content += chunk[..<count]
             } else if errno != EINTR {
                 throw PlatformError("reading", path)
@@ -48,8 +70,11 @@ package enum Files {
     }
 
     /// The whole content of a file as text, with U+FFFD where it is not UTF-8.
-    package static func readText(_ path: String) throws(PlatformError) -> String {
-        String(decoding: try self.read(path), as: UTF8.self)
+    package static func readText(
+        _ path: String,
+        bytesMax: Int = .max
+    ) throws(PlatformError) -> String {
+        String(decoding: try self.read(path, bytesMax: bytesMax), as: UTF8.self)
     }
 
     /// Replaces a file at once: whoever reads it, even after a crash, sees the old or the new one.

@@ -88,7 +88,9 @@ final class SigningKey {
     ) throws(ProgramError) -> OpaquePointer {
         defer { ERR_clear_error() }
         let bytes: [UInt8]
-        do { bytes = try Files.read(path) } catch { throw LoginConfiguration.refusal("\(error)") }
+        do { bytes = try Files.read(path, bytesMax: Files.smallFileBytesMax) } catch {
+            throw LoginConfiguration.refusal("\(error)")
+        }
         guard let key = make(bytes) else {
             throw LoginConfiguration.refusal("\(path) holds no \(kind)")
         }

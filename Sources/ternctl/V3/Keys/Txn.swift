@@ -16,12 +16,25 @@ extension Command {
     ) { invocation in
         try invocation.expect(0...0, "txn command does not accept argument")
         let (client, printer) = try await invocation.connect()
-        func part<Value>(_ prompt: String, _ read: ([UInt8]) throws -> Value) throws -> [Value] {
+        // Reading stops where the request could not be sent any more.
+        let bytesMax = client.options.maxSendBytes ?? 2 << 20
+        var bytes = 0
+        func part<Value: WireMessage>(
+            _ prompt: String,
+            _ read: ([UInt8]) throws -> Value
+        ) throws -> [Value] {
             if invocation.isOn(.interactive) { Console.print(prompt) }
             var values: [Value] = []
             while let line = try Console.readLine() {
                 if line.allSatisfy(TypedLine.isBlank) { return values }
-                values.append(try read(line))
+                let value = try read(line)
+                bytes += value.encode().count
+                guard bytes <= bytesMax else {
+                    throw Failure(
+                        "the transaction is larger than \(bytesMax) bytes; --max-request-bytes raises that limit"
+                    )
+                }
+                values.append(value)
             }
             // What was cut short must not be done by half.
             throw Failure("EOF: each of the three parts ends with an empty line", .invalidInput)
