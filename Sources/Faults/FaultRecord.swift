@@ -16,6 +16,9 @@ public struct ProbeResult: Codable, Hashable, Sendable {
     public var passed: Bool
     public var detail: String
 
+    /// The name of the failed probe of a fault that could not be undone.
+    public static let undoName = "undoing"
+
     /// How the detail of a look begins, or ends, that could not ask because of another fault.
     public static let notAsked = "not asked: "
 
@@ -88,6 +91,9 @@ public struct FaultRecord: Codable, Hashable, Sendable {
         self.probes = probes
         self.outcome = outcome
     }
+
+    /// Whether the lab failed to undo it.
+    public var isStuck: Bool { self.probes.contains { $0.name == ProbeResult.undoName } }
 
     /// The outcome that the probes speak for.
     ///

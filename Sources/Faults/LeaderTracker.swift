@@ -63,17 +63,20 @@ public struct LeaderTracker: Sendable {
         }
         self.answers[index] = answer
         guard case .status(let leader?, let term) = answer,
-            term > self.elected?.term ?? 0 || self.isRestored(answer)
+            term > self.elected?.term ?? 0 || self.isRestored(leader: leader, term: term)
         else { return }
         self.elected = (leader, term)
         // Earlier answers predate the election.
         self.answers = self.answers.map { $0 == answer || $0 == .down ? $0 : nil }
     }
 
-    /// Whether the terms have started over, as after a restore from a backup: a majority agrees on
-    /// `answer`, and no member remembers the newest election's term.
-    private func isRestored(_ answer: Answer) -> Bool {
-        self.highestTerm < self.elected?.term ?? 0
-            && self.answers.count { $0 == answer } * 2 > self.members.count
+    /// Whether the terms have started over, as after a restore from a backup: a majority agrees on a
+    /// leader, and no member remembers the newest election.
+    private func isRestored(leader: String, term: UInt64) -> Bool {
+        guard let elected = self.elected else { return false }
+        let isForgotten =
+            self.highestTerm < elected.term || term == elected.term && leader != elected.member
+        let followers = self.answers.count { $0 == .status(leader: leader, term: term) }
+        return isForgotten && followers * 2 > self.members.count
     }
 }

@@ -77,7 +77,8 @@ public struct Reachability: Hashable, Sendable {
 extension FaultRecord {
     public var start: Int64 { self.effectiveStart ?? self.requestedStart }
 
-    public var end: Int64? { self.effectiveEnd ?? self.requestedEnd }
+    /// Nil while it lasts, as does one that the lab failed to undo.
+    public var end: Int64? { self.isStuck ? nil : self.effectiveEnd ?? self.requestedEnd }
 
     /// Whether it was done and not yet undone; one that did not bite never was.
     fileprivate func isInForce(at time: Int64) -> Bool {

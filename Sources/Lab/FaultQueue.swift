@@ -40,6 +40,10 @@ final class FaultQueue: Sendable {
 
     private func areApart(_ one: Int, _ other: Int) -> Bool {
         let (one, other) = (self.steps[one], self.steps[other])
-        return one.end ?? .max <= other.at || other.end ?? .max <= one.at
+        return Self.ends(one, before: other) || Self.ends(other, before: one)
+    }
+
+    private static func ends(_ one: ScheduledFault, before other: ScheduledFault) -> Bool {
+        one.fault.isInstant ? one.at < other.at : one.end ?? .max <= other.at
     }
 }

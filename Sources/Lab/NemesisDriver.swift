@@ -1,4 +1,3 @@
-import Chaos
 import Clusters
 import Faults
 import Histories
@@ -103,8 +102,9 @@ final class NemesisDriver: Sendable {
     private func awaitLeader(for index: Int) async -> Bool {
         let step = self.plan.schedule.steps[index]
         let limit = max(Self.leaderWaitMin, step.duration ?? 0)
+        let begin = self.recorder.clock.now
         var isLed = false
-        let isDue = await self.waits(until: self.recorder.clock.now + limit) {
+        let isDue = await self.waits(until: begin + limit) {
             isLed = !self.board.snapshot.leader.isEmpty
             return isLed && self.queue.enterIfClear(index)
         }
@@ -115,7 +115,8 @@ final class NemesisDriver: Sendable {
         }
         guard !self.board.isViolated, !Task.isCancelled else { return false }
         let reason = isLed ? "other faults were in force" : "nobody led"
-        let sentence = "\(step): left out, because \(reason) for \(SpanText.print(limit))"
+        let waited = min(limit, (self.recorder.clock.now - begin) / 1_000_000 * 1_000_000)
+        let sentence = "\(step): left out, because \(reason) for \(SpanText.print(waited))"
         self.recorder.event("note", [.init("text", sentence)])
         return false
     }
@@ -171,9 +172,7 @@ final class NemesisDriver: Sendable {
 
     /// Tries once more to start the members of faults that could not be undone; false when one stays down.
     private func startMembersLeftDown(by records: [FaultRecord]) async throws -> Bool {
-        let failed = records.filter {
-            $0.probes.contains { $0.name == FaultInjector.undoProbeName }
-        }
+        let failed = records.filter(\.isStuck)
         var areStarted = true
         for process in try await self.client.status().members.map(\.process)
         where !process.state.hasProcess

@@ -33,6 +33,8 @@ struct Leaderships {
     private let end: Int64
     /// When the faults were requested, ascending.
     private let requests: [Int64]
+    /// For each member, when the faults that hit it were requested, ascending.
+    private var hits: [String: [Int64]] = [:]
     /// For each member, the times in which the faults kept it from a majority, ascending.
     private var disabled: [String: [Range<Int64>]] = [:]
     /// For each term, the latest call of a request that a quorum served in it.
@@ -44,6 +46,9 @@ struct Leaderships {
         self.end = end
         self.requests = faults.map(\.requestedStart).sorted()
         guard !faults.isEmpty else { return }
+        for fault in faults.sorted(by: { $0.requestedStart < $1.requestedStart }) {
+            for member in fault.hit { self.hits[member, default: []].append(fault.requestedStart) }
+        }
         self.noteDisabled(under: faults)
         for operation in history.operations where self.needsQuorum(operation) {
             self.lastServed[Int64(clamping: operation.term)] = operation.call
@@ -75,8 +80,14 @@ struct Leaderships {
     }
 
     private mutating func noteDisabled(under faults: [FaultRecord]) {
-        // An instant fault is over when it is known to have taken effect.
-        let lasting = faults.filter { !$0.fault.isInstant }
+        // An instant fault is over when it is known to have taken effect, and a leader that gets a
+        // signal other than SIGKILL leads until it steps down.
+        let lasting = faults.filter { record in
+            guard case .processes(.signal(let number), _) = record.fault.meaning else {
+                return !record.fault.isInstant
+            }
+            return number == 9
+        }
         let changes = Reachability.changes(under: lasting, members: self.timeline.voters(at:))
         for (index, (time, cluster)) in changes.enumerated() {
             let stop = index + 1 < changes.count ? changes[index + 1].time : .max
@@ -120,9 +131,9 @@ struct Leaderships {
         guard time.upperBound < last else { return start }
         if self.timeline.dies(leader.member, at: last) { return nil }
         let hasServed = self.lastServed[leader.term].map { $0 >= start } ?? true
-        let hasOutlasted =
-            last - time.upperBound >= Self.survivalMin
-            || self.nextRequest(from: time.upperBound) ?? .max <= last
+        let hits = self.hits[leader.member] ?? []
+        let nextHit = hits[hits.countInFront { $0 < time.upperBound }...].first ?? .max
+        let hasOutlasted = last - time.upperBound >= Self.survivalMin || nextHit <= last
         return last == self.end || hasServed && hasOutlasted ? nil : start
     }
 

@@ -92,7 +92,7 @@ package struct RunTimeline: Sendable {
         var start: Int64 = 0
         var isFirst = true
         for event in history.events where event.name == "member" && event["member"] == name {
-            guard let next = Self.state(event["state"] ?? ""), event.time <= end else { continue }
+            guard let next = Self.state(after: event), event.time <= end else { continue }
             if isFirst, next == .starting { state = .down }
             isFirst = false
             guard next != state else { continue }
@@ -106,12 +106,14 @@ package struct RunTimeline: Sendable {
         return spans
     }
 
-    private static func state(_ word: String) -> MemberSpan.State? {
-        switch word {
+    private static func state(after event: LabEvent) -> MemberSpan.State? {
+        switch event["state"] {
         case "started": .starting
         case "ready", "running": .running
         case "paused": .paused
-        case "exited", "killed": .down
+        case "exited": .down
+        // A process may outlive any other signal.
+        case "killed" where event["detail"]?.hasSuffix("KILL") ?? true: .down
         default: nil
         }
     }

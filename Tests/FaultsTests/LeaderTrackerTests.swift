@@ -60,11 +60,12 @@ import Testing
         #expect(self.seen == "n2 5")
     }
 
-    @Test mutating func `terms start over when every member is restored`() {
+    @Test(arguments: [2, 4] as [UInt64])
+    mutating func `terms start over when every member is restored`(term: UInt64) {
         for member in ["n1", "n2", "n3"] { self.tracker.take(.down, from: member) }
-        self.take("n2", follows: "n3", in: 2)
+        self.take("n2", follows: "n3", in: term)
         #expect(self.tracker.leader == nil)
-        self.take("n3", follows: "n3", in: 2)
-        #expect(self.seen == "n3 2")
+        self.take("n3", follows: "n3", in: term)
+        #expect(self.seen == "n3 \(term)")
     }
 }

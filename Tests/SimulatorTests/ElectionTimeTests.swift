@@ -101,7 +101,7 @@ import Verdicts
         case .notHit: Issue.record(note)
         case .kept: #expect(old.time.upperBound >= nextFault - Self.tolerance, note)
         case .lost: #expect(leaders.last?.term == old.term, note)
-        case .changed(_, let member, let term):
+        case .changed(let length, let member, let term):
             guard let new = leaders.first(where: { $0.term == term }), let vacancy = outage.vacancy
             else {
                 Issue.record(note)
@@ -111,6 +111,15 @@ import Verdicts
             let missed = leaders.filter { old.term < $0.term && $0.term < term }
             #expect(missed.allSatisfy { $0.time.count <= Self.tolerance }, note)
             #expect((0...Self.tolerance).contains(vacancy.upperBound - new.time.lowerBound), note)
+            if !course.majority.gaps.contains(where: vacancy.overlaps) {
+                #expect(length == vacancy.count, note)
+            }
+            // A leader is lost before a fault only if the fault before left it no time to serve.
+            let isLostEarlier = course.faults[..<outage.fault].contains { earlier in
+                earlier.start == vacancy.lowerBound && earlier.hit.contains(old.member)
+                    && start - (earlier.end ?? start) < 1_000 * Self.millisecond
+            }
+            #expect(vacancy.lowerBound >= start - Self.tolerance || isLostEarlier, note)
             self.compareLoss(vacancy.lowerBound, of: old, to: fault, note)
             return true
         }
@@ -127,10 +136,6 @@ import Verdicts
             let outlasts = stepDown - (fault.end ?? stepDown) > 900 * Self.millisecond
             #expect(loss <= fault.start || outlasts && isObserved, note)
         default: #expect(loss <= fault.start || isObserved, note)
-        }
-        // Only a leader that an earlier fault has cut off is lost before this one.
-        if fault.fault.kind != .stop, loss < fault.start {
-            #expect(stepDown - fault.start < 7_000 * Self.millisecond, note)
         }
     }
 }

@@ -2,7 +2,10 @@ import TestSupport
 import Testing
 
 @Suite struct FailedHealTests {
-    @Test func `the store is not blamed for a member that the lab cannot start`() async throws {
+    @Test(arguments: ["kill n1, for: 100ms", "restart n1"])
+    func `the store is not blamed for a member that the lab cannot start`(
+        fault: String
+    ) async throws {
         try await Shell.use { shell in
             // The program deletes itself at the member's first start.
             let etcd = try shell.playEtcd(
@@ -13,8 +16,9 @@ import Testing
                 apiVersion: tern/v1
                 kind: Experiment
                 cluster: one
-                duration: 1s
-                schedule: [{at: 500ms, fault: kill n1, for: 100ms}]
+                duration: 2s
+                schedule: [{at: 500ms, fault: \(fault)}]
+                expectations: {newLeaderWithin: 1s, writeOutage: 1s}
                 """,
                 to: "try.yaml"
             )

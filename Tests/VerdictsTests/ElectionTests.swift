@@ -26,17 +26,20 @@ private struct Run {
         self.event("leader", [.init("member", member), .init("term", "\(term)")], at: time)
     }
 
-    mutating func process(_ state: String, at time: Int64) {
-        self.event("member", [.init("member", "n1"), .init("state", state)], at: time)
+    mutating func process(_ state: String, signal: String = "SIGKILL", at time: Int64) {
+        let fields = [
+            LabEvent.Field("member", "n1"), .init("state", state), .init("detail", signal),
+        ]
+        self.event("member", fields, at: time)
     }
 
-    /// A fault of n1 that takes effect 10 ms after its request.
-    mutating func hit(_ fault: Fault, _ time: Range<Int64>) {
+    /// A fault that takes effect 10 ms after its request.
+    mutating func hit(_ fault: Fault, _ time: Range<Int64>, member: String = "n1") {
         self.faults.append(
             FaultRecord(
                 id: self.faults.count + 1,
                 fault: fault,
-                resolved: ["n1"],
+                resolved: [member],
                 requestedStart: (time.lowerBound - 10) * Self.millisecond,
                 requestedEnd: time.upperBound * Self.millisecond,
                 effectiveStart: time.lowerBound * Self.millisecond,
@@ -118,6 +121,20 @@ extension FaultOutage.Leadership {
         self.run.process("killed", at: 1_495)
         self.run.leads("n2", 3, at: 2_500)
         #expect(self.run.results == [.kept(member: "n1"), .elected("n2", 3, after: 1_005)])
+    }
+
+    @Test mutating func `a fault of another member does not hide an election`() {
+        self.run.hit(.pause(.leader), 1_000..<2_300)
+        self.run.write(at: 2_301, term: 2)
+        self.run.hit(.pause(.member("n3")), 2_320..<2_400, member: "n3")
+        self.run.leads("n2", 3, at: 2_340)
+        #expect(self.run.results == [.elected("n2", 3, after: 1_340), .notHit])
+    }
+
+    @Test mutating func `a leader that ignores a signal stays`() {
+        self.run.hit(.kill(.leader, signal: 10), 1_000..<4_000)
+        self.run.process("killed", signal: "SIGUSR1", at: 1_000)
+        #expect(self.run.results == [.kept(member: "n1")])
     }
 
     @Test mutating func `a former leader that is killed again is not the leader`() {

@@ -28,6 +28,9 @@ extension FaultInjector {
                 fault.struck.insert(member)
                 fault.processes[member] = ProcessIdentity(pid: pid)
             }
+        } else if effect == .stop, try await self.processes.absence(of: member) == nil {
+            // A stop cancels the restart that the member is waiting for.
+            await self.update(id) { $0.struck.insert(member) }
         }
         switch effect {
         case .signal(let number):

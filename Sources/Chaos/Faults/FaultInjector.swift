@@ -20,9 +20,6 @@ package actor FaultInjector {
     /// Kinds that are recorded and probed but not done, to show that the probes notice.
     let sabotaged: Set<FaultKind>
 
-    /// The name of the failed probe in the record of a fault that the lab could not undo.
-    package static let undoProbeName = "undoing"
-
     private var lastID = 0
     var active: [ActiveFault] = []
     private(set) var finished: [FaultRecord] = []
@@ -165,8 +162,13 @@ package actor FaultInjector {
         guard let fault = self.fault(id) else { return }
         fault.expiry?.cancel()
         self.update(id) { $0.isUndone = true }
-        try? await self.undo(fault)
-        self.active.removeAll { $0.id == id }
+        do {
+            try await self.undo(fault)
+            self.active.removeAll { $0.id == id }
+        } catch {
+            // What is left of it stays on record, so that the store is not blamed for it.
+            await self.conclude(id, failure: "\(error)")
+        }
     }
 
     /// Ends a fault and returns its record once it is known whether it is gone; nil when no fault
@@ -221,7 +223,7 @@ package actor FaultInjector {
 
     private func conclude(_ id: Int, failure: String?) async {
         if let failure {
-            let name = Self.undoProbeName
+            let name = ProbeResult.undoName
             self.note(id, [ProbeResult(phase: .after, name: name, passed: false, detail: failure)])
         } else {
             await self.probe(id, .after)

@@ -155,9 +155,10 @@ actor Supervisor {
         }
         let seen = self.observer.leader
         let isGone = snapshots.contains { $0.member == seen.member && !$0.state.hasProcess }
-        // The observer's term never falls, and that of restored members does.
+        if !isGone, !seen.member.isEmpty { return (seen.member, seen.term) }
+        // Restored members that have no leader yet are below the observer's term.
         let term = census.own.filter(\.isReachable).map(\.term).max() ?? seen.term
-        return (isGone ? "" : seen.member, term)
+        return ("", term)
     }
 
     func status() async throws -> ClusterStatus {
