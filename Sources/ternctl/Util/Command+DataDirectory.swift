@@ -45,7 +45,8 @@ extension Command {
         )
         let keeper = try migration.keeper
         let dropsV2 = invocation.isOn(.dropV2)
-        guard !dropsV2 || store == .etcd && keeper == .ternd else {
+        let leavesTernd = keeper == .ternd || migration.isMoveToEtcdUnfinished
+        guard !dropsV2 || store == .etcd && leavesTernd else {
             throw Failure.usage("--drop-v2 goes only with --to etcd, on a directory of ternd")
         }
         guard store != .ternd else {

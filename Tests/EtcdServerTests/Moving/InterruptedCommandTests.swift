@@ -51,7 +51,7 @@ import Testing
 
     @Test(
         arguments: [
-            ("etcd", "migrate --to=ternd"), ("ternd", "migrate --to=etcd"),
+            ("etcd", "migrate --to=ternd"), ("ternd", "migrate --to=etcd --drop-v2"),
             ("etcd", "defrag"), ("ternd", "defrag"),
         ],
         [false, true]
@@ -109,6 +109,10 @@ import Testing
         try await self.member.stage.hear("filled", Stage.ready)
         try await self.member.put(0..<5)
         _ = try await self.member.stage.etcdctl(self.member.client, "snapshot", "save", "backup")
+        if store == "ternd" {
+            let url = "\(self.member.client)/v2/keys/k?value=v"
+            try await self.member.run("curl", "-fsS", "--noproxy", "*", "-XPUT", url)
+        }
         self.member.stage.end("filled", by: SIGTERM)
         for name in ["n1.etcd", "logs"] { shortenLog(in: "\(self.member.stage.path)/\(name)") }
     }
