@@ -70,7 +70,7 @@ package enum RunList {
     private static func summary(of id: String, in root: String) -> RunSummary {
         let directory = RunDirectory(existing: "\(root)/\(id)")
         // A run that was interrupted or is going on has no verdict; a broken one is none either.
-        let file = (try? Files.read(directory.verdict)).flatMap {
+        let file = (try? Files.read(directory.verdict, bytesMax: Files.recordBytesMax)).flatMap {
             try? JSONDecoder().decode(VerdictFile.self, from: Data($0))
         }
         return RunSummary(

@@ -102,9 +102,19 @@ package struct RunFiles: Sendable {
         URL(fileURLWithPath: self.path).resolvingSymlinksInPath().lastPathComponent
     }
 
+    /// A larger file counts as missing.
+    private static let textBytesMax = 64 << 20
+
     private func text(_ file: String) -> String? {
-        FileManager.default.contents(atPath: "\(self.path)/\(file)")
-            .map { String(decoding: $0, as: UTF8.self) }
+        let path = "\(self.path)/\(file)"
+        guard let size = try? FileManager.default.attributesOfItem(atPath: path)[.size] as? Int,
+            size <= Self.textBytesMax, let handle = FileHandle(forReadingAtPath: path)
+        else { return nil }
+        defer { try? handle.close() }
+        return String(
+            decoding: (try? handle.read(upToCount: Self.textBytesMax)) ?? Data(),
+            as: UTF8.self
+        )
     }
 
     private func unit(of member: String) -> String {

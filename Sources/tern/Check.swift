@@ -4,6 +4,7 @@ import Checkers
 import Foundation
 import Histories
 import Lab
+import Platform
 import Reports
 import Verdicts
 
@@ -112,14 +113,17 @@ struct CheckCommand: AsyncParsableCommand {
     private func search(
         _ read: ([UInt8]) throws(ImportError) -> ValueHistory
     ) throws {
-        guard let bytes = FileManager.default.contents(atPath: self.file) else {
-            throw UnusableFile.unopened(self.file)
+        let bytes: [UInt8]
+        do throws(PlatformError) {
+            bytes = try Files.read(self.file, bytesMax: 256 << 20)
+        } catch {
+            throw error.code == 0 ? UnusableFile("\(error)") : UnusableFile.unopened(self.file)
         }
         // An editor may have saved it again; what is no text is for the format's reader to refuse.
-        let saved = (try? SavedText.decode([UInt8](bytes))).map { Array($0.utf8) }
+        let saved = (try? SavedText.decode(bytes)).map { Array($0.utf8) }
         let history: ValueHistory
         do {
-            history = try read(saved ?? [UInt8](bytes))
+            history = try read(saved ?? bytes)
         } catch {
             throw UnusableFile(
                 "\(self.file) is no \(self.format.rawValue) history: \(error). Is --format right?"

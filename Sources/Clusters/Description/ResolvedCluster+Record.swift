@@ -21,7 +21,10 @@ extension ResolvedCluster {
         let path = "\(directory)/\(Self.recordName)"
         guard Files.exists(path) else { return nil }
         do {
-            return try JSONDecoder().decode(ResolvedCluster.self, from: Data(Files.read(path)))
+            return try JSONDecoder().decode(
+                ResolvedCluster.self,
+                from: Data(Files.read(path, bytesMax: Files.recordBytesMax))
+            )
         } catch {
             throw ClustersError("reading \(path)", "it is no record of a cluster; remove it")
         }

@@ -76,7 +76,10 @@ package struct ClusterAccess: Sendable {
 
     private static func root(of cluster: ResolvedCluster) throws(ClustersError) -> EtcdCredentials {
         do {
-            let text = try Files.readText(ClusterSecrets(cluster).passwordFile)
+            let text = try Files.readText(
+                ClusterSecrets(cluster).passwordFile,
+                bytesMax: Files.smallFileBytesMax
+            )
             return EtcdCredentials(name: "root", password: String(text.prefix { !$0.isNewline }))
         } catch {
             throw ClustersError("reaching cluster \(cluster.name)", "\(error)")

@@ -41,7 +41,9 @@ package struct ClientSettings {
         guard let file = self.passwordFile, Environment.get(Self.user) == nil else {
             return self.shown
         }
-        let password = try Files.readText(file).prefix { !$0.isNewline }
+        let password = try Files.readText(file, bytesMax: Files.smallFileBytesMax).prefix {
+            !$0.isNewline
+        }
         return self.shown + [(Self.user, "root:\(password)")]
     }
 

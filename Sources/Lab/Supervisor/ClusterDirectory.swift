@@ -107,7 +107,10 @@ package struct ClusterDirectory: Hashable, Sendable {
     func services(of cluster: ResolvedCluster) throws -> [MemberService] {
         try cluster.localMembers.map { member in
             let unit = UnitRenderer.serviceName(cluster: cluster.name, member: member.name)
-            let text = try Files.readText("\(self.unitsPath)/\(unit)")
+            let text = try Files.readText(
+                "\(self.unitsPath)/\(unit)",
+                bytesMax: Files.smallFileBytesMax
+            )
             return try MemberService(member: member.name, unitName: unit, text: text)
         }
     }
@@ -150,6 +153,9 @@ package struct ClusterDirectory: Hashable, Sendable {
 
     private func read<Value: Decodable>(_ type: Value.Type, from path: String) throws -> Value? {
         guard Files.exists(path) else { return nil }
-        return try JSONDecoder().decode(type, from: Data(try Files.read(path)))
+        return try JSONDecoder().decode(
+            type,
+            from: Data(try Files.read(path, bytesMax: Files.recordBytesMax))
+        )
     }
 }

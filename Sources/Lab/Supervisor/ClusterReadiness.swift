@@ -200,8 +200,7 @@ package struct ClusterReadiness: Sendable {
 enum LastWords {
     /// The last line of a log that tells why, shortened; empty when there is none.
     static func of(logAt path: String) -> String {
-        let text = (try? Files.readText(path)) ?? ""
-        let lines = text.split(separator: "\n").suffix(50)
+        let lines = (try? MemberLog.lastLines(50, of: path)) ?? []
         let telling = lines.last { $0.contains("\"level\":\"fatal\"") || $0.contains(" C | ") }
         guard let line = telling ?? lines.last else { return "" }
         return String(self.plain(String(line)).prefix(300))
@@ -219,7 +218,7 @@ enum LastWords {
 
     /// What a log has lately said against a certificate that it was shown.
     static func refusal(logAt path: String) -> String? {
-        let lines = ((try? Files.readText(path)) ?? "").split(separator: "\n").suffix(200)
+        let lines = (try? MemberLog.lastLines(200, of: path)) ?? []
         // etcd's words, and ternd's.
         let line = lines.last { line in
             ["x509: ", "DNSNames", "bad certificate", "'s certificate \\\""].contains {
