@@ -28,26 +28,39 @@ let arguments: Target.Dependency = .product(
 )
 let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
 
+/// A target has the name of its folder.
+func name(of path: String) -> String { String(path.split(separator: "/").last ?? "") }
+
 /// A deterministic target: no clock, file, socket, logger or unseeded randomness.
-func core(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
-    .target(name: name, dependencies: dependencies, path: "Sources/\(name)", swiftSettings: pure)
+func core(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
+    .target(
+        name: name(of: path),
+        dependencies: dependencies,
+        path: "Sources/\(path)",
+        swiftSettings: pure
+    )
 }
 
 /// A target that may touch the operating system or the network.
-func edge(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
-    .target(name: name, dependencies: dependencies, path: "Sources/\(name)", swiftSettings: strict)
+func edge(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
+    .target(
+        name: name(of: path),
+        dependencies: dependencies,
+        path: "Sources/\(path)",
+        swiftSettings: strict
+    )
 }
 
 /// The tests of one target, which see no more of it than its users do.
 func tests(
-    _ name: String,
+    _ path: String,
     _ dependencies: [Target.Dependency],
     exclude: [String] = []
 ) -> Target {
     .testTarget(
-        name: name,
+        name: name(of: path),
         dependencies: dependencies + ["TestSupport"],
-        path: "Tests/\(name)",
+        path: "Tests/\(path)",
         exclude: exclude,
         swiftSettings: strict
     )
@@ -74,74 +87,77 @@ let package = Package(
     ],
     targets: [
         // C: what Swift cannot say. Each is a few lines, or a module map over a system library.
-        .target(name: "CChecksum", path: "Sources/CChecksum"),
-        .target(name: "CPlatform", path: "Sources/CPlatform"),
+        .target(name: "CChecksum", path: "Sources/Shared/C/CChecksum"),
+        .target(name: "CPlatform", path: "Sources/Shared/C/CPlatform"),
         .target(
             name: "CResolver",
-            path: "Sources/CResolver",
+            path: "Sources/Shared/C/CResolver",
             linkerSettings: [.linkedLibrary("resolv")]
         ),
         .systemLibrary(
             name: "CCrypt",
-            path: "Sources/CCrypt",
+            path: "Sources/Shared/C/CCrypt",
             pkgConfig: "libcrypt",
             providers: [.apt(["libcrypt-dev"])]
         ),
         .systemLibrary(
             name: "CGcrypt",
-            path: "Sources/CGcrypt",
+            path: "Sources/Shared/C/CGcrypt",
             pkgConfig: "libgcrypt",
             providers: [.apt(["libgcrypt20-dev"])]
         ),
         .systemLibrary(
             name: "CLMDB",
-            path: "Sources/CLMDB",
+            path: "Sources/Shared/C/CLMDB",
             pkgConfig: "lmdb",
             providers: [.apt(["liblmdb-dev"])]
         ),
         .systemLibrary(
             name: "CNGHTTP2",
-            path: "Sources/CNGHTTP2",
+            path: "Sources/Shared/C/CNGHTTP2",
             pkgConfig: "libnghttp2",
             providers: [.apt(["libnghttp2-dev"])]
         ),
         .systemLibrary(
             name: "COpenSSL",
-            path: "Sources/COpenSSL",
+            path: "Sources/Shared/C/COpenSSL",
             pkgConfig: "openssl",
             providers: [.apt(["libssl-dev"])]
         ),
         .systemLibrary(
             name: "CSystemd",
-            path: "Sources/CSystemd",
+            path: "Sources/Shared/C/CSystemd",
             pkgConfig: "libsystemd",
             providers: [.apt(["libsystemd-dev"])]
         ),
 
         // Vocabulary and deterministic cores.
-        core("Basics", ["CChecksum"]),
-        core("EtcdAPI", ["Basics"]),
-        core("Access", ["Basics", "EtcdAPI"]),
-        core("Bolt", ["Basics"]),
-        core("MVCC", ["Basics", "EtcdAPI"]),
-        core("Raft", ["Basics"]),
-        core("Storage", ["Basics", "Raft"]),
-        core("V2", ["Basics"]),
-        core("ReplicaCore", ["Access", "Basics", "EtcdAPI", "MVCC", "Raft", "Storage", "V2"]),
+        core("Shared/Basics", ["CChecksum"]),
+        core("Shared/EtcdAPI", ["Basics"]),
+        core("Store/Core/Access", ["Basics", "EtcdAPI"]),
+        core("Store/Core/Bolt", ["Basics"]),
+        core("Store/Core/MVCC", ["Basics", "EtcdAPI"]),
+        core("Store/Core/Raft", ["Basics"]),
+        core("Store/Core/Storage", ["Basics", "Raft"]),
+        core("Store/Core/V2", ["Basics"]),
+        core(
+            "Store/Core/ReplicaCore",
+            ["Access", "Basics", "EtcdAPI", "MVCC", "Raft", "Storage", "V2"]
+        ),
 
         // The lab's deterministic half. Nothing here may see the system under test.
-        core("Histories", ["Basics"]),
-        core("Checkers", ["Basics", "Histories"]),
-        core("Faults", ["Basics"]),
-        core("Workloads", ["Basics", "Histories"]),
+        core("Lab/Core/Histories", ["Basics"]),
+        core("Lab/Core/Checkers", ["Basics", "Histories"]),
+        core("Lab/Core/Faults", ["Basics"]),
+        core("Lab/Core/Workloads", ["Basics", "Histories"]),
 
         // From what was recorded to what it amounts to, for every command.
-        core("Verdicts", ["Checkers", "Faults", "Histories"]),
+        core("Lab/Core/Verdicts", ["Checkers", "Faults", "Histories"]),
 
         // What the lab and its simulation say to the store.
-        core("WorkloadMessages", ["EtcdAPI", "Histories", "Workloads"]),
+        core("Lab/Core/WorkloadMessages", ["EtcdAPI", "Histories", "Workloads"]),
         core(
-            "Simulator",
+            "Lab/Simulator",
             [
                 "Access", "Basics", "Checkers", "EtcdAPI", "Faults", "Histories", "MVCC", "Raft",
                 "ReplicaCore", "Storage", "Verdicts", "WorkloadMessages", "Workloads",
@@ -149,28 +165,31 @@ let package = Package(
         ),
 
         // Edges: the only targets that touch the operating system or the network.
-        edge("Platform", ["Basics", "CCrypt", "CGcrypt", "CPlatform", "CResolver", "CSystemd"]),
-        edge("Backends", ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage"]),
         edge(
-            "DataDirectories",
+            "Shared/Platform",
+            ["Basics", "CCrypt", "CGcrypt", "CPlatform", "CResolver", "CSystemd"]
+        ),
+        edge("Store/Server/Backends", ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage"]),
+        edge(
+            "Store/Server/DataDirectories",
             ["Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform", "ReplicaCore", "Storage"]
         ),
-        edge("TLS", ["COpenSSL"] + nio),
-        edge("Listening", ["Basics", nioHTTP] + nio),
-        edge("PeerTransport", ["Basics", "Listening", "Raft", "TLS", nioHTTP] + nio),
-        edge("GRPCTransport", ["Basics", "CNGHTTP2", "TLS"] + nio),
-        edge("EtcdClient", ["Basics", "EtcdAPI", "GRPCTransport", "TLS"] + nio),
-        edge("YAMLLimits", [yams]),
+        edge("Shared/TLS", ["COpenSSL"] + nio),
+        edge("Shared/Listening", ["Basics", nioHTTP] + nio),
+        edge("Store/Server/PeerTransport", ["Basics", "Listening", "Raft", "TLS", nioHTTP] + nio),
+        edge("Shared/GRPCTransport", ["Basics", "CNGHTTP2", "TLS"] + nio),
+        edge("Client/EtcdClient", ["Basics", "EtcdAPI", "GRPCTransport", "TLS"] + nio),
+        edge("Shared/YAMLLimits", [yams]),
         edge(
-            "Clusters",
+            "Lab/Runner/Clusters",
             [
                 "Basics", "EtcdAPI", "EtcdClient", "Faults", "GRPCTransport", "Platform", "TLS",
                 "YAMLLimits", yams,
             ] + nio
         ),
-        edge("Chaos", ["Basics", "Clusters", "Faults", "Platform", "TLS"] + nio),
+        edge("Lab/Runner/Chaos", ["Basics", "Clusters", "Faults", "Platform", "TLS"] + nio),
         edge(
-            "EtcdServer",
+            "Store/Server/EtcdServer",
             [
                 "Access", "Backends", "Basics", "COpenSSL", "DataDirectories",
                 "EtcdAPI", "EtcdClient",
@@ -178,9 +197,9 @@ let package = Package(
                 "ReplicaCore", "Storage", "TLS", "V2", "YAMLLimits", nioHTTP, yams,
             ] + nio
         ),
-        edge("Reports", ["Basics", "Checkers", "Faults", "Histories", "Verdicts"]),
+        edge("Lab/Runner/Reports", ["Basics", "Checkers", "Faults", "Histories", "Verdicts"]),
         edge(
-            "Lab",
+            "Lab/Runner/Lab",
             [
                 "Basics", "Chaos", "Checkers", "Clusters", "EtcdAPI", "EtcdClient",
                 "Faults", "GRPCTransport", "Histories", "Platform", "Reports", "Simulator",
@@ -195,14 +214,14 @@ let package = Package(
                 "Basics", "Chaos", "Checkers", "Clusters", "Faults", "Histories", "Lab", "Platform",
                 "Reports", "Simulator", "TLS", "Verdicts", "Workloads", arguments,
             ],
-            path: "Sources/tern",
+            path: "Sources/Lab/Runner/tern",
             swiftSettings: strict
         ),
 
         .executableTarget(
             name: "ternd",
             dependencies: ["EtcdServer"],
-            path: "Sources/ternd",
+            path: "Sources/Store/Server/ternd",
             swiftSettings: strict
         ),
 
@@ -212,7 +231,7 @@ let package = Package(
                 "Basics", "DataDirectories", "EtcdAPI", "EtcdClient", "GRPCTransport", "Listening",
                 "PeerTransport", "Platform", "ReplicaCore", "TLS",
             ] + nio,
-            path: "Sources/ternctl",
+            path: "Sources/Client/ternctl",
             swiftSettings: strict
         ),
 
@@ -248,7 +267,7 @@ let package = Package(
         .executableTarget(
             name: "tern-planted",
             dependencies: ["Basics", "Simulator"],
-            path: "Benchmarks/Planted",
+            path: "Tools/Planted",
             swiftSettings: strict
         ),
 
@@ -261,7 +280,7 @@ let package = Package(
                 "Histories", "Lab", "MVCC", "MVCCSupport", "PeerTransport", "Platform", "Raft",
                 "ReplicaCore", "Reports", "Simulator", "Storage", "TestSupport", "V2", "Verdicts",
             ] + nio,
-            path: "Benchmarks/Fuzz",
+            path: "Tools/Fuzz",
             swiftSettings: strict
         ),
 
@@ -275,19 +294,19 @@ let package = Package(
         .target(
             name: "CheckerSupport",
             dependencies: ["Basics", "Checkers", "Histories"],
-            path: "Tests/CheckerSupport",
+            path: "Tests/Lab/Core/CheckerSupport",
             swiftSettings: strict
         ),
         .target(
             name: "EtcdAPISupport",
             dependencies: ["Basics", "EtcdAPI"],
-            path: "Tests/EtcdAPISupport",
+            path: "Tests/Shared/EtcdAPISupport",
             swiftSettings: strict
         ),
         .target(
             name: "MVCCSupport",
             dependencies: ["Basics", "EtcdAPI"],
-            path: "Tests/MVCCSupport",
+            path: "Tests/Store/Core/MVCCSupport",
             swiftSettings: strict
         ),
         .target(
@@ -296,67 +315,70 @@ let package = Package(
             path: "Tests/Support",
             swiftSettings: strict
         ),
-        tests("BasicsTests", ["Basics"]),
-        tests("EtcdAPITests", ["Basics", "EtcdAPI", "EtcdAPISupport"]),
-        tests("AccessTests", ["Access", "Basics", "EtcdAPI"]),
-        tests("BoltTests", ["Basics", "Bolt", "EtcdAPI"]),
-        tests("V2Tests", ["Basics", "V2"]),
-        tests("RaftTests", ["Basics", "Raft"]),
-        tests("MVCCTests", ["Basics", "EtcdAPI", "MVCC", "MVCCSupport"]),
-        tests("StorageTests", ["Basics", "Raft", "Simulator", "Storage"]),
+        tests("Shared/BasicsTests", ["Basics"]),
+        tests("Shared/EtcdAPITests", ["Basics", "EtcdAPI", "EtcdAPISupport"]),
+        tests("Store/Core/AccessTests", ["Access", "Basics", "EtcdAPI"]),
+        tests("Store/Core/BoltTests", ["Basics", "Bolt", "EtcdAPI"]),
+        tests("Store/Core/V2Tests", ["Basics", "V2"]),
+        tests("Store/Core/RaftTests", ["Basics", "Raft"]),
+        tests("Store/Core/MVCCTests", ["Basics", "EtcdAPI", "MVCC", "MVCCSupport"]),
+        tests("Store/Core/StorageTests", ["Basics", "Raft", "Simulator", "Storage"]),
         tests(
-            "ReplicaCoreTests",
+            "Store/Core/ReplicaCoreTests",
             ["Basics", "EtcdAPI", "MVCC", "Raft", "ReplicaCore", "Simulator", "Storage", "V2"]
         ),
         tests(
-            "ConformanceTests",
+            "Store/Core/ConformanceTests",
             ["Basics", "EtcdAPI", "EtcdClient", "MVCC", "MVCCSupport"] + nio
         ),
-        tests("HistoriesTests", ["Basics", "CheckerSupport", "Histories"]),
-        tests("CheckersTests", ["Basics", "Checkers", "CheckerSupport", "Histories"]),
-        tests("FaultsTests", ["Basics", "Faults"]),
-        tests("VerdictsTests", ["Checkers", "Faults", "Histories", "Verdicts"]),
-        tests("WorkloadsTests", ["Histories", "Workloads"]),
-        tests("PlatformTests", ["Platform"]),
+        tests("Lab/Core/HistoriesTests", ["Basics", "CheckerSupport", "Histories"]),
+        tests("Lab/Core/CheckersTests", ["Basics", "Checkers", "CheckerSupport", "Histories"]),
+        tests("Lab/Core/FaultsTests", ["Basics", "Faults"]),
+        tests("Lab/Core/VerdictsTests", ["Checkers", "Faults", "Histories", "Verdicts"]),
+        tests("Lab/Core/WorkloadsTests", ["Histories", "Workloads"]),
+        tests("Shared/PlatformTests", ["Platform"]),
         tests(
-            "BackendsTests",
+            "Store/Server/BackendsTests",
             ["Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform", "Raft", "Storage"]
         ),
         tests(
-            "PeerTransportTests",
+            "Store/Server/PeerTransportTests",
             ["Basics", "Listening", "PeerTransport", "Raft", nioHTTP] + nio
         ),
-        tests("GRPCTransportTests", ["Basics", "GRPCTransport"] + nio),
-        tests("EtcdClientTests", ["Basics", "EtcdAPI", "EtcdClient", "GRPCTransport"] + nio),
+        tests("Shared/GRPCTransportTests", ["Basics", "GRPCTransport"] + nio),
         tests(
-            "EtcdServerTests",
+            "Client/EtcdClientTests",
+            ["Basics", "EtcdAPI", "EtcdClient", "GRPCTransport"] + nio
+        ),
+        tests(
+            "Store/Server/EtcdServerTests",
             [
                 "Backends", "Basics", "DataDirectories", "EtcdAPI", "EtcdClient", "EtcdServer",
                 "GRPCTransport", "Platform", "Raft", "ReplicaCore", "Storage", "TLS",
             ] + nio
         ),
-        tests("ClustersTests", ["Basics", "Clusters", "Platform"]),
-        tests("ChaosTests", ["Chaos", "Faults", "Platform"] + nio),
+        tests("Lab/Runner/ClustersTests", ["Basics", "Clusters", "Platform"]),
+        tests("Lab/Runner/ChaosTests", ["Chaos", "Faults", "Platform"] + nio),
         tests(
-            "ReportsTests",
+            "Lab/Runner/ReportsTests",
             ["Basics", "Faults", "Histories", "Reports", "Verdicts"],
             exclude: ["Snapshots"]
         ),
         tests(
-            "LabTests",
+            "Lab/Runner/LabTests",
             [
                 "Basics", "Checkers", "Clusters", "Faults", "Histories", "Lab", "Platform",
                 "Reports", "Simulator", "Verdicts", "Workloads",
             ]
         ),
         tests(
-            "SimulatorTests",
+            "Lab/SimulatorTests",
             [
                 "Basics", "Checkers", "Faults", "Histories", "Platform", "Simulator", "Storage",
                 "Verdicts", "Workloads",
             ]
         ),
-        tests("TernctlTests", ["Platform"]),
-        tests("ToolTests", ["Platform"], exclude: ["Seeds"]),
+        tests("Client/TernctlTests", ["Platform"]),
+        tests("Lab/Runner/ToolTests", ["Platform"], exclude: ["Seeds"]),
     ]
 )

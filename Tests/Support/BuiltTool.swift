@@ -83,8 +83,8 @@ package enum BuiltTool {
     }
 
     /// The repository's root: the directory that holds Package.swift.
-    package static func repository(_ file: String = #filePath) -> String {
-        Files.parent(of: Files.parent(of: Files.parent(of: file)))
+    package static func repository() -> String {
+        Files.parent(of: Files.parent(of: Files.parent(of: #filePath)))
     }
 
     /// A Python with grpcio and jsonschema, as scripts/prepare makes it.

@@ -1,1 +1,0 @@
-../Platform/Mutex+OutOfLine.swift
