@@ -30,7 +30,7 @@ struct Row {
         return missed > 0 ? "\(self.bug.rawValue) was missed from \(missed) starts" : nil
     }
 
-    /// A row of the table in `docs/SIMULATOR.md`.
+    /// A row of the table in `docs/internals/simulator.md`.
     var text: String {
         let median = self.median.map { "\($0)" } ?? "missed"
         let most = self.counts?.last.map { "\($0)" } ?? "missed"

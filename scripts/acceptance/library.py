@@ -1,4 +1,4 @@
-"""Builds the program of docs/CLIENT.md outside the checkout, from a git URL of its last commit, and runs it.
+"""Builds the program of docs/clients/swift.md outside the checkout, from a git URL of its last commit, and runs it.
 
 Beside it a program for the first published EtcdClient is built and run, which has to keep working.
 """
@@ -51,7 +51,7 @@ def write_package(work, blocks, secure):
 
 
 def main():
-    page = (ROOT / "docs/CLIENT.md").read_text()
+    page = (ROOT / "docs/clients/swift.md").read_text()
     secure, plain, peer = free_ports(3)
     with tempfile.TemporaryDirectory() as name:
         work = pathlib.Path(name)

@@ -1,4 +1,4 @@
-# Prometheus rules for clusters of ternd, of etcd, or of both; see docs/MONITORING.md.
+# Prometheus rules for clusters of ternd, of etcd, or of both; see docs/store/monitoring.md.
 # A job is one cluster, and has "tern" or "etcd" in its name.
 groups:
   - name: tern-members

@@ -5,7 +5,7 @@ public typealias OperationID = Int
 public struct LabEvent: Hashable, Sendable {
     /// When: nanoseconds on the run's clock.
     public var time: Int64
-    /// What: `leader`, `member`, `fault`, `message`, …; `docs/HISTORY.md` lists each one's fields.
+    /// What: `leader`, `member`, `fault`, `message`, …; `docs/reference/history-format.md` lists each one's fields.
     public var name: String
     /// The rest, in the order it was written.
     public var fields: [Field]

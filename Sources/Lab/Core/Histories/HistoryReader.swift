@@ -1,6 +1,6 @@
 import Basics
 
-/// Reads a history file (`docs/HISTORY.md`) in one pass over its bytes, straight into the columns.
+/// Reads a history file (`docs/reference/history-format.md`) in one pass over its bytes, straight into the columns.
 ///
 /// Fields may come in any order and unknown ones are skipped. A last line that a crash cut short is
 /// left out and noted in `History.isTruncated`; everything else that is not as it should be is an

@@ -1,6 +1,6 @@
 import Basics
 
-/// Turns records into lines of the history file (`docs/HISTORY.md`), one JSON object each.
+/// Turns records into lines of the history file (`docs/reference/history-format.md`), one JSON object each.
 ///
 /// It only appends bytes to a buffer: whoever owns the file decides when they are written. A record
 /// is complete with its newline, so that a crash can cut the last line only.

@@ -3,7 +3,7 @@ import Platform
 import TestSupport
 import Testing
 
-/// The three hosts of `docs/RECOVERY.md` as folders and ports of this machine, with a service manager.
+/// The three hosts of `docs/store/recovery.md` as folders and ports of this machine, with a service manager.
 final class ExampleHosts {
     static let names = ["n1", "n2", "n3"]
 
@@ -18,7 +18,7 @@ final class ExampleHosts {
     /// The blocks of commands by the heading that they stand under.
     static func page() throws -> [String: [String]] {
         let root = BuiltTool.repository()
-        let text = try Files.readText("\(root)/docs/RECOVERY.md")
+        let text = try Files.readText("\(root)/docs/store/recovery.md")
         var blocks: [String: [String]] = [:]
         var (heading, isInside) = ("", false)
         for line in text.replacing("\\\n", with: "").split(separator: "\n") {
