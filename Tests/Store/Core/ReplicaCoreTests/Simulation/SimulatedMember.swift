@@ -210,7 +210,7 @@ final class SimulatedMember {
         for reply in self.effects.replies { self.take(reply) }
         self.events += self.effects.events
         for message in core.keyspace.watchMessages.messages {
-            let bytes = Array(core.keyspace.watchMessages.bytes[message.range])
+            let bytes = core.keyspace.watchMessages.encoded(message)
             if let response = try? WatchResponse(decoding: bytes) { self.watched.append(response) }
         }
         core.keyspace.watchMessages.removeAll()
