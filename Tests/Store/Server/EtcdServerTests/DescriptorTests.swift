@@ -79,4 +79,39 @@ import Testing
         #expect(askHTTP(port, port == metrics ? "GET /health" : "GET /version").hasPrefix("200 "))
         await writer.close()
     }
+
+    @Test func `a follower passes on more renewals at once than it has descriptors`() async throws {
+        let directory = try TemporaryDirectory()
+        let program = "\(directory.path)/ternd"
+        let script =
+            "#!/bin/sh\nexec prlimit --nofile=192:192 '\(try BuiltTool.path("ternd"))' \"$@\"\n"
+        try Files.writeAtomically(script.utf8, to: program, mode: 0o700)
+        let fixture = try await EtcdFixture.start(
+            members: 2,
+            program: program,
+            timeout: .seconds(120)
+        )
+        let leader = try await EtcdMember.leader(of: fixture.members)
+        let follower = try #require(fixture.members.first { $0 !== leader })
+        let connection = try await GRPCConnection.connect(
+            host: "127.0.0.1",
+            port: follower.clientPort,
+            group: MultiThreadedEventLoopGroup.singleton
+        )
+        let stream = try await connection.openStream(RPC.leaseKeepAlive)
+        let pid = try #require(follower.pid)
+        // No renewal is answered while the leader stands still.
+        leader.pause()
+        for _ in 0..<300 {
+            try await stream.send(ByteBuffer(bytes: LeaseKeepAliveRequest(id: 1).encode()))
+        }
+        let local = ByteBuffer(bytes: RangeRequest(key: [1], serializable: true).encode())
+        for _ in 0..<3 { _ = try await connection.unary(RPC.range, local, deadline: nil) }
+        let open = try Files.list("/proc/\(pid)/fd").count
+        leader.resume()
+        #expect(open < 100)
+        for _ in 0..<300 { try #require(try await stream.next() != nil) }
+        await connection.close()
+        _ = directory.path
+    }
 }

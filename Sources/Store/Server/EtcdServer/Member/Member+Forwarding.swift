@@ -59,7 +59,8 @@ extension Member {
             switch outcome {
             case .message(let bytes): errand.body(.success(bytes))
             case .failed(let error): self.finish(errand, .failure(error))
-            case .forward(let leader): self.forward(errand, to: leader)
+            case .forward(let leader):
+                self.forwardSlots.acquire(for: leader) { self.forward(errand, to: leader) }
             }
         }
     }
@@ -88,6 +89,7 @@ extension Member {
             )
         }.hop(to: loop).whenComplete { result in
             let (member, errand) = bound.value
+            member.forwardSlots.release(for: leader)
             if case .success(let response) = result,
                 let answer = member.answer(errand.request, response)
             {

@@ -71,6 +71,7 @@ final class Member {
 
     // The others.
     var transport: PeerTransport?
+    let forwardSlots = ForwardSlots(DescriptorBudget(limit: OwnUsage.openFilesMax).forwards)
     /// How many streams each peer is read from by.
     var readStreams: [UInt64: Int] = [:]
     /// The peers of whom the log has told that they take this member for removed.
