@@ -45,7 +45,7 @@ def flag_positions(s: Stage) -> None:
         ("del none", "--prefix"),
         ("endpoint health", "--cluster"),
         ("user get u", "--detail"),
-        ("u g u", "-w simple"),
+        ("u ge u", "-w simple"),
         ("role grant-permission r read k", "--prefix"),
         ("mem li", "-w simple", "--hex"),
     ):

@@ -93,9 +93,10 @@ OLD_API = below(
     "member list", f"member update: {MEMBER} $FREE_PEER",
     Step("member remove", LEARNER, before="ternctl member add m3 --learner --peer-urls $FREE_CLIENT"),
 )
-# The cluster has no quorum after the last of these.
+# The cluster has no quorum after the last of these. Each added member has a URL of its own, since its id is a
+# hash of the URL and the current second, and a removed id is refused.
 LAST = [*below("ternctl", "downgrade validate: 3.5", "downgrade enable: 3.5", "downgrade cancel"),
-        *below(V2, "member add: m4 $FREE_CLIENT")]
+        *below(V2, "member add: m4 $FREE_OTHER")]
 
 FAULTS = ("blackhole: n1", "bridge: n3", "cut: n1 n2", "isolate: n1", "ring", "slow: n1 n2 20ms",
           "split: n1,n2/n3,n4,n5", "throttle: n1 n2 1mbit")
