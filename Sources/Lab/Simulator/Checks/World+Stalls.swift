@@ -13,7 +13,7 @@ struct StallRecord {
     var term: UInt64 = 0
 }
 
-/// The renewals that reached a leader before their leases ran out.
+/// The renewals that reached a leader before it began to revoke their leases.
 struct RenewalRecord {
     var calls: [(place: Int32, serial: UInt32, lease: Int64, term: UInt64)] = []
     /// The core's count of expired leases at the last check.
@@ -103,7 +103,7 @@ extension World {
     /// Records a request that reaches a node, if it is a renewal in time.
     func recordRenewal(_ request: ReplicaRequest, _ place: Int32, _ serial: UInt32, at node: Node) {
         guard case .leaseKeepAlive(let renewal) = request, let core = node.core,
-            core.keyspace.lessor.describe(renewal.id)?.remaining ?? 0 > 0
+            core.isLeader, !core.keyspace.lessor.isBeingRevoked(renewal.id)
         else { return }
         node.renewals.calls.removeAll { !self.isWaiting($0.place, $0.serial, at: node) }
         node.renewals.calls.append((place, serial, renewal.id, core.term))

@@ -8,7 +8,7 @@ extension Scenario {
         "full-leader",
         "a leader whose disk was full kept leading, and no lease was renewed or expired"
     ) { seed in
-        let stage = Stage([.writing, .writing, .writing], seed: seed)
+        let stage = Stage([.writing, .reading, .reading], seed: seed)
         let leader = stage.waitForLeader()
         let follower = (leader + 1) % 3
         stage.holdKey(through: follower, ttl: 2)
@@ -25,7 +25,7 @@ extension Scenario {
         "shared-stall",
         "a lease ran out while the leader's disk was stalled"
     ) { seed in
-        let stage = Stage([.writing, .writing, .writing], seed: seed)
+        let stage = Stage([.writing, .reading, .reading], seed: seed)
         let leader = stage.waitForLeader()
         let term = stage.world.nodes[leader].core?.term
         stage.holdKey(through: leader, ttl: 4)
@@ -45,9 +45,9 @@ extension Scenario {
         "waiting-renewal",
         "a lease was revoked while its renewal waited for the leader's disk"
     ) { seed in
-        let stage = Stage([.writing, .writing, .writing], seed: seed) { options in
+        let stage = Stage([.writing, .reading, .reading], seed: seed) { options in
             options.electionTicks = 30
-            options.faultPhase = 30 * Stage.second
+            options.faultPhase = 20 * Stage.second
         }
         let leader = stage.waitForLeader()
         let node = stage.world.nodes[leader]

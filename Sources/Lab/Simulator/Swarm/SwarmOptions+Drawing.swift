@@ -127,6 +127,14 @@ extension SwarmOptions {
     private mutating func drawStalls(_ random: inout SeededRandom) {
         guard random.chance(0.45), let place = HazardKind.allCases.firstIndex(of: .stalledDisk)
         else { return }
+        // A leader can be blamed for keeping its place only while its followers stay healthy for many seconds.
+        if random.chance(0.1) {
+            for kind in HazardKind.allCases { self.leaveOut(.hazard(kind)) }
+            for part in [SwarmPart.exile, .regicide, .loss, .chore(.moveLeader)] {
+                self.leaveOut(part)
+            }
+            self.nemesis = nil
+        }
         self.hazards[place] = random.pick([10, 20]) * 1_000_000_000
     }
 
