@@ -52,36 +52,41 @@ extension EtcdClient {
     /// Sends the request to one more endpoint after each `delay` without an answer; the first answer wins.
     ///
     /// Earlier requests stay open, since a slow member cannot be told from one that is cut off.
+    /// Each hedge stays at its endpoint, and moves later calls there only by winning.
     private func hedging<Value: Sendable>(
         _ retries: Retries,
         every delay: Duration,
         _ body: @escaping Attempt<Value>
     ) async -> Result<Value, EtcdClientError> {
-        await withTaskGroup(of: Result<Value, EtcdClientError>?.self) { group in
+        typealias Answer = (result: Result<Value, EtcdClientError>, hedge: Int?)
+        let start = self.preferred.load(ordering: .relaxed)
+        let answer = await withTaskGroup(of: Answer?.self, returning: Answer.self) { group in
             for number in self.slots.indices {
+                let hedge = number == 0 ? nil : (start + number) % self.slots.count
                 group.addTask {
-                    if number > 0 {
-                        guard (try? await Task.sleep(for: delay * number)) != nil else {
-                            return nil
-                        }
-                        self.leave(self.preferred.load(ordering: .relaxed))
+                    if number > 0, (try? await Task.sleep(for: delay * number)) == nil {
+                        return nil
                     }
                     do throws(EtcdClientError) {
-                        return .success(try await self.retrying(retries, body))
+                        return (.success(try await self.retrying(retries, at: hedge, body)), hedge)
                     } catch {
                         // The first request's error says whether the call may have taken effect.
-                        return number == 0 ? .failure(error) : nil
+                        return hedge == nil || error.isFinalRefusal ? (.failure(error), hedge) : nil
                     }
                 }
             }
             defer { group.cancelAll() }
-            for await case let result? in group { return result }
+            for await case let answer? in group { return answer }
             preconditionFailure("the first of \(self.slots.count) requests ended without a result")
         }
+        if let index = answer.hedge { self.preferred.store(index, ordering: .relaxed) }
+        return answer.result
     }
 
+    /// Makes every attempt at the endpoint `index`, or without one at the preferred endpoint.
     private func retrying<Value: Sendable>(
         _ retries: Retries,
+        at index: Int? = nil,
         _ body: Attempt<Value>
     ) async throws(EtcdClientError) -> Value {
         let (policy, deadline) = (retries.policy, retries.end)
@@ -89,7 +94,7 @@ extension EtcdClient {
         var earlier: EtcdClientError?
         while true {
             let isBrief = .now() + TimeAmount(policy.backoffMax) > deadline
-            let slot = self.slots[self.preferred.load(ordering: .relaxed)]
+            let slot = self.slots[index ?? self.preferred.load(ordering: .relaxed)]
             let attemptEnd =
                 retries.isRead
                 ? min(deadline, .now() + TimeAmount(policy.attemptTimeout)) : deadline
@@ -137,11 +142,7 @@ extension EtcdClient {
     func leave(_ slot: ConnectionSlot, after error: EtcdClientError) {
         guard error.isMemberFailure, let index = self.slots.firstIndex(where: { $0 === slot })
         else { return }
-        self.leave(index)
-    }
-
-    /// Other calls may have moved on already, which the exchange leaves alone.
-    private func leave(_ index: Int) {
+        // Other calls may have moved on already, which the exchange leaves alone.
         _ = self.preferred.compareExchange(
             expected: index,
             desired: (index + 1) % self.slots.count,
@@ -156,6 +157,12 @@ extension EtcdClientError {
         if self.code == .cancelled { return self.origin == .server }
         return !self.wantsLogin
             && (self.isTransient || self.code == .unavailable || self.code == .deadlineExceeded)
+    }
+
+    /// Whether a member refused the request itself, as every other member would.
+    fileprivate var isFinalRefusal: Bool {
+        self.origin == .server && !self.isMemberFailure && !self.wantsLogin
+            && self.etcdError != .notSupportedForLearner
     }
 
     /// Whether it says less than an earlier attempt's error: that one member was not reached, after another

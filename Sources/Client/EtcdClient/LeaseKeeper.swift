@@ -9,8 +9,10 @@ import Synchronization
 /// endpoint: renewing twice does no harm, so a renewal whose outcome is unknown is repeated.
 public final class LeaseKeepAliveStream: Sendable {
     private struct State {
-        /// Nil when the next renewal has to open one.
-        var call: StreamCall?
+        /// The call that the next renewal may take; nil when it has to open one.
+        var idle: StreamCall?
+        /// One for each attempt in progress, since a call has only one reader.
+        var busy: [StreamCall] = []
         var isClosed = false
     }
 
@@ -19,7 +21,7 @@ public final class LeaseKeepAliveStream: Sendable {
 
     init(_ client: EtcdClient, call: StreamCall? = nil) {
         self.client = client
-        self.state = Mutex(State(call: call))
+        self.state = Mutex(State(idle: call))
     }
 
     /// Renews a lease.
@@ -40,7 +42,8 @@ public final class LeaseKeepAliveStream: Sendable {
     public func close() {
         self.state.withLock {
             $0.isClosed = true
-            $0.call?.cancel()
+            $0.idle?.cancel()
+            for call in $0.busy { call.cancel() }
         }
     }
 
@@ -51,25 +54,35 @@ public final class LeaseKeepAliveStream: Sendable {
         let deadline = NIODeadline.now() + TimeAmount(timeout ?? self.client.options.timeout)
         return try await self.client.trying(.leaseKeepAlive, isIdempotent: true, until: deadline) {
             (slot, deadline) async throws(EtcdClientError) in
-            let call = try await self.call(at: slot, deadline: deadline)
+            let call = try await self.take(at: slot, deadline: deadline)
             do throws(EtcdClientError) {
                 try await call.send(LeaseKeepAliveRequest(id: id))
-                return (try await call.next(LeaseKeepAliveResponse.self, deadline: deadline), call)
+                let response = try await call.next(LeaseKeepAliveResponse.self, deadline: deadline)
+                self.release(call, isKept: true)
+                return (response, call)
             } catch {
-                if self.client.policy != nil {
-                    self.state.withLock { if $0.call === call { $0.call = nil } }
-                }
+                // In lab mode the failed call is kept, so that later renewals fail too.
+                self.release(call, isKept: self.client.policy == nil)
                 throw error
             }
         }
     }
 
-    /// The open call if it is at `slot`, or else a new one.
-    private func call(
+    private func release(_ call: StreamCall, isKept: Bool) {
+        self.state.withLock { state in
+            state.busy.removeAll { $0 === call }
+            if isKept { state.idle = call }
+        }
+    }
+
+    /// A call for one attempt alone, until `release`: the idle one if it is at `slot`, or else a new one.
+    private func take(
         at slot: ConnectionSlot,
         deadline: NIODeadline
     ) async throws(EtcdClientError) -> StreamCall {
-        let (open, isClosed) = self.state.withLock { ($0.call, $0.isClosed) }
+        let (idle, isClosed) = self.state.withLock { state in
+            (state.idle?.slot === slot ? state.idle.take() : nil, state.isClosed)
+        }
         if isClosed {
             let closed = GRPCError(
                 code: .cancelled,
@@ -80,9 +93,11 @@ public final class LeaseKeepAliveStream: Sendable {
             error.isTransient = false
             throw error
         }
-        if let open, open.slot === slot { return open }
-        let call = try await StreamCall(self.client, .leaseKeepAlive, at: slot, deadline: deadline)
-        self.state.withLock { if $0.isClosed { call.cancel() } else { $0.call = call } }
+        let call =
+            if let idle { idle } else {
+                try await StreamCall(self.client, .leaseKeepAlive, at: slot, deadline: deadline)
+            }
+        self.state.withLock { if $0.isClosed { call.cancel() } else { $0.busy.append(call) } }
         return call
     }
 }

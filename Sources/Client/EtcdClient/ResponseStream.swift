@@ -6,7 +6,8 @@ import NIOCore
 /// The responses of a call with one request and many responses, for one reader.
 ///
 /// It ends when the member ends the call, and throws when the call fails. In application mode a call that
-/// fails before its first response is made again at another endpoint. Only `observe` is resumed later too.
+/// fails before its first response is made again at another endpoint, and `observe` does not end: it is
+/// resumed whenever its call fails or ends, and throws when that is refused or `resumeTimeout` has passed.
 public struct ResponseStream<Response: WireMessage>: AsyncSequence, Sendable {
     /// What it is made of.
     public typealias Element = Response

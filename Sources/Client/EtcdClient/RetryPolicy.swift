@@ -4,8 +4,9 @@ public import Basics
 ///
 /// Only two kinds of failure are tried again: those that surely had no effect and may pass, and
 /// transient failures of reads. A write whose outcome is unknown is never repeated behind the
-/// caller's back: it may have happened, and would then happen twice. Lease renewals are the exception,
-/// since a second one does no harm. A membership change refused as "unhealthy cluster" is not retried.
+/// caller's back: it may have happened, and would then happen twice. The exceptions, which are harmless to
+/// repeat, are lease renewals and the grant and the revocation of `withLease`.
+/// A membership change refused as "unhealthy cluster" is not retried.
 public struct RetryPolicy: Sendable {
     /// How many times a call is tried in all, at least once.
     public var attemptsMax: Int

@@ -66,6 +66,90 @@ import Testing
         }
     }
 
+    @Test func `a renewal times out between a silent member and a closed port`() async throws {
+        try await withServer([Self.silent(RPC.leaseKeepAlive)]) { silent in
+            var closed = silent
+            try await withServer([]) { closed = $0 }
+            let client = Self.client([silent, closed])
+            let stream = try await client.leaseKeepAliveStream()
+            await #expect(throws: EtcdClientError.self) {
+                try await stream.renew(1, timeout: .seconds(1))
+            }
+            await client.shutdown()
+        }
+    }
+
+    @Test func `two attempts of a renewal at one member have a call each`() async throws {
+        let refusing = GRPCMethod.streamTask(RPC.leaseKeepAlive) { _, _ in throw Self.noLeader }
+        let count = Atomic(0)
+        let secondOnly = GRPCMethod.streamTask(RPC.leaseKeepAlive) { _, responses in
+            if count.add(1, ordering: .relaxed).newValue > 1 {
+                try await responses.send(
+                    ByteBuffer(bytes: LeaseKeepAliveResponse(ttl: 60).encode())
+                )
+            }
+            try await Task.sleep(for: .seconds(120))
+        }
+        try await withServer([refusing]) { first in
+            try await withServer([secondOnly]) { second in
+                let client = Self.client([first, second])
+                let renewal = try await client.leaseKeepAlive(LeaseKeepAliveRequest(id: 1))
+                #expect(renewal.ttl == 60)
+                await client.shutdown()
+            }
+        }
+    }
+
+    @Test func `concurrent calls all leave the silent member`() async throws {
+        try await Self.withClient(.silent) { (client, _) async throws in
+            async let first = client.transaction(if: [.exists("k")], then: [.get("k")])
+            async let second = client.transaction(if: [.exists("k")], then: [.get("k")])
+            _ = try await (first, second)
+            _ = try await client.put(PutRequest(key: [1]))
+        }
+    }
+
+    @Test func `a hedge without an answer does not move the next write`() async throws {
+        let (hedges, hedged) = AsyncStream.makeStream(of: Void.self)
+        let slow = GRPCMethod.streamTask(RPC.txn) { _, responses in
+            for await _ in hedges { break }
+            try await responses.send(ByteBuffer())
+        }
+        let silent = GRPCMethod.streamTask(RPC.txn) { _, _ in
+            hedged.yield()
+            try await Task.sleep(for: .seconds(120))
+        }
+        let put = GRPCMethod.unary(RPC.put) { (_, _) throws(GRPCError) in ByteBuffer() }
+        try await withServer([slow, put]) { first in
+            try await withServer([silent, Self.silent(RPC.put)]) { second in
+                let client = Self.client([first, second])
+                _ = try await client.transaction(if: [.exists("k")], then: [.get("k")])
+                _ = try await client.put(PutRequest(key: [1]))
+                await client.shutdown()
+            }
+        }
+    }
+
+    @Test func `the refusal of a hedge is the answer`() async throws {
+        let refusing = GRPCMethod.streamTask(RPC.txn) { _, _ in
+            throw GRPCError(
+                code: .outOfRange,
+                message: EtcdError.compacted.message,
+                origin: .server
+            )
+        }
+        try await withServer([Self.silent(RPC.txn)]) { first in
+            try await withServer([refusing]) { second in
+                let client = Self.client([first, second])
+                let error = await #expect(throws: EtcdClientError.self) {
+                    try await client.transaction(if: [.exists("k")], then: [.get("k")])
+                }
+                #expect(error?.isCompacted == true)
+                await client.shutdown()
+            }
+        }
+    }
+
     @Test func `a write that the silent member got is not sent to the other`() async throws {
         try await Self.withClient(.silent) { client, healthy in
             // Opens the connection, so that the write leaves at once.
@@ -145,6 +229,10 @@ import Testing
         message: EtcdError.noLeader.message,
         origin: .server
     )
+
+    private static func silent(_ path: String) -> GRPCMethod {
+        .streamTask(path) { _, _ in try await Task.sleep(for: .seconds(120)) }
+    }
 
     private static func leader(_ revision: Int64) -> ByteBuffer {
         ByteBuffer(bytes: LeaderResponse(kv: KeyValue(key: [1], modRevision: revision)).encode())
