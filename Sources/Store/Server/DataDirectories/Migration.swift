@@ -109,7 +109,9 @@ package struct Migration {
         let version = target ?? lowered ?? needed
         if !isForced { try Self.check(version, needed, lowered: lowered) }
         MemberRows.write(storage: version, to: &rows)
-        guard rows.database != nil else {
+        let isTernds = rows.database != nil
+        // An interrupted move may have installed etcd's database and kept the v2 keys.
+        guard isTernds || dropsV2 else {
             if MemberRows.storageVersion(rows) != stored { try rows.replaceFile() }
             try self.finishMoveToEtcd()
             return version
@@ -119,7 +121,8 @@ package struct Migration {
             let strictest = isForced && !dropsV2 ? Self.oldest : version
             try log.settleV2(for: strictest, dropsKeys: dropsV2, rows: rows, into: &steps)
         } catch {
-            throw DataError("\(self.directory.path) is still ternd's: \(error)")
+            let state = isTernds ? "is still ternd's" : "keeps its v2 keys"
+            throw DataError("\(self.directory.path) \(state): \(error)")
         }
         // etcd mends less of a torn log, and takes the room for a next segment as it finds it.
         try self.mend(recovered)
