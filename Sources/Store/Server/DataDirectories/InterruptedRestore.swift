@@ -12,27 +12,41 @@ package struct InterruptedRestore {
     }
 
     private var staging: String { "\(self.data)/\(RestoreSite.stagingName)" }
+    private var hasStagedMember: Bool { Files.exists("\(self.staging)/member") }
 
     /// Refuses a directory whose files are not all in place; modifies nothing.
     ///
     /// A member that bootstrapped there would have the ids of the restored member and none of its keys.
-    package func check() throws {
-        let isInPlace =
-            try MemberDirectory.holdsMember(dataDirectory: self.data, walDirectory: self.wal)
-            && Files.exists("\(self.data)/member/snap/db")
-            && !Files.exists("\(self.staging)/member")
+    ///
+    /// - Returns: A warning about staged files beside a member that does not come from them.
+    package func check() throws -> String? {
         let markers = [self.staging, self.wal.map { "\($0).\(RestoreSite.stagingName)" }]
             .compactMap { $0 }.filter(Files.exists)
-        guard !isInPlace, !markers.isEmpty else { return }
+        guard !markers.isEmpty else { return nil }
+        let member = "\(self.data)/member"
+        let manifest = RestoreManifest(in: self.staging)
+        if Files.exists("\(member)/snap/db") {
+            if !self.hasStagedMember,
+                try MemberDirectory.holdsMember(dataDirectory: self.data, walDirectory: self.wal)
+            {
+                return nil
+            }
+            // A restore writes its manifest before it puts a database in place.
+            guard manifest != nil else {
+                return "ignoring the files of an unfinished restore or copy; remove"
+                    + " \(markers.joined(separator: " and "))"
+            }
+        }
+        let leftovers = markers + (manifest?.covers(member) == true ? [member] : [])
         throw DataError(
             "a restore or copy into \(self.data) has not finished: run that command again, or remove"
-                + " \(markers.joined(separator: " and ")) to start without its data"
+                + " \(leftovers.joined(separator: " and ")) to start without its data"
         )
     }
 
     /// Makes the last renames durable and removes the marker, under the member's lock.
     package func finish() throws {
-        guard Files.exists(self.staging) else { return }
+        guard Files.exists(self.staging), !self.hasStagedMember else { return }
         try Files.syncDirectory(self.data)
         if let wal = self.wal { try Files.syncDirectory(Files.parent(of: wal)) }
         try Files.remove(self.staging)

@@ -47,9 +47,15 @@ package struct Restore: Sendable {
                     + " copied from a data directory"
             )
         }
-        // All slow steps come after the site is marked: a kill during one leaves no empty directory.
-        try site.build { directory in
+        func checkHash() throws {
             if self.checksHash { try backup.checkHash { try progress($0 / 5) } }
+        }
+        // All slow steps come after the site is marked: a kill during one leaves no empty directory.
+        // If it is marked already, a damaged backup must not displace the interrupted run's files.
+        let wasMarked = site.isMarked
+        if wasMarked { try checkHash() }
+        try site.build { directory in
+            if !wasMarked { try checkHash() }
             var rows = backup.rows
             if self.revisionBump > 0 { _ = try RevisionBump.apply(self.revisionBump, to: &rows) }
             var steps: [DiskStep] = []

@@ -27,7 +27,7 @@ struct RestoreSite {
         // A mount point has `lost+found`.
         var allowed = ["lost+found", Self.stagingName]
         if manifest?.covers(self.member) == true { allowed.append("member") }
-        if Files.exists(self.staging), let names = self.walEntries { allowed += names }
+        if self.isMarked, let names = self.walEntries { allowed += names }
         guard (try? Files.list(data))?.allSatisfy(allowed.contains) == true else {
             throw DataError("data-dir \(GoValue.quoted(data)) not empty or could not be read")
         }
@@ -52,6 +52,9 @@ struct RestoreSite {
 
     private var staging: String { "\(self.data)/\(Self.stagingName)" }
     private var member: String { "\(self.data)/member" }
+
+    /// Whether an interrupted run has left its marker.
+    var isMarked: Bool { Files.exists(self.staging) }
 
     /// The log's directory, if it needs a rename of its own.
     private var separateWAL: (path: String, staging: String)? {

@@ -45,7 +45,7 @@ struct MemberStart {
         let wal = self.configuration.walDirectory
         let free = try MemberDirectory.freeBytes(dataDirectory: data, walDirectory: wal)
         let restore = try InterruptedRestore(dataDirectory: data, walDirectory: wal)
-        try restore.check()
+        if let warning = try restore.check() { self.logger.warn(warning) }
         let keeper = try Keeper(ofDatabase: "\(data)/member/snap/db")
         if try MemberDirectory.holdsMember(dataDirectory: data, walDirectory: wal) {
             self.logger.info("server has already been initialized", .text("data-dir", data))

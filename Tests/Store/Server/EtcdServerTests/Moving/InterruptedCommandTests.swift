@@ -4,8 +4,16 @@ import Platform
 import TestSupport
 import Testing
 
-/// Offline commands that are killed at each of their syncs and renames.
+/// Offline commands that are killed at each of their renames, with a separate WAL directory.
+///
+/// With `TERN_THOROUGH` set they are killed at each sync too, and with every layout.
 @Suite struct InterruptedCommandTests {
+    private static let isThorough = Environment.get("TERN_THOROUGH") != nil
+    private static let calls = isThorough ? ["fdatasync", "fsync", "rename"] : ["rename"]
+    private static let walChoices = isThorough ? [false, true] : [true]
+    private static let walPaths = isThorough ? [nil, "logs/wal", "n1.etcd/wal"] : ["logs/wal"]
+    /// Only a kill at a sync comes after the last rename, and leaves a complete member.
+    private static let restoreOutcomes: Set = isThorough ? [false, true] : [false]
     private static let refusal = "has not finished: run that command again"
     private let member: MovingMember
 
@@ -13,16 +21,17 @@ import Testing
         self.member = try MovingMember()
     }
 
-    @Test(arguments: [nil, "logs/wal", "n1.etcd/wal"])
+    @Test(arguments: Self.walPaths)
     func `a killed restore is refused or complete, and can be run again`(wal: String?) async throws
     {
         let flags = wal.map { ["--wal-dir=\($0)"] } ?? []
         try await self.saveBackup()
         let outcomes = try await self.interrupt(self.restore + flags, flags, from: self.empty)
-        #expect(outcomes == [false, true])
+        #expect(outcomes == Self.restoreOutcomes)
     }
 
-    @Test func `a restore that is killed while it replaces a killed one can be run again`()
+    @Test(.enabled(if: Self.isThorough))
+    func `a restore that is killed while it replaces a killed one can be run again`()
         async throws
     {
         let flags = ["--wal-dir=logs/wal"]
@@ -34,7 +43,7 @@ import Testing
         #expect(outcomes == [false, true])
     }
 
-    @Test(arguments: [false, true])
+    @Test(arguments: Self.walChoices)
     func `a killed v2 backup is refused or complete, and can be run again`(
         hasWAL: Bool
     ) async throws {
@@ -44,9 +53,8 @@ import Testing
             ["ETCDCTL_API=2", try BuiltTool.path("ternctl"), "backup", "--data-dir=source"]
             + ["--backup-dir=n1.etcd"] + (hasWAL ? ["--backup-wal-dir=logs/wal"] : [])
         let flags = hasWAL ? ["--wal-dir=logs/wal"] : []
-        #expect(
-            try await self.interrupt(["env"] + command, flags, from: self.empty) == [false, true]
-        )
+        let outcomes = try await self.interrupt(["env"] + command, flags, from: self.empty)
+        #expect(outcomes == Self.restoreOutcomes)
     }
 
     @Test(
@@ -54,7 +62,7 @@ import Testing
             ("etcd", "migrate --to=ternd"), ("ternd", "migrate --to=etcd --drop-v2"),
             ("etcd", "defrag"), ("ternd", "defrag"),
         ],
-        [false, true]
+        Self.walChoices
     )
     func `a killed migration or defragmentation loses nothing, and can be run again`(
         job: (store: String, words: String),
@@ -94,6 +102,55 @@ import Testing
         let failing = try self.restore + ["--bump-revision=\(Int64.max)", "--mark-compacted"]
         #expect(try await self.member.stage.run(failing).status == 1)
         #expect(try await !self.member.start(unless: Self.refusal, []))
+    }
+
+    @Test func `a member starts when the paths in the refusal are removed`() async throws {
+        let flags = ["--wal-dir=logs/wal"]
+        try await self.saveBackup()
+        try await self.empty()
+        try await self.killBeforeMarkerGoes(self.restore + flags)
+        // As a kill between the two renames leaves it.
+        try await self.member.run("mv", "logs/wal", "logs/wal.half-restored")
+        let refused = try await self.member.stage.run(self.member.command("ternd", flags)).errors
+        let advice = try #require(refused.firstMatch(of: /or remove (.*) to start without/))
+        for path in advice.1.split(separator: " and ") {
+            try await self.member.run("rm", "-r", String(path))
+        }
+        try await self.member.start("ternd", flags[0])
+        #expect(try await self.member.count() == [0, 1])
+    }
+
+    @Test func `a member that has run beside staged files without a manifest starts`() async throws
+    {
+        try await self.fill("ternd", [])
+        try await self.member.run("mkdir", "-p", "n1.etcd/half-restored/member/snap")
+        try #require(try await self.member.start(unless: Self.refusal, []))
+        try await self.member.stage.hear("1", "ignoring the files of an unfinished restore")
+        #expect(try await self.member.count() == [5, 6])
+    }
+
+    @Test func `a damaged backup does not displace the files of a killed restore`() async throws {
+        try await self.saveBackup()
+        try await self.empty()
+        try await self.killBeforeMarkerGoes(self.restore)
+        try await self.member.run("sh", "-c", "truncate -s -32 backup && truncate -s +32 backup")
+        #expect(try await self.member.stage.run(self.restore).errors.contains("expected sha256"))
+        #expect(try await self.serves([], "after the refused restore"))
+    }
+
+    @Test func `v2 keys are dropped after a killed migration that kept them`() async throws {
+        try await self.fill("ternd", [])
+        let migrate =
+            [try BuiltTool.path("ternctl"), "util", "migrate", "--data-dir=n1.etcd", "--to=etcd"]
+        try #require(try await self.member.stage.run(migrate + ["--force"]).status == 0)
+        // As a kill before the last step leaves it.
+        try await self.member.run("touch", "\(self.member.database)-lock")
+        let dropped = try await self.member.stage.run(migrate + ["--drop-v2"])
+        try #require(dropped.status == 0, "\(dropped.errors)")
+        try await self.member.start("ternd")
+        #expect(try await self.member.count() == [5, 6])
+        let read = ["curl", "-sS", "--noproxy", "*", "\(self.member.client)/v2/keys/k"]
+        #expect(try await self.member.stage.run(read).output.contains("Key not found"))
     }
 
     private var restore: [String] {
@@ -157,7 +214,7 @@ import Testing
     private func interrupt(
         _ command: [String],
         _ flags: [String],
-        calls: [String] = ["fdatasync", "fsync", "rename"],
+        calls: [String] = Self.calls,
         from prepare: () async throws -> Void
     ) async throws -> Set<Bool> {
         var outcomes: Set<Bool> = []
