@@ -93,9 +93,18 @@ struct ClusterTests {
         let fixture = try await EtcdFixture.start(members: 3)
         let client = applicationClient(fixture.members)
         // The cluster accepts members only five seconds after its own have found each other.
-        let added = try await client.memberAdd(
-            MemberAddRequest(peerURLs: ["http://127.0.0.1:1"], isLearner: true)
-        )
+        var answer: MemberAddResponse?
+        try await eventually("the addition of the learner") {
+            do throws(EtcdClientError) {
+                answer = try await client.memberAdd(
+                    MemberAddRequest(peerURLs: ["http://127.0.0.1:1"], isLearner: true)
+                )
+            } catch {
+                guard error.etcdError == .unhealthy else { throw error }
+            }
+            return answer != nil
+        }
+        let added = try #require(answer)
         let learner = try #require(added.member)
         #expect(learner.isLearner && learner.name.isEmpty && added.members.count == 4)
         await expectRefusal(.learnerNotReady) {
