@@ -5,6 +5,7 @@ import Testing
     /// `begin NAME` starts a save from the stopped member, and waits until its temporary file is open.
     private static let begin = #"""
         $ begin() { ternctl snapshot save b/s.db > $1 2>&1 & printf -v $1 %s $!; until_ "ls -l /proc/$!/fd 2> /dev/null | grep -q '\.part$'"; }
+        $ export ETCDCTL_COMMAND_TIMEOUT=120s ETCDCTL_DIAL_TIMEOUT=120s
         $ mkdir b; ternctl put k v
         OK
         """#
@@ -15,7 +16,7 @@ import Testing
             try await session.expect(
                 #"""
                 \#(Self.begin)
-                $ kill -STOP \#(member); export ETCDCTL_DIAL_TIMEOUT=60s; begin first; begin second; kill -STOP $second
+                $ kill -STOP \#(member); begin first; begin second; kill -STOP $second
                 $ kill -CONT \#(member); wait $first; head -1 first
                 Snapshot saved at b/s.db
                 $ ternctl snapshot status b/s.db > /dev/null

@@ -153,9 +153,10 @@ struct CommandLineReader {
             options.first { $0.names.contains(Array(name).text) }
         }
         let whole = body.prefix { $0 != UInt8(ascii: "=") }
+        // Tutorials write `-keys-only`; what is no long name is letters, each an option.
+        let isOneName = isLong || option(whole) != nil
         repeat {
-            // Tutorials write `-keys-only`; what is no long name is letters, each an option.
-            let name = isLong || option(whole) != nil ? whole : body.prefix(1)
+            let name = isOneName ? whole : body.prefix(1)
             guard let option = option(name) else {
                 throw Self.unknown(Array(whole).text, isLong: isLong, among: options)
             }

@@ -47,7 +47,7 @@ struct Invocation: Sendable {
         return min(max(span, .zero), .year)
     }
 
-    /// Each value is a line of CSV, whose fields may be quoted.
+    /// Values are split at commas, and quotes around a field are dropped.
     func list(_ option: Option) -> [String] {
         let fields = (self.values[option.name]?.map(\.text) ?? [option.standard])
             .flatMap { $0.split(separator: ",") }.map { String($0).trimmed }

@@ -81,7 +81,8 @@ struct Connection: Sendable {
             try await client.logIn()
             return client
         } catch {
-            guard credentials.password.isEmpty, error.origin == .server else {
+            let isRefused = error.origin == .server && error.code != .unavailable
+            guard credentials.password.isEmpty, isRefused else {
                 throw Failure(error, .badConnection)
             }
             // For etcdctl an empty password means no login; a certificate may still name the user.

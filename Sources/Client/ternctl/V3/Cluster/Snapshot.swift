@@ -17,6 +17,7 @@ extension Command {
 private enum SnapshotSaving {
     static let command = Command(
         name: "save",
+        abbreviation: "s",
         operands: "FILE",
         summary: "Write a member's database to a file",
         details: """
