@@ -89,9 +89,18 @@ struct RestoreSite {
             )
             try withExtendedLifetime(directory) { try self.build(in: directory, fill) }
         } catch {
-            for path in created { rmdir(path) }
+            if !self.isStagingInUse { for path in created { rmdir(path) } }
             throw error
         }
+    }
+
+    /// Whether another restore holds the staging directory, and needs its folders that are still empty.
+    private var isStagingInUse: Bool {
+        guard let descriptor = try? Files.openDirectory("\(self.staging)/member") else {
+            return false
+        }
+        defer { close(descriptor) }
+        return flock(descriptor, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK
     }
 
     private func build(
