@@ -56,6 +56,7 @@ struct Tern: AsyncParsableCommand {
     ///
     /// One sentence a problem, and no usage text under a failure that has nothing to do with usage.
     static func main() async {
+        Signals.exitAtTerminationAsProcessOne()
         // What is written for nobody is the business of whoever writes it.
         Signals.ignoreBrokenPipes()
         // A run has a socket for each client, and its links have two.
