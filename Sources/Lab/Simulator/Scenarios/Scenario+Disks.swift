@@ -15,7 +15,7 @@ extension Scenario {
         stage.world.nodes[leader].fullUntil = stage.world.now + 12 * Stage.second
         stage.run(for: 10 * Stage.second)
         if !stage.isEmpty(stage.have(follower, .read("held"))) {
-            stage.world.fail(.handover, "one full disk of three keeps a lease from expiring")
+            stage.world.fail(.progress, "one full disk of three keeps a lease from expiring")
         }
         return stage.end()
     }

@@ -128,14 +128,15 @@ extension SwarmOptions {
         guard random.chance(0.45), let place = HazardKind.allCases.firstIndex(of: .stalledDisk)
         else { return }
         // A leader can be blamed for keeping its place only while its followers stay healthy for many seconds.
-        if random.chance(0.1) {
-            for kind in HazardKind.allCases { self.leaveOut(.hazard(kind)) }
-            for part in [SwarmPart.exile, .regicide, .loss, .chore(.moveLeader)] {
-                self.leaveOut(part)
-            }
+        let isAlone = random.chance(0.15) && self.voters >= 3
+        if isAlone {
+            let parts: [SwarmPart] = [
+                .exile, .regicide, .ambushes, .loss, .chore(.moveLeader), .chore(.reconfigure),
+            ]
+            for part in parts + HazardKind.allCases.map(SwarmPart.hazard) { self.leaveOut(part) }
             self.nemesis = nil
         }
-        self.hazards[place] = random.pick([10, 20]) * 1_000_000_000
+        self.hazards[place] = (isAlone ? 10 : random.pick([10, 20])) * 1_000_000_000
     }
 
     /// Has a hazard strike no more often than that on average.
