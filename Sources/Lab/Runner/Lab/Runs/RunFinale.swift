@@ -137,18 +137,24 @@ struct RunFinale: Sendable {
         return newest > 0 ? newest : nil
     }
 
-    /// A member that lags refuses a revision it has not reached, so it is asked again.
+    /// A member's hash at a revision; one that lags is asked again.
+    ///
+    /// The revision is named only to a member that has passed it. For the revision of a compaction a
+    /// member answers with a stored hash, which a restarted member lacks.
     private func hash(
         of reader: Reader,
         at revision: Int64,
         until deadline: Int64
     ) async -> MemberAgreement.Entry? {
         var request = HashKVRequest()
-        request.revision = revision
         while self.recorder.clock.now < deadline, !Task.isCancelled {
             if let response = try? await reader.store.hashKV(request),
-                response.header?.revision ?? 0 >= revision
+                let current = response.header?.revision, current >= revision
             {
+                if current > revision, request.revision == 0 {
+                    request.revision = revision
+                    continue
+                }
                 let digits = String(response.hash, radix: 16)
                 return MemberAgreement.Entry(
                     member: reader.name,
