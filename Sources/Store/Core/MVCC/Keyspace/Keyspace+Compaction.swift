@@ -66,6 +66,7 @@ extension Keyspace {
     public func compactStep(limit: Int, bytesMax: Int = Int.max) -> Bool {
         precondition(limit > 0, "a step must look at a row at least")
         guard let progress = self.compaction else { return true }
+        self.purgedRevision = max(self.purgedRevision, progress.revision)
         var doomed: [[UInt8]] = []
         var (hash, seen, bytes) = (progress.hash, 0, 0)
         var next: Revision?

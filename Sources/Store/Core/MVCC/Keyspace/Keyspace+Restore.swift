@@ -142,6 +142,7 @@ extension Keyspace {
         self.lessor = image.lessor
         self.currentRevision = image.currentRevision
         self.compactRevision = image.compactRevision
+        self.purgedRevision = image.compactRevision
         self.compaction = image.compaction
         self.changes.removeAll(keepingCapacity: true)
         #if PlantedBugs

@@ -24,6 +24,8 @@ public final class Keyspace<Store: Backend> {
     /// The oldest revision that can be read; -1 when nothing was compacted.
     public internal(set) var compactRevision: Int64
     var compaction: CompactionProgress?
+    /// The latest compaction whose deletion of rows may have begun; at most `compactRevision`.
+    var purgedRevision: Int64
     /// The hashes of the last compactions, oldest first.
     var compactionHashes: [KeyspaceHash] = []
     public internal(set) var counts = KeyspaceCounts()
@@ -63,6 +65,7 @@ public final class Keyspace<Store: Backend> {
         self.index = image.index
         self.currentRevision = image.currentRevision
         self.compactRevision = image.compactRevision
+        self.purgedRevision = image.compactRevision
         self.compaction = image.compaction
         self.watches = WatchTable(watches)
     }

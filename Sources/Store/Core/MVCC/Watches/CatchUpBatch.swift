@@ -37,6 +37,9 @@ struct CatchUpBatch: Sendable {
     private(set) var index = WatchIndex()
     private var numbers: [Selection: Int] = [:]
 
+    /// Whether one of its watchers is deferred.
+    var hasDeferred = false
+
     init(from first: Int64) {
         self.cursor = Revision(first)
         self.openRevision = first

@@ -31,7 +31,7 @@ extension Keyspace {
             self.watches.beginBatch(self.cancelCompacted(chosen))
         }
         guard var batch = self.watches.batch.take() else { return true }
-        guard batch.cursor.main >= self.compactRevision else {
+        guard batch.cursor.main >= self.oldestRevision(isDeferred: batch.hasDeferred) else {
             for slot in batch.slots { self.watches.watchers[Int(slot)]?.batchGroup = nil }
             return true
         }
@@ -46,11 +46,32 @@ extension Keyspace {
         return true
     }
 
+    /// Whether `compactStep` would delete what a deferred watcher is about to read, and so must wait.
+    ///
+    /// A watcher that waits for its client does not count, so that no client can hold up a compaction.
+    public var compactionWaitsForWatchers: Bool {
+        guard let revision = self.compacting, revision > self.purgedRevision else { return false }
+        return self.watches.behind.contains { slot in
+            guard let watcher = self.watches.watchers[Int(slot)], watcher.isDeferred,
+                watcher.next <= revision
+            else { return false }
+            return watcher.batchGroup != nil
+                || self.watches.streams[watcher.stream]?.isBlocked == false
+        }
+    }
+
+    /// The oldest revision that a watcher may read.
+    private func oldestRevision(isDeferred: Bool) -> Int64 {
+        isDeferred ? self.purgedRevision : self.compactRevision
+    }
+
     /// Cancels those of `chosen` that start before what can be read, and returns the others.
     private func cancelCompacted(_ chosen: [UInt32]) -> [UInt32] {
         chosen.filter { slot in
             guard let watcher = self.watches.watchers[Int(slot)] else { return false }
-            guard watcher.next < self.compactRevision else { return true }
+            guard watcher.next < self.oldestRevision(isDeferred: watcher.isDeferred) else {
+                return true
+            }
             let (header, compacted) = (self.watchHeader, self.compactRevision)
             self.watchMessages.add(watcher.stream) { writer in
                 // etcd sends no revision with this one, and no reason.
@@ -129,7 +150,8 @@ extension Keyspace {
                         at: row.revision.main,
                         isDeletion: row.isDeletion,
                         row.handle,
-                        full: full
+                        full: full,
+                        oldest: self.oldestRevision(isDeferred: batch.hasDeferred)
                     )
                 if known == nil { bytes += encoded.count }
                 event[full: full] = encoded

@@ -23,7 +23,10 @@ extension Keyspace {
                 isTooMuch || live.told.count > self.watches.settings.liveEventsMax
                 || self.watchMessages.encodedBytes > bytesMax
             if isTooMuch {
-                for (slot, _) in live.told { self.delay(slot) }
+                for (slot, _) in live.told {
+                    self.delay(slot)
+                    self.watches.watchers[Int(slot)]?.isDeferred = true
+                }
                 live.removeAll()
             } else if live.told.count > firstTold {
                 self.encode(change, for: firstTold..<live.told.count, &live)
@@ -61,7 +64,8 @@ extension Keyspace {
                 at: self.currentRevision,
                 isDeletion: change.isDeletion,
                 change.handle,
-                full: full
+                full: full,
+                oldest: self.compactRevision
             )
             event[full: full] = bytes
             self.watchMessages.encodedBytes += bytes.count

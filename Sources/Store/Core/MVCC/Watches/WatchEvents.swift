@@ -78,13 +78,15 @@ struct LiveEvents: Sendable {
 }
 
 extension Keyspace {
-    /// Encodes the event of a row; `full` adds the previous key-value pair.
+    /// Encodes the event of a row; `full` adds the previous key-value pair, unless that needs a revision
+    /// before `oldest`.
     func encodeEvent(
         _ row: Span<UInt8>,
         at main: Int64,
         isDeletion: Bool,
         _ handle: UInt32?,
-        full: Bool
+        full: Bool,
+        oldest: Int64
     ) -> [UInt8] {
         #if PlantedBugs
         let earlier = PlantedBug.previousPairIsCurrent.isAlive ? main : main - 1
@@ -93,7 +95,7 @@ extension Keyspace {
         #endif
         var before: [UInt8]?
         // A key that the transaction created had nothing before, even if it deleted it first.
-        if full, Self.created(byRow: row) != main, earlier >= self.compactRevision, let handle,
+        if full, Self.created(byRow: row) != main, earlier >= oldest, let handle,
             let state = self.index.state(handle, at: earlier)
         {
             self.readRow(state.modified) { before = $0.copied }

@@ -109,6 +109,7 @@ struct WatchTable: Sendable {
         self.watchers[Int(slot)]?.group = group
         self.watchers[Int(slot)]?.place = place
         self.watchers[Int(slot)]?.isSynced = true
+        self.watchers[Int(slot)]?.isDeferred = false
     }
 
     private mutating func leave(_ slot: UInt32) {
@@ -161,6 +162,7 @@ struct WatchTable: Sendable {
         for slot in chosen {
             guard let watcher = self.watchers[Int(slot)], watcher.next >= first else { continue }
             self.watchers[Int(slot)]?.batchGroup = batch.add(watcher, slot)
+            if watcher.isDeferred { batch.hasDeferred = true }
         }
         self.batch = batch
     }

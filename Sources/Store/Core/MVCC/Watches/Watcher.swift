@@ -21,6 +21,10 @@ struct Watcher: Sendable {
     ///
     /// Otherwise it is behind and reads the store.
     var isSynced: Bool
+    /// Whether it is behind because a turn had too many events, through no fault of its client.
+    ///
+    /// It may then read compacted revisions whose rows are not deleted yet.
+    var isDeferred = false
     /// Its place in the list of its group or in the list of those behind.
     var place = 0
     /// Its group in the index, when it is synced.

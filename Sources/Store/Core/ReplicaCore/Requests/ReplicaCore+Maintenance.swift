@@ -20,7 +20,9 @@ extension ReplicaCore {
     private func compactStep() {
         guard self.snapshots.installing == nil else { return }
         if let revision = self.keyspace.compacting {
-            guard !self.chores.ranges.areTouched(byCompactionAt: revision) else { return }
+            guard !self.chores.ranges.areTouched(byCompactionAt: revision),
+                !self.keyspace.compactionWaitsForWatchers
+            else { return }
             // What is deleted stays in memory until it is committed.
             let isBehind =
                 self.commits.isOnItsWay && self.commits.changes >= self.options.commitChanges
