@@ -1,11 +1,12 @@
 import Glibc
 package import NIOCore
 
-/// Limits the connections that one or more listening sockets have accepted; further ones wait in the
-/// kernel's backlog.
+/// Limits the connections that one or more listening sockets have accepted.
 ///
-/// Each socket may exceed the limit by the few connections that SwiftNIO accepts at once. Confined to the
-/// event loop of the sockets and of their connections.
+/// Without eviction further connections are closed at once, so that their clients try another endpoint.
+/// With eviction they wait in the kernel's backlog until one is idle, and each socket may exceed the limit
+/// by the few connections that SwiftNIO accepts at once. Confined to the event loop of the sockets and of
+/// their connections.
 package final class ConnectionLimit {
     package typealias Shared = NIOLoopBoundBox<ConnectionLimit>
 
@@ -44,7 +45,9 @@ package final class ConnectionLimit {
         try listener.pipeline.syncOperations.addHandler(Gate(self))
     }
 
-    private func opened(_ connection: any Channel) {
+    /// Counts a new connection; returns false if it is to be refused.
+    private func admit(_ connection: any Channel) -> Bool {
+        guard self.open.count < self.count || self.isIdle != nil else { return false }
         self.lastNumber += 1
         let number = self.lastNumber
         self.open[number] = connection
@@ -52,13 +55,12 @@ package final class ConnectionLimit {
             self.open[number] = nil
             self.resume()
         }
+        return true
     }
 
     private func accept(_ listener: ChannelHandlerContext) {
-        guard self.open.count >= self.count else { return listener.read() }
-        guard let isIdle = self.isIdle else {
-            self.paused[ObjectIdentifier(listener)] = listener
-            return
+        guard self.open.count >= self.count, let isIdle = self.isIdle else {
+            return listener.read()
         }
         let oldest = self.open.filter { isIdle($0.value) }.min { $0.key < $1.key }
         oldest?.value.close(promise: nil)
@@ -89,7 +91,8 @@ package final class ConnectionLimit {
         init(_ limit: ConnectionLimit) { self.limit = limit }
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-            self.limit.opened(Self.unwrapInboundIn(data))
+            let connection = Self.unwrapInboundIn(data)
+            guard self.limit.admit(connection) else { return connection.close(promise: nil) }
             context.fireChannelRead(data)
         }
 

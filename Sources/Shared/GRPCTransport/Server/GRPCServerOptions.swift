@@ -20,7 +20,10 @@ public struct GRPCServerOptions: Sendable {
     public var streamSendBufferBytes = 64 * 1024
 
     /// How many bytes of unsent unary responses a connection may hold before further unary requests
-    /// wait undispatched; a client that does not read cannot make the server's memory grow.
+    /// wait undispatched.
+    ///
+    /// With `responseCountedBytesMax` this limits the number of long responses, not their size. A handler
+    /// limits that by answering in pieces while the call is writable.
     public var connectionSendBufferBytes = 8 * 1024 * 1024
 
     /// How many bytes of one unary response count against `connectionSendBufferBytes`, so that a few long

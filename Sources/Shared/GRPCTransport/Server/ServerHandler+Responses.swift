@@ -142,7 +142,7 @@ extension ServerHandler {
         call.failure = failure
         // No status can follow half a message.
         guard call.outbound.missingBytes == 0 else {
-            return self.reset(call, errorCode: NGHTTP2_CANCEL)
+            return self.reset(call, errorCode: Self.resetCode(call, failure))
         }
         call.outboundEnded = true
         if call.hasResponse {
@@ -161,8 +161,7 @@ extension ServerHandler {
         let onCancel = call.onCancel
         if !call.outbound.isEmpty {
             call.isAnswered = true
-            let isTooMuch = failure.code == .resourceExhausted
-            self.reset(call, errorCode: isTooMuch ? NGHTTP2_ENHANCE_YOUR_CALM : NGHTTP2_CANCEL)
+            self.reset(call, errorCode: Self.resetCode(call, failure))
         } else {
             self.end(call, failure)
         }
@@ -173,6 +172,19 @@ extension ServerHandler {
         let handler = call.streamHandler
         call.streamHandler = nil
         handler?.closed(failure)
+    }
+
+    /// The HTTP/2 error that stands for a status which cannot be sent.
+    ///
+    /// Clients report REFUSED_STREAM as Unavailable and may repeat the call. That is safe only for an
+    /// answer in pieces, which must belong to a read. A repeated read also learns if it is out of range.
+    private static func resetCode(_ call: ServerCall, _ failure: GRPCError?) -> nghttp2_error_code {
+        switch failure?.code {
+        case .resourceExhausted?: NGHTTP2_ENHANCE_YOUR_CALM
+        case .unavailable?, .outOfRange?:
+            call.outbound.missingBytes > 0 ? NGHTTP2_REFUSED_STREAM : NGHTTP2_CANCEL
+        default: NGHTTP2_CANCEL
+        }
     }
 
     func forget(_ call: ServerCall) {

@@ -59,8 +59,7 @@ extension Member {
             switch outcome {
             case .message(let bytes): errand.body(.success(bytes))
             case .failed(let error): self.finish(errand, .failure(error))
-            case .forward(let leader):
-                self.forwardSlots.acquire(for: leader) { self.forward(errand, to: leader) }
+            case .forward(let leader): self.forward(errand, to: leader)
             }
         }
     }
@@ -71,6 +70,16 @@ extension Member {
     }
 
     private func forward(_ errand: Errand, to leader: UInt64) {
+        self.forwardSlots.acquire(for: leader) {
+            guard .now() < errand.deadline else {
+                self.forwardSlots.release(for: leader)
+                return errand.body(.failure(.timeout))
+            }
+            self.post(errand, to: leader)
+        }
+    }
+
+    private func post(_ errand: Errand, to leader: UInt64) {
         let (path, content) = errand.request.posted
         let (deadline, headers) = (errand.deadline, errand.headers)
         let bound = NIOLoopBound((self, errand), eventLoop: self.loop)

@@ -1,3 +1,4 @@
+import EtcdAPI
 import GRPCTransport
 import NIOCore
 import ReplicaCore
@@ -10,6 +11,7 @@ struct LongAnswer {
     var outlet: (any PieceOutlet)?
     /// How many bytes the outlet has yet to get.
     var missingBytes = 0
+    var backlog: AnswerBacklog.Share?
 }
 
 /// Long answers, which the core makes as fast as their connections take them.
@@ -33,8 +35,11 @@ extension Member {
             let buffered = self.longAnswers[token]?.buffered
         else { return }
         let length = buffered.readableBytes + remainder
-        self.longAnswers[token] = LongAnswer(outlet: outlet, missingBytes: length)
+        let backlog = AnswerBacklog.Share(of: self.answerBacklog)
+        self.longAnswers[token] = LongAnswer(outlet: outlet, missingBytes: length, backlog: backlog)
+        // The port keeps this closure, and so the share, for as long as it keeps the answer's bytes.
         outlet.begin(length: length) {
+            backlog.unblock()
             self.core.blockAnswer(token, false)
             self.scheduleTurn()
         }
@@ -44,6 +49,10 @@ extension Member {
     }
 
     private func send(_ piece: ByteBuffer, _ outlet: any PieceOutlet, _ token: UInt64) {
+        let backlog = self.longAnswers[token]?.backlog
+        guard backlog?.admit(piece.readableBytes) != false else {
+            return self.giveUp(token, self.status(.compacted))
+        }
         self.counts.sentBytes &+= piece.readableBytes
         self.longAnswers[token]?.missingBytes -= piece.readableBytes
         // The core may take further steps that add nothing; the call ends with the last of them.
@@ -52,7 +61,9 @@ extension Member {
             return
         }
         outlet.send(piece)
-        if !outlet.isWritable { self.core.blockAnswer(token, true) }
+        guard !outlet.isWritable else { return }
+        backlog?.block()
+        self.core.blockAnswer(token, true)
     }
 
     /// Ends a call with the last piece of its answer.
@@ -66,11 +77,11 @@ extension Member {
         outlet.send(answer.missingBytes == 0 ? answer.buffered : last)
     }
 
-    private func giveUp(_ token: UInt64) {
+    private func giveUp(_ token: UInt64, _ error: GRPCError = .callerLeft) {
         guard case .call(let call)? = self.pending.take(token) else { return }
         self.longAnswers[token] = nil
         self.core.cancel(token)
-        self.refuse(call, .callerLeft)
+        self.refuse(call, error)
     }
 
     func takeLongAnswer(_ token: UInt64) -> LongAnswer? {

@@ -41,6 +41,7 @@ final class Member {
     let pacer: LoopPacer
     /// Answers that come in pieces, by their tokens.
     var longAnswers: [UInt64: LongAnswer] = [:]
+    let answerBacklog = AnswerBacklog()
     var pending = PendingCalls()
     /// When the log last told of a slow call, and of how many it has not told since.
     var slowCalls = (toldAt: Int64(0), untold: 0)
@@ -71,7 +72,7 @@ final class Member {
 
     // The others.
     var transport: PeerTransport?
-    let forwardSlots = ForwardSlots(DescriptorBudget(limit: OwnUsage.openFilesMax).forwards)
+    let forwardSlots: ForwardSlots
     /// How many streams each peer is read from by.
     var readStreams: [UInt64: Int] = [:]
     /// The peers of whom the log has told that they take this member for removed.
@@ -93,6 +94,8 @@ final class Member {
         self.configuration = parts.configuration
         self.logger = parts.logger
         self.loop = loop
+        let descriptors = DescriptorBudget(limit: OwnUsage.openFilesMax)
+        self.forwardSlots = ForwardSlots(descriptors.forwards, on: loop)
         self.pacer = try LoopPacer(on: loop)
         self.database = parts.database
         self.disk = parts.disk

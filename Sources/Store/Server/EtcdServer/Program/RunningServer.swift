@@ -47,7 +47,6 @@ final class RunningServer: Sendable {
     func run() throws(ProgramError) -> Int32 {
         // A start that is refused drops it otherwise, at which a debug build of NIO traps.
         defer { self.ended.succeed(0) }
-        Limits.raiseOpenFiles()
         let descriptors = DescriptorBudget(limit: OwnUsage.openFilesMax)
         let clientLimit = ConnectionLimit.make(descriptors.clients, on: self.loop)
         let listener = try self.bindPeerPort(connectionsMax: descriptors.peers)
@@ -72,7 +71,9 @@ final class RunningServer: Sendable {
         let probePort = try self.bind(
             self.configuration.listenMetricsURLs,
             flag: "listen-metrics-urls",
-            limit: ConnectionLimit.make(descriptors.probes, on: self.loop),
+            limit: ConnectionLimit.make(descriptors.probes, on: self.loop) {
+                HTTPConnection.isIdle($0)
+            },
             self.probes
         )
         defer { probePort.close() }

@@ -41,6 +41,11 @@ final class HTTPConnection: ChannelInboundHandler {
         try operations.addHandler(HTTPConnection(router))
     }
 
+    /// Whether a connection has no request under way; so it is during its TLS handshake.
+    static func isIdle(_ channel: any Channel) -> Bool {
+        (try? channel.pipeline.syncOperations.handler(type: HTTPConnection.self))?.open == nil
+    }
+
     private init(_ router: @escaping Router) {
         self.router = router
     }

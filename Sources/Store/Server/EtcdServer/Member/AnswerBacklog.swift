@@ -1,0 +1,35 @@
+/// Limits the bytes that a member buffers for long answers whose clients do not read.
+///
+/// A blocked answer goes on only when a compaction or a received database waits for it.
+final class AnswerBacklog {
+    private static let bytesMax = 128 << 20
+
+    private var bytes = 0
+
+    /// The bytes of one answer, which count until its client has read them or this is released.
+    final class Share {
+        private let backlog: AnswerBacklog
+        private var bytes = 0
+        private var isBlocked = false
+
+        init(of backlog: AnswerBacklog) { self.backlog = backlog }
+
+        deinit { self.unblock() }
+
+        func block() { self.isBlocked = true }
+
+        func unblock() {
+            self.backlog.bytes -= self.bytes
+            (self.bytes, self.isBlocked) = (0, false)
+        }
+
+        /// Counts a piece if the answer is blocked; returns false if there is no room for it.
+        func admit(_ count: Int) -> Bool {
+            guard self.isBlocked else { return true }
+            guard self.backlog.bytes + count <= AnswerBacklog.bytesMax else { return false }
+            self.backlog.bytes += count
+            self.bytes += count
+            return true
+        }
+    }
+}
