@@ -6,7 +6,7 @@ import ReplicaCore
 /// What the checks have seen of a node since its pending WAL write began, in ticks of its clock.
 struct StallRecord {
     var pendingTicks = 0
-    /// For how long it has led, stalled, beside followers that could take over.
+    /// For how long it has led, stalled past its handover threshold, beside followers that could take over.
     var replaceableTicks = 0
     /// The leases at its last tick, and its term then.
     var leases: [Lessor.Description] = []
@@ -37,7 +37,9 @@ extension World {
     // Leadership.
 
     private func checkHandover(_ node: Node, _ core: ReplicaCore<MemoryBackend>) {
-        let isReplaceable = self.isReplaceable(node, core)
+        // The threshold never rises while a write is pending.
+        let isReplaceable =
+            node.stall.pendingTicks >= core.handoverTicks && self.isReplaceable(node, core)
         node.stall.replaceableTicks = isReplaceable ? node.stall.replaceableTicks + 1 : 0
         // A transfer that fails costs up to two timeouts.
         guard node.stall.replaceableTicks > 6 * self.stallTicks else { return }

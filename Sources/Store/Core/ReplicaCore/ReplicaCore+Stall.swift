@@ -14,6 +14,18 @@ extension ReplicaCore {
     /// Whether a WAL write has been pending for `ReplicaOptions.stallTicks`.
     public var isWALStalled: Bool { self.log.pendingTicks >= self.options.stallTicks }
 
+    /// For how long the pending WAL write must have been pending before a leader tries to hand over.
+    ///
+    /// That is one stall timeout, doubled by each recent handover. A probe is itself a write, so without other
+    /// entries the leader also waits for twice its last sync: otherwise an idle cluster on a slow disk would
+    /// probe for ever.
+    public var handoverTicks: UInt64 {
+        let timeout = self.options.stallTicks
+        let backoff = timeout * self.leadership.backoff.factor(for: self.log.batchNumber)
+        guard self.log.holdsOnlyEmptyEntries else { return backoff }
+        return max(backoff, min(2 * self.log.lastSyncTicks, timeout * HandoverBackoff.factorMax))
+    }
+
     /// Lets time pass for the pending WAL write and for leases.
     ///
     /// Leases lose no time while renewals cannot be answered: while the WAL is stalled, and while the process
@@ -24,6 +36,11 @@ extension ReplicaCore {
             max(UInt64(self.options.heartbeatTicks), self.options.stallTicks / 2)
         )
         self.log.advance(ticks: running)
+        self.leadership.backoff.advance(
+            to: self.now,
+            isStalled: self.isWALStalled,
+            ticksPerSecond: self.options.ticksPerSecond
+        )
         var counted = self.isWALStalled ? 0 : running
         #if PlantedBugs
         if PlantedBug.leaseTimeCountsInStall.isAlive { counted = running }
@@ -38,7 +55,10 @@ extension ReplicaCore {
         #if PlantedBugs
         if PlantedBug.stalledLeaderKeepsLeading.isAlive { return }
         #endif
-        guard self.raft.transferTarget == 0 else { return }
+        // Of fewer than three voters, the followers are no quorum.
+        guard self.raft.transferTarget == 0, self.raft.configuration.allVoters.count >= 3,
+            self.log.pendingTicks >= self.handoverTicks
+        else { return }
         let (batch, term) = (self.log.batchNumber, self.raft.term)
         guard let probe = self.leadership.probe, probe.batch == batch, probe.term == term else {
             return self.sendProbe()
@@ -70,6 +90,7 @@ extension ReplicaCore {
         let untried = holders.filter { $0.id != self.leadership.lastSuccessor }
         guard let best = untried.max(by: { $0.match < $1.match }) ?? holders.first else { return }
         self.leadership.lastSuccessor = best.id
+        self.leadership.backoff.recordHandover(during: self.log.batchNumber)
         self.raft.transferLeadership(to: best.id)
     }
 
@@ -77,6 +98,16 @@ extension ReplicaCore {
     private func redirectLeaseRequests() {
         for read in self.reads.takeLeaseRequests() {
             if let token = read.token { self.askLeader(token, read.kind, read) }
+        }
+        for slot in self.proposals.pending.takeRenewals() {
+            guard let token = slot.token, case .keepAlive(let lease) = slot.kind else { continue }
+            let read = PendingRead(
+                token: token,
+                deadline: slot.start + self.options.requestTicks,
+                start: slot.start,
+                kind: .keepAlive(lease)
+            )
+            self.askLeader(token, read.kind, read)
         }
     }
 }

@@ -24,6 +24,7 @@ struct Leadership {
     /// The last probe of a stall, and the last follower that was asked to take over because of one.
     var probe: SyncProbe?
     var lastSuccessor: UInt64 = 0
+    var backoff = HandoverBackoff()
 }
 
 /// So many of something in each span of ticks.

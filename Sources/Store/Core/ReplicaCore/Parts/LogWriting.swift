@@ -11,6 +11,8 @@ struct LogWriting {
     private(set) var batchNumber: UInt64 = 0
     /// For how long that batch has been pending; 0 once it is durable.
     private(set) var pendingTicks: UInt64 = 0
+    /// How long the last durable batch took.
+    private(set) var lastSyncTicks: UInt64 = 0
 
     private var wal: WALWriter
     /// The state that the log was last given.
@@ -30,6 +32,11 @@ struct LogWriting {
         self.wal = log.writer
         self.wal.set(state)
         self.housekeeping = Housekeeping(log.snapshot.metadata, snapshotsKept: snapshotsKept)
+    }
+
+    /// Whether every entry that is not durable yet is empty, as a `SyncProbe` is.
+    var holdsOnlyEmptyEntries: Bool {
+        [self.inBatch, self.waiting].joined().allSatisfy { $0.entries.allSatisfy(\.data.isEmpty) }
     }
 
     mutating func add(_ write: LogWrite) { self.waiting.append(write) }
@@ -90,6 +97,7 @@ struct LogWriting {
             "batch \(number) is done, which is not on its way"
         )
         self.isBatchOnItsWay = false
+        self.lastSyncTicks = self.pendingTicks
         self.pendingTicks = 0
         self.takesSpare = false
         self.durable.append(contentsOf: self.inBatch)

@@ -52,6 +52,14 @@ struct PendingTable {
         }
     }
 
+    /// Takes out the renewals that wait for a checkpoint to be cleared.
+    mutating func takeRenewals() -> [Slot] {
+        let ids: [UInt64] = self.slots[self.head...].enumerated().compactMap { distance, slot in
+            if case .keepAlive = slot.kind { self.firstID &+ UInt64(distance) } else { nil }
+        }
+        return ids.compactMap { self.take($0) }
+    }
+
     /// Opens a slot under `nextID`; without a token nobody waits.
     mutating func open(_ token: UInt64?, _ kind: PendingKind, start: UInt64, bytes: Int) {
         if token != nil {
