@@ -368,6 +368,35 @@ struct WatchTests {
         #expect(Self.taken(keyspace).filter { !$0.events.isEmpty }.map(\.watchID) == [0])
     }
 
+    @Test(arguments: [Int64(102), 103], [false, true])
+    func `a compaction waits for watchers that a large revision deferred`(
+        revision: Int64,
+        hasBegun: Bool
+    ) throws {
+        let keyspace = try Self.afterLargeRevision()
+        if hasBegun { #expect(keyspace.watchStep(bytesMax: 50_000)) }
+        try Self.put(keyspace, "k")
+        try keyspace.compact(revision)
+        #expect(keyspace.compactionWaitsForWatchers)
+        while keyspace.watchStep(bytesMax: 50_000) {}
+        #expect(!keyspace.compactionWaitsForWatchers)
+        let told = Self.taken(keyspace)
+        #expect(!told.contains { $0.canceled })
+        #expect(told.flatMap(\.events).count { $0.prevKV?.value.count == 10_000 } == 200)
+    }
+
+    @Test func `a compaction does not wait for deferred watchers of a blocked stream`() throws {
+        let keyspace = try Self.afterLargeRevision()
+        keyspace.blockStream(1, true)
+        try Self.put(keyspace, "k")
+        try keyspace.compact(103)
+        #expect(!keyspace.compactionWaitsForWatchers)
+        while !keyspace.compactStep(limit: 1000) {}
+        keyspace.blockStream(1, false)
+        while keyspace.watchStep() {}
+        #expect(Self.taken(keyspace).map(\.compactRevision) == [103, 103])
+    }
+
     @Test func `a compaction that passes a revision being read cancels its watchers`() throws {
         let keyspace = try Self.afterLargeRevision()
         #expect(keyspace.watchStep(bytesMax: 50_000))

@@ -186,6 +186,37 @@ import Testing
         #expect(outcome == .failed(.stopped))
     }
 
+    @Test func `a blocked answer waits, but does not hold up a received database`() throws {
+        var settings = Self.settings(rows: 10, bytes: 200)
+        settings.snapshotCount = 10
+        settings.snapshotCatchUp = 2
+        let simulation = try Simulation(3, seed: 36, settings, rows: try Self.rows(200))
+        let leader = try simulation.waitForQuiet()
+        let behind = leader % 3 + 1
+        simulation.isolate(behind)
+        simulation[behind].blocksAnswers = true
+        var outcome: Outcome?
+        var local = Self.all
+        local.serializable = true
+        simulation.ask(behind, .range(local)) { outcome = $0 }
+        try #require(try simulation.run { !simulation[behind].blockedLengths.isEmpty })
+        let parts = simulation[behind].partCount
+        for number in 0..<40 {
+            let put = PutRequest(key: Self.name(number), value: [3])
+            _ = try simulation.answer(leader, .put(put), as: PutResponse.self)
+        }
+        #expect(outcome == nil && simulation[behind].partCount == parts)
+
+        let member = try #require(simulation[behind].core)
+        let revision = member.revision
+        simulation.heal()
+        try #require(try simulation.run(8000) { member.revision > revision && outcome != nil })
+        guard case .message(let bytes)? = outcome else { throw Simulation.Refusal(outcome: .lost) }
+        #expect(simulation[behind].blockedLengths == [bytes.count])
+        let values = try RangeResponse(decoding: bytes).kvs.map(\.value)
+        #expect(values == Array(repeating: Array("value".utf8), count: 200))
+    }
+
     @Test func `a received database counts when its keyspace is complete, and not before`() throws {
         var settings = Self.settings(rows: 1)
         settings.snapshotCount = 10

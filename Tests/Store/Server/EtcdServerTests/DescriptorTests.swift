@@ -62,8 +62,11 @@ import Testing
         }
         try await stage.hear("a", "saved snapshot", times: 2)
         #expect(try Files.list("/proc/\(pid)/fd").count < 100)
-        // Idle connections to the peer port make way for a peer.
-        for other in [client, metrics, peer] where other != port || other == peer {
+        if port == client {
+            #expect(try await eventually { idle.last?.isActive == false }, "it is not refused")
+        }
+        // Idle connections make way for a probe or a peer.
+        for other in [client, metrics, peer] where other != port || other != client {
             #expect(
                 askHTTP(other, other == metrics ? "GET /health" : "GET /version").hasPrefix("200 ")
             )
@@ -76,7 +79,8 @@ import Testing
         #expect(sleeps)
 
         for channel in idle { channel.close(promise: nil) }
-        #expect(askHTTP(port, port == metrics ? "GET /health" : "GET /version").hasPrefix("200 "))
+        let request = port == metrics ? "GET /health" : "GET /version"
+        #expect(try await eventually { askHTTP(port, request).hasPrefix("200 ") })
         await writer.close()
     }
 

@@ -186,6 +186,81 @@ import Testing
         await connection.close()
     }
 
+    /// Asks for all keys, and waits until the member has begun an answer that is not read.
+    private static func stall(
+        _ connection: GRPCConnection,
+        _ member: EtcdMember
+    ) async throws -> GRPCClientStream {
+        let sent = { Self.metric("etcd_network_client_grpc_sent_bytes_total", member) }
+        let before = sent()
+        let long = try await connection.openStream(RPC.range, deadline: .now() + .seconds(120))
+        try await long.send(ByteBuffer(bytes: Self.all.encode()))
+        await long.finish()
+        try #require(try await eventually { sent() > before + 1.5e6 })
+        return long
+    }
+
+    /// The status with which a unary call ends, once its answer is read.
+    private static func status(of stream: GRPCClientStream) async -> GRPCStatusCode? {
+        do {
+            while try await stream.next() != nil {}
+            return .ok
+        } catch {
+            return (error as any Error as? GRPCError)?.code
+        }
+    }
+
+    @Test func `a compaction buffers only so much for clients that do not read`() async throws {
+        let fixture = try await ternd()
+        let member = fixture.members[0]
+        let connection = try await Self.connect(member)
+        try await Self.fill(connection, megabytes: 40)
+        // The second round shows that the first has given its room back.
+        for (count, revision) in [(5, Int64(42)), (2, 43)] {
+            var stalled: [GRPCClientStream] = []
+            for _ in 0..<count { stalled.append(try await Self.stall(connection, member)) }
+            try await Self.call(connection, RPC.put, PutRequest(key: [100]))
+            let compaction = CompactionRequest(revision: revision, physical: true)
+            try await Self.call(connection, RPC.compact, compaction)
+            var codes: [GRPCStatusCode?] = []
+            for stream in stalled { codes.append(await Self.status(of: stream)) }
+            #expect(codes.allSatisfy { $0 == .ok || $0 == .unavailable }, "\(codes)")
+            #expect(codes.contains(.unavailable) == (count == 5), "\(codes)")
+        }
+        await connection.close()
+    }
+
+    @Test func `a long range that a graceful stop cuts off is unavailable`() async throws {
+        let fixture = try await ternd()
+        let member = fixture.members[0]
+        let connection = try await Self.connect(member)
+        try await Self.fill(connection, megabytes: 10)
+        let long = try await Self.stall(connection, member)
+        _ = member.terminate()
+        #expect(await Self.status(of: long) == .unavailable)
+        await connection.close()
+    }
+
+    @Test func `a watcher gets the previous values of a large revision that is compacted at once`()
+        async throws
+    {
+        let fixture = try await ternd()
+        let connection = try await Self.connect(fixture.members[0])
+        try await Self.fill(connection, megabytes: 30)
+        let request = WatchCreateRequest(key: [0], rangeEnd: [0], prevKV: true)
+        let stream = try await Self.watch(connection, [request])
+        let all = DeleteRangeRequest(key: [0], rangeEnd: [0])
+        try await Self.call(connection, RPC.deleteRange, all)
+        try await Self.call(
+            connection,
+            RPC.compact,
+            CompactionRequest(revision: 32, physical: true)
+        )
+        let response: WatchResponse = try await Self.next(stream)
+        #expect(response.events.flatMap { $0.prevKV?.key ?? [] } == Array(1...30))
+        await connection.close()
+    }
+
     @Test func `a long range in JSON is the range in gRPC`() async throws {
         let fixture = try await ternd()
         let member = fixture.members[0]

@@ -27,6 +27,10 @@ final class SimulatedMember {
     /// What has come of long answers, and how many pieces did.
     private var parts: [UInt64: [UInt8]] = [:]
     private(set) var partCount = 0
+    /// Whether the clients of long answers stop reading once the length is known.
+    var blocksAnswers = false
+    /// For each blocked answer its announced length.
+    private(set) var blockedLengths: [Int] = []
     var events: [ReplicaEvent] = []
     var watched: [WatchResponse] = []
 
@@ -208,6 +212,10 @@ final class SimulatedMember {
             self.snapshots.append((message, rows.exported()))
         }
         for reply in self.effects.replies { self.take(reply) }
+        if self.blocksAnswers, let (token, bytes) = self.effects.remainder {
+            self.blockedLengths.append((self.parts[token]?.count ?? 0) + bytes)
+            core.blockAnswer(token, true)
+        }
         self.events += self.effects.events
         for message in core.keyspace.watchMessages.messages {
             let bytes = core.keyspace.watchMessages.encoded(message)
