@@ -16,10 +16,13 @@ import Testing
         let followers: [UInt64]
         /// How many turns each WAL write of a member takes.
         var syncTurns: [UInt64: ClosedRange<Int>] = [:]
+        /// The turns from which on a member's next write takes 250 turns instead, in ascending order.
+        var slowSyncs: [UInt64: [Int]] = [:]
         private var batches: [UInt64: (number: UInt64, end: Int)] = [:]
 
-        init(_ count: Int, seed: UInt64 = 1) throws {
-            self.simulation = try Simulation(count, seed: seed, Simulation.Settings(fineness: 5))
+        init(_ count: Int, seed: UInt64 = 1, checkpointTicks: UInt64 = 0) throws {
+            let settings = Simulation.Settings(leaseCheckpointTicks: checkpointTicks, fineness: 5)
+            self.simulation = try Simulation(count, seed: seed, settings)
             let leader = try self.simulation.waitForQuiet()
             self.leader = leader
             self.followers = self.simulation.members.map(\.id).filter { $0 != leader }
@@ -31,15 +34,15 @@ import Testing
 
         func stall(_ id: UInt64) { self.syncTurns[id] = 1_000_000...1_000_000 }
 
-        /// Runs for some turns, with a put through `writer` in every twentieth; returns how long the
+        /// Runs for some turns, with a put through `writer`, if any, in every twentieth; returns how long the
         /// acknowledged puts took.
         @discardableResult
-        func run(_ turns: Int, writer: UInt64) throws -> [Int] {
+        func run(_ turns: Int, writer: UInt64?) throws -> [Int] {
             let simulation = self.simulation
             var latencies: [Int] = []
             for turn in 0..<turns {
                 let start = simulation.turn
-                if turn % 20 == 0 {
+                if let writer, turn % 20 == 0 {
                     simulation.ask(writer, .put(PutRequest(key: [1], value: [2]))) { outcome in
                         if case .message = outcome { latencies.append(simulation.turn - start) }
                     }
@@ -53,7 +56,11 @@ import Testing
         private func delayDisk(of member: SimulatedMember) {
             guard let turns = self.syncTurns[member.id] else { return member.diskStands = false }
             if let batch = member.effects.disk, batch.number != self.batches[member.id]?.number {
-                let length = turns.lowerBound + self.simulation.random.below(turns.count)
+                var length = turns.lowerBound + self.simulation.random.below(turns.count)
+                if let due = self.slowSyncs[member.id]?.first, due <= self.simulation.turn {
+                    self.slowSyncs[member.id]?.removeFirst()
+                    length = 250
+                }
                 self.batches[member.id] = (batch.number, self.simulation.turn + length)
             }
             member.diskStands = self.simulation.turn < self.batches[member.id]?.end ?? 0
@@ -123,6 +130,74 @@ import Testing
         try cluster.run(30 * Self.second, writer: cluster.leader)
         #expect(cluster.simulation.members.allSatisfy { $0.core?.term == term })
         #expect(!cluster.holdsKey)
+    }
+
+    @Test func `occasional slow syncs move leadership once per member, and leases expire`() throws {
+        let cluster = try Cluster(3)
+        let term = try cluster.core(cluster.leader).term
+        _ = try cluster.grant(ttl: 8)
+        for (place, member) in cluster.simulation.members.enumerated() {
+            cluster.syncTurns[member.id] = 1...1
+            cluster.slowSyncs[member.id] = (0..<6).map {
+                cluster.simulation.turn + (6 * $0 + 2 * place) * Self.second
+            }
+        }
+        try cluster.run(32 * Self.second, writer: cluster.leader)
+        #expect((term + 1...term + 3).contains(try cluster.core(cluster.leader).term))
+        #expect(!cluster.holdsKey)
+    }
+
+    @Test func `a handover doubles the threshold until five minutes pass without a stall`() throws {
+        let cluster = try Cluster(3)
+        let (old, writer) = (try cluster.core(cluster.leader), cluster.followers[0])
+        let timeout = old.handoverTicks
+        func recover() throws {
+            cluster.syncTurns = [:]
+            try cluster.run(Self.second, writer: writer)
+        }
+        cluster.stall(old.id)
+        try cluster.run(Self.second * 3 / 2, writer: writer)
+        try recover()
+        let successor = try #require(cluster.simulation.leader).id
+        try #require(successor != old.id)
+        _ = try cluster.simulation.call(successor, .moveLeader(.init(targetID: old.id)))
+
+        cluster.stall(old.id)
+        try cluster.run(Self.second * 18 / 10, writer: writer)
+        #expect(old.isLeader && old.isWALStalled)
+        try cluster.run(Self.second * 7 / 10, writer: writer)
+        #expect(!old.isLeader)
+        try recover()
+        try cluster.run(Self.second / 4, writer: nil)
+        old.tick(290 * timeout)
+        #expect(old.handoverTicks == 4 * timeout)
+        old.tick(10 * timeout)
+        #expect(old.handoverTicks == timeout)
+    }
+
+    @Test(arguments: [1, 2, 3])
+    func `an idle cluster on a slow disk stops writing`(count: Int) throws {
+        let cluster = try Cluster(count)
+        let leader = try cluster.core(cluster.leader)
+        let index = leader.appliedIndex
+        for member in cluster.simulation.members { cluster.syncTurns[member.id] = 600...600 }
+        try cluster.run(1, writer: cluster.leader)
+        try cluster.run(13 * Self.second, writer: nil)
+        // The put, and one probe where a quorum of followers exists.
+        #expect(leader.appliedIndex == index + (count < 3 ? 1 : 2))
+        #expect(cluster.simulation.members.allSatisfy { !$0.diskStands })
+    }
+
+    @Test func `a renewal that waits to clear a checkpoint is passed to the successor`() throws {
+        let cluster = try Cluster(3, checkpointTicks: 250)
+        let lease = try cluster.grant(ttl: 60)
+        try cluster.run(6 * Self.second, writer: nil)
+        cluster.stall(cluster.leader)
+        var renewal: Outcome?
+        cluster.simulation.ask(cluster.leader, .leaseKeepAlive(.init(id: lease))) { renewal = $0 }
+        try cluster.run(Self.second * 3 / 2, writer: nil)
+        let successor = try #require(cluster.simulation.leader).id
+        #expect(successor != cluster.leader && renewal == .forward(successor))
     }
 
     @Test func `syncs of 300 ms at the leader do not delay writes through a follower`() throws {

@@ -39,10 +39,11 @@ import Testing
                 #expect(answer.contains("keepalived with TTL(600)"))
             }
             let short = try await follower.asking { try await $0.leaseGrant(.init(ttl: 2)).id }
-            try await follower.etcdctl.run([
-                "put", "lock", "held", "--lease=\(String(short, radix: 16))",
-            ])
-            #expect(try await eventually { try await follower.read("lock") == "" })
+            let hasExpired = try await eventually {
+                try await follower.asking { try await $0.leaseTimeToLive(.init(id: short)).ttl }
+                    == -1
+            }
+            #expect(hasExpired)
         }
         #expect(
             try await eventually { askHTTP(leader.clientPort, "GET /health").hasPrefix("200 ") }
