@@ -50,10 +50,12 @@ extension World {
         guard !node.isStruck else { return true }
         let struck = self.nodes.filter { $0.isStruck && $0.state != .retired }
         return self.nodes.allSatisfy { other in
-            guard let core = other.core else { return true }
-            // Whoever was removed is not missed.
-            let missed = struck.count { !core.cluster.isRemoved($0.id) } + 1
-            return missed <= (core.configuration.allVoters.count - 1) / 2
+            // A member that is down comes back with the voters that it knew.
+            guard other.isUp || other.state == .down, let voters = other.configuration?.allVoters
+            else { return true }
+            // A removed member is not missed.
+            let missed = struck.count { other.core?.cluster.isRemoved($0.id) != true } + 1
+            return missed <= (voters.count - 1) / 2
         }
     }
 
