@@ -24,7 +24,7 @@ import Testing
                 $ etcdctl '' get --prefix --print-value-only
                 v
                 $ etcdctl --prefix get k
-                Error: unknown flag: --prefix; if it is a flag of get, put it after the command
+                Error: unknown flag: --prefix; if it is a flag of the command, put it after the last word of the command's name
                 [1]
                 $ etcdctl --limit 1 put k v
                 Error: unknown flag: --limit

@@ -45,12 +45,13 @@ struct CommandLineReader {
             let group = invocation.command
             // `--prefix get k` names no command, since `get` counts as the option's value.
             if index.flatMap({ group.command(named: words[$0].text) }) == nil,
-                let (option, value) = unknown.first(where: { group.command(named: $0.value) != nil }
+                let (option, _) = unknown.first(where: { group.command(named: $0.value) != nil }
                 )
             {
                 throw Failure(
                     unknown: .option,
-                    "unknown flag: \(option); if it is a flag of \(value), put it after the command"
+                    "unknown flag: \(option); if it is a flag of the command, put it after the last word"
+                        + " of the command's name"
                 )
             }
             guard let index else { return }

@@ -50,7 +50,7 @@ extension Option {
     static let keepaliveTime = Option(
         "keepalive-time",
         .duration,
-        "Silence after which a member is pinged; at least 10s count.",
+        "Idle time before a member is pinged; raised to at least 10s.",
         standard: "2s"
     )
     static let keepaliveTimeout = Option(
