@@ -25,7 +25,7 @@ package struct ClusterStatus: Codable, Hashable, Sendable {
     package var clusterID: UInt64?
     /// Who leads; empty while nobody does.
     package var leader: String
-    /// The highest term anybody is in.
+    /// The leader's term; without a leader, the highest term of any member.
     package var term: UInt64
     /// The highest revision anybody has.
     package var revision: Int64

@@ -140,7 +140,7 @@ package struct ClusterCatalog: Sendable {
     private func unknown(_ name: String, _ known: [String]) -> ControlError {
         let hint = Suggestion.clause(for: name, in: known)
         let list =
-            known.isEmpty ? "none has been up yet" : "known: \(known.joined(separator: ", "))"
+            known.isEmpty ? "no cluster exists" : "known: \(known.joined(separator: ", "))"
         return ControlError("there is no cluster \"\(name)\"\(hint) (\(list))", exitCode: 64)
     }
 }

@@ -58,7 +58,14 @@ package struct ClusterReadiness: Sendable {
             while !missing.isEmpty {
                 guard let ready = try await group.next() ?? nil else {
                     // One that ended and was started again may say why.
-                    let now = (try? await self.client.status()) ?? status
+                    var now = (try? await self.client.status()) ?? status
+                    for index in now.members.indices {
+                        let process = now.members[index].process
+                        // The end of an earlier process explains nothing about this one.
+                        if process.pid != nil, process.pid == status[process.member]?.process.pid {
+                            now.members[index].process.lastExit = nil
+                        }
+                    }
                     throw Self.late(now, missing.sorted(), limit, advice)
                 }
                 missing.remove(ready)
@@ -188,6 +195,7 @@ package struct ClusterReadiness: Sendable {
             }
         }
         guard deaths.isEmpty else { return deaths.joined() }
+        if let conflict = status.conflicts?.first { return "; \(conflict)" }
         let refusals = late.lazy.compactMap { member in
             LastWords.refusal(logAt: member.logPath).map {
                 "; \(member.process.member) says \"\($0)\", its log is \(member.logPath)\(advice)"
@@ -226,6 +234,13 @@ enum LastWords {
             }
         }
         return line.map { String(self.plain(String($0)).prefix(300)) }
+    }
+
+    /// Whether a log has lately reported a peer with another cluster id, in etcd's words or ternd's.
+    static func reportsClusterMismatch(logAt path: String) -> Bool {
+        ((try? MemberLog.lastLines(50, of: path)) ?? []).contains {
+            $0.contains("cluster ID mismatch")
+        }
     }
 
     /// What of a line in JSON is for people; any other line as it is.

@@ -161,6 +161,20 @@ actor Supervisor {
         return ("", term)
     }
 
+    /// A sentence for a member that is stuck starting because it and its peers reject each other.
+    ///
+    /// A member that is restored alone with its peers' addresses never answers, so only its log tells.
+    private static func rejection(of member: MemberStatus) -> String? {
+        let startTimeMax: Int64 = 2_000_000_000
+        guard member.process.state == .starting, member.observation?.isReachable != true,
+            let start = member.process.startedAt, MonotonicClock.now() - start > startTimeMax,
+            LastWords.reportsClusterMismatch(logAt: member.logPath)
+        else { return nil }
+        return
+            "\(member.process.member) and its peers are in different clusters: it does not answer,"
+            + " and \(member.logPath) reports a cluster ID mismatch"
+    }
+
     func status() async throws -> ClusterStatus {
         let snapshots = await self.launcher.snapshots()
         let census = self.census(of: snapshots)
@@ -197,7 +211,7 @@ actor Supervisor {
             guardian: self.guardian.process.identity,
             isOwnedByRun: self.isOwnedByRun,
             time: MonotonicClock.now(),
-            conflicts: census.conflicts,
+            conflicts: census.conflicts + members.compactMap(Self.rejection),
             clusterID: census.clusterID,
             leader: leader,
             term: term,

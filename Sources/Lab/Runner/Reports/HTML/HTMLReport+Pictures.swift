@@ -59,7 +59,7 @@ extension HTMLReport {
         if let scene { content += self.witnessTable(scene) }
         if findings.count > 1 {
             let others = findings.dropFirst().prefix(20)
-                .map { "<p>\(Self.text($0.sentence)) \(Self.text($0.detail))</p>" }.joined()
+                .map { "<p>\(Self.text($0.kind)): \(Self.text($0.explanation))</p>" }.joined()
             let omitted = findings.count - 1 - min(20, findings.count - 1)
             let more =
                 omitted > 0 ? "<p>… and \(Figures.count(omitted)) more in verdict.json.</p>" : ""
