@@ -8,8 +8,8 @@ import Testing
 @Suite(.serialized) struct OperatorMistakeTests {
     private static let head = "apiVersion: tern/v1\nkind: Cluster\nname: lab\nmembers: 1\n"
 
-    private func ternctl(_ arguments: String...) async throws {
-        let result = try await BuiltTool.run(try BuiltTool.path("ternctl"), arguments)
+    private func ternctl(_ arguments: String..., flags: [String] = []) async throws {
+        let result = try await BuiltTool.run(try BuiltTool.path("ternctl"), arguments + flags)
         try #require(result.status == 0, "\(result.errors)")
     }
 
@@ -20,8 +20,13 @@ import Testing
         return (status, try #require(status["members"] as? [[String: Any]]))
     }
 
-    /// Saves a snapshot through n1, stops a member, and restores it as a cluster of its own.
-    private func restore(_ member: String, of cluster: String, _ shell: Shell) async throws {
+    /// Saves a snapshot through n1, stops a member, and restores it with these flags.
+    private func restore(
+        _ member: String,
+        of cluster: String,
+        _ shell: Shell,
+        flags: [String] = []
+    ) async throws {
         let url = try #require(try await self.status(shell).members[0]["clientURL"] as? String)
         let (snapshot, data) = (
             "\(shell.scratch.path)/s.db", "\(shell.root)/\(cluster)/data/\(member)"
@@ -29,7 +34,7 @@ import Testing
         try await self.ternctl("--endpoints", url, "snapshot", "save", snapshot)
         try #require(try await shell.tern("stop", member).status == 0)
         try Files.remove(data)
-        try await self.ternctl("snapshot", "restore", snapshot, "--data-dir", data)
+        try await self.ternctl("snapshot", "restore", snapshot, "--data-dir", data, flags: flags)
     }
 
     @Test func `a member restored alone is reported first, and is not the leader`() async throws {
@@ -52,6 +57,33 @@ import Testing
                 stop.status == 0 && !stop.output.contains("\nn1 "),
                 "\(stop.output)\(stop.errors)"
             )
+        }
+    }
+
+    @Test func `a member that its peers reject is reported although it never answers`() async throws
+    {
+        try await Shell.use { shell in
+            try #require(try await shell.tern("up", "--nodes", "3", "--store", "tern").status == 0)
+            let process = try await self.status(shell).members[0]["process"] as? [String: Any]
+            let pid = try #require((process?["process"] as? [String: Any])?["pid"] as? Int)
+            let kept = ["--name=", "--initial-cluster=", "--initial-advertise-peer-urls="]
+            let flags = try Files.readText("/proc/\(pid)/cmdline").split(separator: "\0")
+                .map(String.init).filter { flag in kept.contains { flag.hasPrefix($0) } }
+            try await self.restore(
+                "n1",
+                of: "three",
+                shell,
+                flags: flags + ["--initial-cluster-token=other"]
+            )
+            // The start waits in vain, until the member is stopped.
+            async let start = shell.tern("start", "n1")
+            let isReported = try await eventually {
+                try await shell.tern("status").output
+                    .hasPrefix("warning: n1 and its peers are in different clusters")
+            }
+            #expect(isReported)
+            try #require(try await shell.tern("stop", "n1").status == 0)
+            #expect(try await start.status == 3)
         }
     }
 
