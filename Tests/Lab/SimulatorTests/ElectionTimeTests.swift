@@ -120,7 +120,12 @@ import Verdicts
                     && start - (earlier.end ?? start) < 1_000 * Self.millisecond
             }
             #expect(vacancy.lowerBound >= start - Self.tolerance || isLostEarlier, note)
-            self.compareLoss(vacancy.lowerBound, of: old, to: fault, note)
+            // The end of the fault phase kills members without a fault's record.
+            let isKilledAtLoss = course.history.events.contains {
+                $0.time == vacancy.lowerBound && $0.time == old.time.upperBound
+                    && $0["member"] == old.member && $0["state"] == "killed"
+            }
+            if !isKilledAtLoss { self.compareLoss(vacancy.lowerBound, of: old, to: fault, note) }
             return true
         }
         return false
