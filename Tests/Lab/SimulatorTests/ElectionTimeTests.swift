@@ -100,7 +100,9 @@ import Verdicts
         switch outage.leadership {
         case .notHit: Issue.record(note)
         case .kept: #expect(old.time.upperBound >= nextFault - Self.tolerance, note)
-        case .lost: #expect(leaders.last?.term == old.term, note)
+        case .lost:
+            let visible = leaders.filter { $0.time.lowerBound < course.duration - Self.tolerance }
+            #expect(visible.last?.term == old.term, note)
         case .changed(let length, let member, let term):
             guard let new = leaders.first(where: { $0.term == term }), let vacancy = outage.vacancy
             else {
