@@ -15,7 +15,7 @@ import EtcdAPI
 /// what had expired when that round began is proposed.
 ///
 /// Time is the number of ticks that the member has counted against leases. It may advance by many at once,
-/// and stands still while the member cannot answer renewals.
+/// and pauses while the member cannot answer renewals.
 public struct Lessor: Sendable {
     public enum Renewal: Equatable, Sendable {
         /// The lease has its whole time again, in seconds.

@@ -53,7 +53,7 @@ extension Member {
         self.core.stop()
         self.scheduleTurn()
         let bound = NIOLoopBound((self, body), eventLoop: self.loop)
-        // Behind the turn that answers whoever still waits.
+        // After the turn that answers the pending calls.
         self.loop.scheduleTask(in: .milliseconds(20)) {
             let (member, body) = bound.value
             guard let transport = member.transport else { return body() }
