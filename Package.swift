@@ -101,12 +101,6 @@ let package = Package(
             providers: [.apt(["libcrypt-dev"])]
         ),
         .systemLibrary(
-            name: "CGcrypt",
-            path: "Sources/Shared/C/CGcrypt",
-            pkgConfig: "libgcrypt",
-            providers: [.apt(["libgcrypt20-dev"])]
-        ),
-        .systemLibrary(
             name: "CLMDB",
             path: "Sources/Shared/C/CLMDB",
             pkgConfig: "lmdb",
@@ -132,20 +126,26 @@ let package = Package(
         ),
 
         // Vocabulary and deterministic cores.
-        core("Shared/Basics", ["CChecksum"]),
+        core("Shared/Basics"),
         core("Shared/EtcdAPI", ["Basics"]),
-        core("Store/Core/Access", ["Basics", "EtcdAPI"]),
-        core("Store/Core/Bolt", ["Basics"]),
-        core("Store/Core/MVCC", ["Basics", "EtcdAPI"]),
-        core("Store/Core/Raft", ["Basics"]),
-        core("Store/Core/Storage", ["Basics", "Raft"]),
+        core("Store/Core/StoreBasics", ["Basics", "CChecksum"]),
+        core("Store/Core/PlantedBugs"),
+        core("Store/Core/Access", ["Basics", "EtcdAPI", "PlantedBugs"]),
+        core("Store/Core/Bolt", ["Basics", "StoreBasics"]),
+        core("Store/Core/MVCC", ["Basics", "EtcdAPI", "PlantedBugs", "StoreBasics"]),
+        core("Store/Core/Raft", ["Basics", "PlantedBugs", "StoreBasics"]),
+        core("Store/Core/Storage", ["Basics", "PlantedBugs", "Raft", "StoreBasics"]),
         core("Store/Core/V2", ["Basics"]),
         core(
             "Store/Core/ReplicaCore",
-            ["Access", "Basics", "EtcdAPI", "MVCC", "Raft", "Storage", "V2"]
+            [
+                "Access", "Basics", "EtcdAPI", "MVCC", "PlantedBugs", "Raft", "Storage",
+                "StoreBasics", "V2",
+            ]
         ),
 
         // The lab's deterministic half. Nothing here may see the system under test.
+        core("Lab/Core/TerminalText"),
         core("Lab/Core/Histories", ["Basics"]),
         core("Lab/Core/Checkers", ["Basics", "Histories"]),
         core("Lab/Core/Faults", ["Basics"]),
@@ -160,50 +160,75 @@ let package = Package(
             "Lab/Simulator",
             [
                 "Access", "Basics", "Checkers", "EtcdAPI", "Faults", "Histories", "MVCC", "Raft",
-                "ReplicaCore", "Storage", "Verdicts", "WorkloadMessages", "Workloads",
+                "ReplicaCore", "Storage", "StoreBasics", "Verdicts", "WorkloadMessages",
+                "Workloads",
             ]
         ),
 
         // Edges: the only targets that touch the operating system or the network.
         edge(
             "Shared/Platform",
-            ["Basics", "CCrypt", "CGcrypt", "CPlatform", "CResolver", "CSystemd"]
+            ["Basics", "CPlatform", "CSystemd"]
         ),
-        edge("Store/Server/Backends", ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage"]),
+        edge(
+            "Store/Server/StorePlatform",
+            ["Basics", "CCrypt", "COpenSSL", "CResolver", "CSystemd", "Platform"]
+        ),
+        edge("Lab/Runner/LabPlatform", ["CPlatform", "Platform"]),
+        edge(
+            "Store/Server/Backends",
+            ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage", "StoreBasics"]
+        ),
         edge(
             "Store/Server/DataDirectories",
-            ["Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform", "ReplicaCore", "Storage"]
+            [
+                "Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform", "ReplicaCore",
+                "Storage", "StoreBasics", "StorePlatform",
+            ]
         ),
         edge("Shared/TLS", ["COpenSSL"] + nio),
-        edge("Shared/Listening", ["Basics", nioHTTP] + nio),
-        edge("Store/Server/PeerTransport", ["Basics", "Listening", "Raft", "TLS", nioHTTP] + nio),
+        edge("Shared/HTTP", ["Basics", "TLS", nioHTTP] + nio),
+        edge("Store/Server/PeerTransport", ["Basics", "HTTP", "Raft", "TLS", nioHTTP] + nio),
         edge("Shared/GRPCTransport", ["Basics", "CNGHTTP2", "TLS"] + nio),
         edge("Client/EtcdClient", ["Basics", "EtcdAPI", "GRPCTransport", "TLS"] + nio),
-        edge("Shared/YAMLLimits", [yams]),
+        edge(
+            "Client/EtcdCtl",
+            [
+                "Basics", "DataDirectories", "EtcdAPI", "EtcdClient", "GRPCTransport", "HTTP",
+                "PeerTransport", "Platform", "ReplicaCore", "StoreBasics", "StorePlatform", "TLS",
+            ] + nio
+        ),
+        edge("Shared/YAMLChecks", [yams]),
         edge(
             "Lab/Runner/Clusters",
             [
-                "Basics", "EtcdAPI", "EtcdClient", "Faults", "GRPCTransport", "Platform", "TLS",
-                "YAMLLimits", yams,
+                "Basics", "EtcdAPI", "EtcdClient", "Faults", "GRPCTransport", "LabPlatform",
+                "Platform", "TerminalText", "TLS", "YAMLChecks", yams,
             ] + nio
         ),
-        edge("Lab/Runner/Chaos", ["Basics", "Clusters", "Faults", "Platform", "TLS"] + nio),
+        edge(
+            "Lab/Runner/Chaos",
+            ["Basics", "Clusters", "Faults", "LabPlatform", "Platform", "TerminalText", "TLS"] + nio
+        ),
         edge(
             "Store/Server/EtcdServer",
             [
-                "Access", "Backends", "Basics", "COpenSSL", "DataDirectories",
-                "EtcdAPI", "EtcdClient",
-                "GRPCTransport", "Listening", "MVCC", "PeerTransport", "Platform", "Raft",
-                "ReplicaCore", "Storage", "TLS", "V2", "YAMLLimits", nioHTTP, yams,
+                "Access", "Backends", "Basics", "COpenSSL", "DataDirectories", "EtcdAPI",
+                "EtcdClient", "GRPCTransport", "HTTP", "MVCC", "PeerTransport", "Platform", "Raft",
+                "ReplicaCore", "Storage", "StoreBasics", "StorePlatform", "TLS", "V2", "YAMLChecks",
+                nioHTTP, yams,
             ] + nio
         ),
-        edge("Lab/Runner/Reports", ["Basics", "Checkers", "Faults", "Histories", "Verdicts"]),
+        edge(
+            "Lab/Runner/Reports",
+            ["Basics", "Checkers", "Faults", "Histories", "TerminalText", "Verdicts"]
+        ),
         edge(
             "Lab/Runner/Lab",
             [
-                "Basics", "Chaos", "Checkers", "Clusters", "EtcdAPI", "EtcdClient",
-                "Faults", "GRPCTransport", "Histories", "Platform", "Reports", "Simulator",
-                "TLS", "Verdicts", "WorkloadMessages", "Workloads",
+                "Basics", "Chaos", "Checkers", "Clusters", "EtcdAPI", "EtcdClient", "Faults",
+                "GRPCTransport", "Histories", "LabPlatform", "Platform", "Reports", "Simulator",
+                "TerminalText", "TLS", "Verdicts", "WorkloadMessages", "Workloads",
             ] + nio
         ),
 
@@ -227,10 +252,7 @@ let package = Package(
 
         .executableTarget(
             name: "ternctl",
-            dependencies: [
-                "Basics", "DataDirectories", "EtcdAPI", "EtcdClient", "GRPCTransport", "Listening",
-                "PeerTransport", "Platform", "ReplicaCore", "TLS",
-            ] + nio,
+            dependencies: ["EtcdCtl"],
             path: "Sources/Client/ternctl",
             swiftSettings: strict
         ),
@@ -245,14 +267,16 @@ let package = Package(
 
         .executableTarget(
             name: "tern-bench-storage",
-            dependencies: ["Backends", "Basics", "MVCC", "Platform", "Raft", "Storage"],
+            dependencies: [
+                "Backends", "Basics", "MVCC", "Platform", "Raft", "Storage", "StoreBasics",
+            ],
             path: "Benchmarks/Storage",
             swiftSettings: strict
         ),
 
         .executableTarget(
             name: "tern-bench-peers",
-            dependencies: ["Basics", "Listening", "PeerTransport", "Raft"] + nio,
+            dependencies: ["Basics", "HTTP", "PeerTransport", "Raft"] + nio,
             path: "Benchmarks/Peers",
             swiftSettings: strict
         ),
@@ -266,7 +290,7 @@ let package = Package(
 
         .executableTarget(
             name: "tern-planted",
-            dependencies: ["Basics", "Simulator"],
+            dependencies: ["Basics", "PlantedBugs", "Simulator"],
             path: "Tools/Planted",
             swiftSettings: strict
         ),
@@ -311,17 +335,17 @@ let package = Package(
         ),
         .target(
             name: "TestSupport",
-            dependencies: ["Platform"],
+            dependencies: ["LabPlatform", "Platform"],
             path: "Tests/Support",
             swiftSettings: strict
         ),
-        tests("Shared/BasicsTests", ["Basics"]),
+        tests("Shared/BasicsTests", ["Basics", "YAMLChecks"]),
         tests("Shared/EtcdAPITests", ["Basics", "EtcdAPI", "EtcdAPISupport"]),
         tests("Store/Core/AccessTests", ["Access", "Basics", "EtcdAPI"]),
-        tests("Store/Core/BoltTests", ["Basics", "Bolt", "EtcdAPI"]),
+        tests("Store/Core/BoltTests", ["Basics", "Bolt", "EtcdAPI", "StoreBasics"]),
         tests("Store/Core/V2Tests", ["Basics", "V2"]),
         tests("Store/Core/RaftTests", ["Basics", "Raft"]),
-        tests("Store/Core/MVCCTests", ["Basics", "EtcdAPI", "MVCC", "MVCCSupport"]),
+        tests("Store/Core/MVCCTests", ["Basics", "EtcdAPI", "MVCC", "MVCCSupport", "StoreBasics"]),
         tests("Store/Core/StorageTests", ["Basics", "Raft", "Simulator", "Storage"]),
         tests(
             "Store/Core/ReplicaCoreTests",
@@ -336,14 +360,19 @@ let package = Package(
         tests("Lab/Core/FaultsTests", ["Basics", "Faults"]),
         tests("Lab/Core/VerdictsTests", ["Checkers", "Faults", "Histories", "Verdicts"]),
         tests("Lab/Core/WorkloadsTests", ["Histories", "Workloads"]),
+        tests("Store/Core/StoreBasicsTests", ["Basics", "StoreBasics"]),
+        tests("Lab/Runner/LabPlatformTests", ["LabPlatform", "Platform", "StorePlatform"]),
         tests("Shared/PlatformTests", ["Platform"]),
         tests(
             "Store/Server/BackendsTests",
-            ["Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform", "Raft", "Storage"]
+            [
+                "Backends", "Basics", "Bolt", "EtcdAPI", "MVCC", "Platform", "Raft", "Storage",
+                "StoreBasics",
+            ]
         ),
         tests(
             "Store/Server/PeerTransportTests",
-            ["Basics", "Listening", "PeerTransport", "Raft", nioHTTP] + nio
+            ["Basics", "HTTP", "PeerTransport", "Raft", "StoreBasics", nioHTTP] + nio
         ),
         tests("Shared/GRPCTransportTests", ["Basics", "GRPCTransport"] + nio),
         tests(
@@ -357,8 +386,8 @@ let package = Package(
                 "GRPCTransport", "Platform", "Raft", "ReplicaCore", "Storage", "TLS",
             ] + nio
         ),
-        tests("Lab/Runner/ClustersTests", ["Basics", "Clusters", "Platform"]),
-        tests("Lab/Runner/ChaosTests", ["Chaos", "Faults", "Platform"] + nio),
+        tests("Lab/Runner/ClustersTests", ["Basics", "Clusters", "LabPlatform", "Platform"]),
+        tests("Lab/Runner/ChaosTests", ["Chaos", "Faults", "LabPlatform", "Platform"] + nio),
         tests(
             "Lab/Runner/ReportsTests",
             ["Basics", "Faults", "Histories", "Reports", "Verdicts"],
@@ -367,8 +396,8 @@ let package = Package(
         tests(
             "Lab/Runner/LabTests",
             [
-                "Basics", "Checkers", "Clusters", "Faults", "Histories", "Lab", "Platform",
-                "Reports", "Simulator", "Verdicts", "Workloads",
+                "Basics", "Checkers", "Clusters", "Faults", "Histories", "Lab", "LabPlatform",
+                "Platform", "Reports", "Simulator", "Verdicts", "Workloads",
             ]
         ),
         tests(
@@ -379,6 +408,6 @@ let package = Package(
             ]
         ),
         tests("Client/TernctlTests", ["Platform"]),
-        tests("Lab/Runner/ToolTests", ["Platform"], exclude: ["Seeds"]),
+        tests("Lab/Runner/ToolTests", ["LabPlatform", "Platform"], exclude: ["Seeds"]),
     ]
 )

@@ -1,6 +1,6 @@
 import Basics
 import Glibc
-import Listening
+import HTTP
 import NIOCore
 import NIOPosix
 import PeerTransport

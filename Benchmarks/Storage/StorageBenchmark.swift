@@ -5,6 +5,7 @@ import MVCC
 import Platform
 import Raft
 import Storage
+import StoreBasics
 
 /// Measures the database and the log as a member uses them, and prints one line for each figure.
 ///

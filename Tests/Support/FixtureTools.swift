@@ -1,4 +1,5 @@
 import Foundation
+import LabPlatform
 import Platform
 
 package enum ToolLookup {

@@ -3,6 +3,10 @@
 import Basics
 import Simulator
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 extension PlantedBug {
     /// The checks that are expected to see it, whichever of them looks first; none for a bug that
     /// no run can show.

@@ -4,6 +4,10 @@ import Basics
 import Foundation
 import Synchronization
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// What became of one bug from one first seed on.
 struct Catch {
     /// How many seeds it took, the one that caught it included; nil when none did.

@@ -1,6 +1,10 @@
 import Basics
 import Foundation
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// Finds out whether the simulation sees the bugs that are planted in the cores.
 ///
 ///     tern-planted [--starts N] [--seeds N] [--jobs N] [BUG...]

@@ -3,6 +3,10 @@
 import Basics
 import Simulator
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// The scenarios taken from known bugs, each with the mistake that it came from.
 enum Scenes {
     static let variants: [(scenario: String, bug: PlantedBug)] = [

@@ -2,6 +2,10 @@
 
 import Basics
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// The verdict on one bug.
 struct Row {
     var bug: PlantedBug

@@ -4,6 +4,10 @@ import Basics
 import Foundation
 import Simulator
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// Runs seeds one after the other with one bug alive, in a process of its own: a bug may well lead the
 /// cores into a state that they refuse to go on in.
 struct Worker {

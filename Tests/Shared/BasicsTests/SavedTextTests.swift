@@ -1,5 +1,6 @@
 import Basics
 import Testing
+import YAMLChecks
 
 @Suite struct SavedTextTests {
     private static func utf16(_ text: String, isBigEndian: Bool) -> [UInt8] {

@@ -59,25 +59,9 @@ import Testing
         #expect(!stranger.isAlive)
     }
 
-    @Test func `A port that is listened on leads to the process that does`() async throws {
-        let port = try #require(try Ports.free(1).first)
-        let listener = try LoopbackListener(port: port)
-        #expect(SocketTable.listener(onPort: port)?.pid == getpid())
-        #expect(!Ports.isFree(port))
-        listener.close()
-        // Not at once: a child that another test is forking may hold a copy for a moment.
-        #expect(try await eventually { Ports.isFree(port) })
-    }
-
     @Test func `An address is known by number, and localhost is of IPv4`() {
         #expect(SocketEnd(resolving: "localhost", port: 7)?.description == "127.0.0.1:7")
         #expect(SocketEnd(resolving: "127.1.0.3", port: 7)?.description == "127.1.0.3:7")
         #expect(SocketEnd(resolving: "::1", port: 7)?.description == "[::1]:7")
-    }
-
-    @Test func `Free ports lie below those of outgoing connections`() throws {
-        let ports = try Ports.free(20)
-        #expect(Set(ports).count == 20)
-        #expect(ports.allSatisfy { $0 < 32_768 && Ports.isFree($0) })
     }
 }

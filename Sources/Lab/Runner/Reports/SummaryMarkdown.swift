@@ -1,6 +1,7 @@
 import Basics
 import Faults
 import Histories
+import TerminalText
 import Verdicts
 
 /// `summary.md`: the verdict and its tables, for terminals and for the step summaries of CI systems.

@@ -2,6 +2,7 @@ import Basics
 import MVCC
 import Raft
 import ReplicaCore
+import StoreBasics
 
 /// Watches the logs of all members after every step: election safety, log matching, leader
 /// completeness and state-machine safety (Ongaro and Ousterhout, figure 3).

@@ -2,6 +2,7 @@ import Basics
 import EtcdAPI
 import Histories
 import ReplicaCore
+import StoreBasics
 import WorkloadMessages
 import Workloads
 

@@ -3,6 +3,7 @@ import EtcdAPI
 import Histories
 import MVCC
 import ReplicaCore
+import StoreBasics
 import WorkloadMessages
 import Workloads
 

@@ -1,5 +1,6 @@
 import Basics
 package import MVCC
+import StoreBasics
 
 /// Databases as members send them to each other: all committed rows in one file, with a checksum.
 extension MemoryBackend {

@@ -1,4 +1,4 @@
-import Glibc
+package import Glibc
 
 /// One end of a TCP connection, or where one is accepted: an address and a port.
 package struct SocketEnd: Hashable, Sendable, CustomStringConvertible {
@@ -49,7 +49,7 @@ package struct SocketEnd: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// The end that a call such as getsockname fills in; nil when the call fails.
-    init?(_ fill: (UnsafeMutablePointer<sockaddr>, inout socklen_t) -> Int32) {
+    package init?(_ fill: (UnsafeMutablePointer<sockaddr>, inout socklen_t) -> Int32) {
         var storage = sockaddr_storage()
         let end = withUnsafeMutablePointer(to: &storage) { storage in
             storage.withMemoryRebound(to: sockaddr.self, capacity: 1) { address in
@@ -61,7 +61,8 @@ package struct SocketEnd: Hashable, Sendable, CustomStringConvertible {
         self = end
     }
 
-    func withAddress<Value>(_ body: (UnsafePointer<sockaddr>, socklen_t) -> Value) -> Value {
+    package func withAddress<Value>(_ body: (UnsafePointer<sockaddr>, socklen_t) -> Value) -> Value
+    {
         var storage = sockaddr_storage()
         storage.ss_family = sa_family_t(self.family)
         withUnsafeMutableBytes(of: &storage) { bytes in
@@ -77,7 +78,7 @@ package struct SocketEnd: Hashable, Sendable, CustomStringConvertible {
 
     package var isIPv4: Bool { self.host.count == 4 }
 
-    var family: Int32 { self.isIPv4 ? AF_INET : AF_INET6 }
+    package var family: Int32 { self.isIPv4 ? AF_INET : AF_INET6 }
 
     /// `127.0.0.1:2380`, or `[::1]:2380`.
     package var description: String {

@@ -6,8 +6,8 @@ import Synchronization
 ///
 /// One lock covers starting a child together with entering it in the table, so that the search for
 /// orphans never takes a child that was started a moment ago for a stranger's.
-final class Reaper: Sendable {
-    static let shared = Reaper()
+package final class Reaper: Sendable {
+    package static let shared = Reaper()
 
     private let children = Mutex<[Int32: ChildProcess]>([:])
 
@@ -22,7 +22,7 @@ final class Reaper: Sendable {
     }
 
     /// Starts the process that ends this one's children when it is gone; see `Guardian`.
-    func startGuardian(lifeline: Int32) async -> Result<ChildProcess, PlatformError> {
+    package func startGuardian(lifeline: Int32) async -> Result<ChildProcess, PlatformError> {
         await Spawner.shared.run {
             self.enter { (pidfd, failure) in
                 tern_guardian(lifeline, &pidfd, &failure)

@@ -57,14 +57,14 @@ final class Semaphore: Sendable {
     }
 }
 
-enum DetachedThread {
+package enum DetachedThread {
     private final class Body: Sendable {
         let run: @Sendable () -> Void
         init(_ run: @escaping @Sendable () -> Void) { self.run = run }
     }
 
     /// Starts a thread that runs `body` with every signal blocked, so that handlers run elsewhere.
-    static func start(_ body: @escaping @Sendable () -> Void) {
+    package static func start(_ body: @escaping @Sendable () -> Void) {
         var thread = pthread_t()
         var all = sigset_t()
         var before = sigset_t()

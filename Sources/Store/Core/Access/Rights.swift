@@ -1,6 +1,10 @@
 import Basics
 public import EtcdAPI
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// What one principal may do while permissions are in force.
 ///
 /// Every question throws what its client is told when the answer is no.

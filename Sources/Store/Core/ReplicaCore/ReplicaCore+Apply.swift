@@ -4,6 +4,10 @@ import EtcdAPI
 import MVCC
 import Raft
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 extension ReplicaCore {
     func apply(_ entries: [Entry]) {
         for entry in entries {

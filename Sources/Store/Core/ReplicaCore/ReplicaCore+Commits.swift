@@ -3,6 +3,10 @@ import Raft
 
 #if PlantedBugs
 import Basics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 #endif
 
 extension ReplicaCore {

@@ -4,6 +4,10 @@ import EtcdAPI
 import MVCC
 import Raft
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 extension ReplicaCore {
     /// Begins to lead when the first entry of the own term is applied: everything from before is,
     /// too, then.

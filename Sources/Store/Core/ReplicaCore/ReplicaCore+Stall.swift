@@ -2,6 +2,10 @@ import Basics
 import MVCC
 import Raft
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// A WAL write that does not finish, because the disk hangs or is full.
 ///
 /// Such a member applies nothing more, so as the leader it can neither answer renewals nor expire leases,

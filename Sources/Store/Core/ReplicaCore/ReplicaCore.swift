@@ -6,6 +6,10 @@ import Raft
 import Storage
 import V2
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// One whole member of a cluster without its clock, disk and network: inputs in, effects out.
 ///
 /// The shell feeds it by plain calls, which only take note, and ends each turn of its loop with

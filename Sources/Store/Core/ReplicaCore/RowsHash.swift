@@ -1,5 +1,6 @@
 import Basics
 public import MVCC
+import StoreBasics
 
 /// `Maintenance.Hash`: CRC-32C over all rows but those that tell how far a member is.
 public enum RowsHash {

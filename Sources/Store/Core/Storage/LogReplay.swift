@@ -1,6 +1,10 @@
 import Basics
 import Raft
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// The marks of a log and its last state: what decides at which snapshot it is opened.
 struct LogMarks: WALRecordSink {
     private(set) var marks: [WALSnapshot] = []

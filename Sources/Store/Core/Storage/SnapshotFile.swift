@@ -1,5 +1,6 @@
 import Basics
 public import Raft
+import StoreBasics
 
 /// A snapshot's file: `snappb.snapshot`, a check and a `raftpb.Snapshot`.
 public enum SnapshotFile {

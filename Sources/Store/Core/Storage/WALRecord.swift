@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 // A record in a segment, little endian, at an offset that is a multiple of 8:
 //

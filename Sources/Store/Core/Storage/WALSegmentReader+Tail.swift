@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 public enum WALTail: Hashable, Sendable {
     /// Nothing but zeros follows the last record.

@@ -1,4 +1,9 @@
 import Basics
+import StoreBasics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 
 /// Why the bytes at some place of a segment are not a record.
 public struct WALFault: Error, Hashable, Sendable {

@@ -1,6 +1,10 @@
 import Basics
 public import Raft
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 // The order of durability, decided here and in `SnapshotFile`, demanded of whoever performs steps.
 //
 //  1. A batch is one write and one sync: its entries, then the state. A vote, an append response,

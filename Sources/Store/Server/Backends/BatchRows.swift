@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 /// What one batch changes in one bucket.
 ///

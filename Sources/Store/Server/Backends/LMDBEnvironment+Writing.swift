@@ -1,6 +1,7 @@
 import Basics
 import CLMDB
 import MVCC
+import StoreBasics
 
 extension LMDBEnvironment {
     /// Writes a batch in one transaction of its own.

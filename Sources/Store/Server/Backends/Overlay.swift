@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 /// The rows that uncommitted batches have in a bucket from some key on, merged as they are walked.
 struct Overlay {

@@ -4,6 +4,8 @@ import Bolt
 import EtcdAPI
 import MVCC
 import Platform
+import StoreBasics
+import StorePlatform
 
 /// A file that `snapshot save` wrote, or the database of a member of either store that does not run.
 package struct Backup {

@@ -4,6 +4,7 @@ import Bolt
 import Glibc
 import MVCC
 import Platform
+import StoreBasics
 
 /// Is told now and then how much of some work is done, from 0 to 1, and may end it by throwing.
 package typealias ProgressReport = (Double) throws -> Void

@@ -3,6 +3,7 @@ import Basics
 import Bolt
 import MVCC
 import Platform
+import StoreBasics
 
 /// The rows in a database file of either store, which no member uses meanwhile.
 ///

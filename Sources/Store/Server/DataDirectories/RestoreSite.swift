@@ -3,6 +3,7 @@ import Basics
 import Glibc
 import Platform
 import Storage
+import StoreBasics
 
 /// The destination of a restore or a copy. The files are staged, and renamed when all are durable:
 ///

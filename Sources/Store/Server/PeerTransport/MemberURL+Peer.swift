@@ -1,13 +1,14 @@
 package import Basics
+package import HTTP
 
 extension MemberURL {
     /// Reads where a member listens for its peers, such as `http://10.0.0.1:2380`.
-    package init(peer text: String) throws(PeerTransportError) {
+    package init(peer text: String) throws(HTTPError) {
         do throws(Flaw) {
             try self.init(parsing: text)
             guard self.isBare, !self.host.contains("@") else { throw .more }
         } catch {
-            throw PeerTransportError(operation: "reading the peer URL \"\(text)\"", cause: error)
+            throw HTTPError(operation: "reading the peer URL \"\(text)\"", cause: error)
         }
     }
 }

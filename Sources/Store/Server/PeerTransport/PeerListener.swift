@@ -1,5 +1,5 @@
 package import Basics
-import Listening
+import HTTP
 package import NIOCore
 import NIOPosix
 package import TLS
@@ -26,7 +26,7 @@ package final class PeerListener: Sendable {
     ///   - tls: For the URLs that ask for TLS.
     ///   - connectionsMax: How many connections may be open; idle ones are closed to keep room for peers.
     ///   - loop: The loop that serves the connections; the transport's.
-    /// - Returns: The listener, or `PeerTransportError` with the URL and the system's reason.
+    /// - Returns: The listener, or `HTTPError` with the URL and the system's reason.
     package static func bind(
         _ urls: [MemberURL],
         tls: TLSContext? = nil,
@@ -87,7 +87,7 @@ package final class PeerListener: Sendable {
         guard !url.isSecure || tls?.settings.pair != nil else {
             let reason = "TLS needs a certificate"
             return loop.makeFailedFuture(
-                PeerTransportError(operation: "listening on \(url)", reason: reason)
+                HTTPError(operation: "listening on \(url)", reason: reason)
             )
         }
         let bootstrap = ServerBootstrap(group: loop)
@@ -96,7 +96,7 @@ package final class PeerListener: Sendable {
             .serverChannelOption(.autoRead, value: false)
             .limited(by: limit)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .childChannelOption(.recvAllocator, value: PeerChannels.receiveBuffers)
+            .childChannelOption(.recvAllocator, value: HTTPDialer.receiveBuffers)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     guard let transport = server.value else { throw ChannelError.alreadyClosed }
@@ -104,7 +104,7 @@ package final class PeerListener: Sendable {
                 }
             }
         return bootstrap.bind(listeningOn: url).flatMapErrorThrowing { error in
-            throw PeerTransportError(operation: "listening on \(url)", cause: error)
+            throw HTTPError(operation: "listening on \(url)", cause: error)
         }
     }
 }

@@ -1,4 +1,4 @@
-import Listening
+import HTTP
 import NIOHTTP1
 
 enum PeerAction {

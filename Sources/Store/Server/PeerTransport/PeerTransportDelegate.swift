@@ -1,4 +1,4 @@
-package import Listening
+package import HTTP
 package import NIOCore
 package import Raft
 

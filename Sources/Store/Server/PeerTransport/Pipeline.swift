@@ -1,5 +1,5 @@
 import Basics
-import Listening
+import HTTP
 import NIOCore
 import NIOHTTP1
 import Raft
@@ -99,7 +99,7 @@ final class Pipeline {
         }
     }
 
-    private func ended(_ result: Result<HTTPResponse, PeerTransportError>, _ url: MemberURL) {
+    private func ended(_ result: Result<HTTPResponse, HTTPError>, _ url: MemberURL) {
         guard !self.isStopped else { return }
         switch result {
         case .success(let response) where response.status == 204:
@@ -124,7 +124,7 @@ final class Pipeline {
         exchange.closed = { [unowned exchange] in
             self.connections.removeAll { $0.exchange === exchange }
         }
-        PeerChannels
+        HTTPDialer
             .connect(
                 url,
                 tls: self.transport.options.tls,

@@ -1,6 +1,7 @@
 import Chaos
 import Faults
 import Glibc
+import LabPlatform
 import Platform
 import TestSupport
 import Testing

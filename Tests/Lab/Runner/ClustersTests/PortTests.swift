@@ -1,5 +1,6 @@
 import Clusters
 import Glibc
+import LabPlatform
 import Platform
 import TestSupport
 import Testing

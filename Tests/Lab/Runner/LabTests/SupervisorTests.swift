@@ -3,6 +3,7 @@ import Clusters
 import Faults
 import Glibc
 import Lab
+import LabPlatform
 import Platform
 import TestSupport
 import Testing

@@ -2,6 +2,7 @@ import Basics
 import Bolt
 import EtcdAPI
 import Foundation
+import StoreBasics
 import TestSupport
 import Testing
 

@@ -2,6 +2,7 @@ import Basics
 import EtcdAPI
 import MVCC
 import MVCCSupport
+import StoreBasics
 import Testing
 
 /// A keyspace beside the model, both given the same requests.

@@ -1,5 +1,6 @@
 import Basics
 import EtcdAPI
+import StoreBasics
 
 /// The store as its documentation tells it, and nothing clever: a copy of everything per revision.
 struct Model {

@@ -1,6 +1,7 @@
 import Backends
 import Basics
 import MVCC
+import StoreBasics
 import Testing
 
 /// What a backend should hold, in plain dictionaries.

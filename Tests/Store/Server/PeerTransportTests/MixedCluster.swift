@@ -1,6 +1,6 @@
 import Basics
 import Foundation
-import Listening
+import HTTP
 import NIOCore
 import NIOPosix
 import PeerTransport
@@ -117,7 +117,7 @@ final class MixedCluster: Sendable {
             var id: UInt64
             var peerURLs: [String]
         }
-        let answer = try await PeerHTTP.get(
+        let answer = try await HTTPClient.get(
             url,
             path: "/members",
             timeout: .seconds(2),

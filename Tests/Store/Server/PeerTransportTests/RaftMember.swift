@@ -1,6 +1,6 @@
 import Basics
 import Foundation
-import Listening
+import HTTP
 import NIOCore
 import PeerTransport
 import Raft

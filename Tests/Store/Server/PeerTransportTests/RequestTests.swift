@@ -1,13 +1,13 @@
 import Basics
 import Foundation
-import Listening
+import HTTP
 import NIOCore
 import NIOHTTP1
 import NIOPosix
 import PeerTransport
 import Raft
-import Testing
 import TestSupport
+import Testing
 
 /// What the peer port answers, spoken to in plain HTTP.
 @Suite("Requests to the peer port")
@@ -327,7 +327,7 @@ struct RequestTests {
         let url = node.url
         let loop = Self.group.next()
         func get(_ path: String) async throws -> HTTPResponse {
-            try await PeerHTTP.get(url, path: path, timeout: .seconds(60), on: loop).get()
+            try await HTTPClient.get(url, path: path, timeout: .seconds(60), on: loop).get()
         }
         let members = try await get("/members?linearizable=true")
         #expect(members.status == 200)
@@ -337,7 +337,7 @@ struct RequestTests {
         let probe = try await get("/raft/probing").body
         #expect(String(decoding: probe, as: UTF8.self).hasPrefix(#"{"OK":true,"Now":"20"#))
 
-        let lease = try await PeerHTTP.post(
+        let lease = try await HTTPClient.post(
             url,
             path: "/leases",
             body: [8, 5],
@@ -345,7 +345,7 @@ struct RequestTests {
             on: loop
         ).get()
         #expect(lease.body == [8, 5, 1])
-        let promoted = try await PeerHTTP.post(
+        let promoted = try await HTTPClient.post(
             url,
             path: "/members/promote/12",
             body: [],
@@ -366,14 +366,14 @@ struct RequestTests {
         let silent = try await RawServer.start(Self.group)
         let loop = Self.group.next()
         let deaf = try MemberURL(peer: "http://127.0.0.1:\(silent.port)")
-        let silence = await #expect(throws: PeerTransportError.self) {
-            try await PeerHTTP.get(deaf, path: "/members", timeout: .milliseconds(200), on: loop)
+        let silence = await #expect(throws: HTTPError.self) {
+            try await HTTPClient.get(deaf, path: "/members", timeout: .milliseconds(200), on: loop)
                 .get()
         }
         #expect(silence?.isSilence == true)
-        let answer = try await PeerHTTP.first(of: [deaf, node.url], on: loop) {
+        let answer = try await HTTPClient.first(of: [deaf, node.url], on: loop) {
             let patience: TimeAmount = $0 == deaf ? .milliseconds(300) : .seconds(30)
-            return PeerHTTP.get($0, path: "/members", timeout: patience, on: loop)
+            return HTTPClient.get($0, path: "/members", timeout: patience, on: loop)
         }.get()
         #expect(answer.status == 200)
         await silent.close()

@@ -2,6 +2,7 @@ import Basics
 import NIOCore
 import PeerTransport
 import Raft
+import StoreBasics
 
 /// Collects a snapshot's database, as fast as the test lets it.
 final class MemorySink: SnapshotSink {

@@ -1,4 +1,5 @@
 import Basics
+import HTTP
 import PeerTransport
 import Testing
 
@@ -18,7 +19,7 @@ struct URLTests {
         "http://[::1]", "http://::1:2380", "http://u@h:1",
     ])
     func `what cannot be dialled is refused`(_ text: String) {
-        #expect(throws: PeerTransportError.self) { try MemberURL(peer: text) }
+        #expect(throws: HTTPError.self) { try MemberURL(peer: text) }
     }
 
     @Test

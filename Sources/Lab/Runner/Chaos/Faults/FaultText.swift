@@ -1,5 +1,6 @@
 import Basics
 package import Faults
+import TerminalText
 
 package enum FaultText {
     /// What a command prints after doing a fault: what it hit, what the probes saw, how to heal it.

@@ -1,3 +1,4 @@
+import LabPlatform
 import Platform
 
 /// One of the two sockets of a proxied connection: the dialler's, or the listener's.

@@ -1,6 +1,7 @@
 import Basics
 package import Faults
-package import Platform
+package import LabPlatform
+import Platform
 
 /// All the links of a cluster: a proxy in front of every member's peer and client address, which
 /// knows who dialled and does to each ordered pair's bytes what the active rules demand.

@@ -1,5 +1,6 @@
 import Basics
 package import Faults
+import LabPlatform
 import Platform
 
 package struct LinkCounters: Hashable, Sendable {

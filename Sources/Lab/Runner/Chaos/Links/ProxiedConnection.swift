@@ -1,4 +1,5 @@
 import Faults
+import LabPlatform
 import Platform
 
 /// A connection through the proxy: two sockets and two pumps between them.

@@ -1,3 +1,4 @@
+import LabPlatform
 import Platform
 import TLS
 

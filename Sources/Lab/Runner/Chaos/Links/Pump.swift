@@ -1,4 +1,5 @@
 import Faults
+import LabPlatform
 import NIOCore
 import Platform
 

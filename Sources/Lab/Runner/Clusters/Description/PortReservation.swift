@@ -1,4 +1,5 @@
 import Glibc
+import LabPlatform
 import Platform
 
 /// Ports of this machine that no other cluster of Tern will take while this value lives.

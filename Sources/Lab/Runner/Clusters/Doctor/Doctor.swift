@@ -1,6 +1,8 @@
 package import Basics
 import Glibc
+import LabPlatform
 import Platform
+import TerminalText
 
 /// Looks at this machine and says what the lab will lack on it.
 package enum Doctor {

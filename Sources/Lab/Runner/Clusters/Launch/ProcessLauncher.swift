@@ -1,5 +1,6 @@
 import Glibc
-package import Platform
+package import LabPlatform
+import Platform
 
 /// Runs the members of one cluster as children of this process, by their rendered units.
 ///

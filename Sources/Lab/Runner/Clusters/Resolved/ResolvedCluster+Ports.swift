@@ -1,4 +1,5 @@
 import Basics
+import LabPlatform
 import Platform
 
 /// Where a cluster's ports come from, and so what can be done when one of them is taken.

@@ -1,6 +1,6 @@
 import Basics
 import Platform
-import YAMLLimits
+import YAMLChecks
 import Yams
 
 /// Reads YAML (and therefore JSON) files that people write, refusing whatever is not understood.

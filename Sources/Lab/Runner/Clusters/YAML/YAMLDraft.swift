@@ -1,5 +1,5 @@
 import Basics
-import YAMLLimits
+import YAMLChecks
 import Yams
 
 /// A file as far as it can be read, and what is wrong in it.

@@ -3,6 +3,7 @@ import Clusters
 import EtcdAPI
 import Faults
 import Platform
+import TerminalText
 
 package enum ClusterText {
     /// What `tern up` prints.

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import LabPlatform
 import NIOCore
 import Platform
 

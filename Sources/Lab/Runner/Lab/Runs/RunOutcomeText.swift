@@ -1,6 +1,7 @@
 import Basics
 import Faults
 package import Reports
+import TerminalText
 import Verdicts
 
 package enum RunOutcomeText {

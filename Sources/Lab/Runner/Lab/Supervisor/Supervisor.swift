@@ -2,6 +2,7 @@ import Basics
 import Chaos
 import Clusters
 import Faults
+import LabPlatform
 import Platform
 
 /// One cluster's keeper: parent of its members, owner of its proxies and faults.

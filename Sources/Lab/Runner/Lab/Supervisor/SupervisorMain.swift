@@ -1,5 +1,6 @@
 import Basics
 import Clusters
+import LabPlatform
 import Platform
 
 package struct SupervisorMain: Sendable {

@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 /// The rows of one bucket, one after the other in ascending order.
 ///

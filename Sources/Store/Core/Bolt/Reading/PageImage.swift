@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 /// A branch or leaf page in memory, every element of which has been checked.
 ///

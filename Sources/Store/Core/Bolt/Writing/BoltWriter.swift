@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 /// Writes a database from the first byte to the last, in memory for one page of each level.
 ///

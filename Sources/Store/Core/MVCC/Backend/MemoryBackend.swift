@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 /// A backend in memory, deterministic, which can lose what was not committed.
 ///

@@ -1,5 +1,6 @@
 import Basics
 public import EtcdAPI
+import StoreBasics
 
 /// A hash of the keyspace at a revision, which equals that of every etcd member with the same
 /// history and the same compaction.

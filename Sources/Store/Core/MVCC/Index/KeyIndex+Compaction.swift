@@ -1,4 +1,9 @@
 import Basics
+import StoreBasics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 
 extension KeyIndex {
     /// Forgets what nobody can read any more of one key after a compaction at revision `main`.

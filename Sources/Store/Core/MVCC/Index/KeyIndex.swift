@@ -1,4 +1,9 @@
 import Basics
+import StoreBasics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 
 /// What the index knows of a key as a revision left it.
 struct KeyState: BitwiseCopyable, Sendable {

@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 /// What the index costs, for the tests that hold it to its budget.
 package enum KeyIndexMeasure {

@@ -1,5 +1,6 @@
 public import Basics
 public import EtcdAPI
+import StoreBasics
 
 extension Keyspace {
     /// Applies a put.

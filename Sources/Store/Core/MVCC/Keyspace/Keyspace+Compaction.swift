@@ -1,5 +1,10 @@
 import Basics
 public import EtcdAPI
+import StoreBasics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 
 /// A physical deletion of rows that is under way.
 struct CompactionProgress: Equatable, Sendable {

@@ -1,5 +1,6 @@
 import Basics
 public import EtcdAPI
+import StoreBasics
 
 extension Keyspace {
     /// Grants a lease, and returns its time to live, which may be longer than asked for.

@@ -1,5 +1,6 @@
 public import Basics
 public import EtcdAPI
+import StoreBasics
 
 /// A key that a range found, as the revision asked for left it.
 struct FoundKey: BitwiseCopyable, Sendable {

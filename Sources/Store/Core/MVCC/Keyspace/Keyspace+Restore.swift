@@ -1,4 +1,9 @@
 import Basics
+import StoreBasics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 
 /// What a keyspace has in memory, being rebuilt from the rows of a database, step by step.
 ///

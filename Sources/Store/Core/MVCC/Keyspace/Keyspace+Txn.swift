@@ -1,5 +1,10 @@
 public import Basics
 public import EtcdAPI
+import StoreBasics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 
 /// Transactions.
 ///

@@ -1,5 +1,6 @@
 import Basics
 public import EtcdAPI
+import StoreBasics
 
 /// The keyspace of a member: etcd's multi-version store as a state machine.
 ///

@@ -1,5 +1,6 @@
 public import Basics
 import EtcdAPI
+import StoreBasics
 
 /// How much of a range is done at once.
 public struct RangeLimit: Sendable {

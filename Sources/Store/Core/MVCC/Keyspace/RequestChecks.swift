@@ -1,5 +1,6 @@
 import Basics
 public import EtcdAPI
+import StoreBasics
 
 /// What a member refuses before it proposes anything, because of the request alone.
 public enum RequestChecks {

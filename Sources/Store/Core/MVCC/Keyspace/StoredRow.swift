@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 /// What makes a row one that no keyspace has written.
 public struct RowFault: Error, Hashable, Sendable, CustomStringConvertible {

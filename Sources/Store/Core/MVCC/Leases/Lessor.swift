@@ -1,6 +1,10 @@
 import Basics
 import EtcdAPI
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// The leases of a store: which there are, what is attached to them, and when they expire.
 ///
 /// Every member knows every lease; only the leader counts. A member that comes to lead (`promote`)

@@ -1,5 +1,6 @@
 import Basics
 import EtcdAPI
+import StoreBasics
 
 /// Events for watchers that are behind, read from the store in bounded steps.
 extension Keyspace {

@@ -1,5 +1,10 @@
 import Basics
 import EtcdAPI
+import StoreBasics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 
 /// Events for synced watchers, as their transactions are applied.
 ///

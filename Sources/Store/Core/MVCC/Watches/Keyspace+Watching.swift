@@ -1,5 +1,10 @@
 import Basics
 public import EtcdAPI
+import StoreBasics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 
 /// Opening and closing watchers.
 ///

@@ -1,6 +1,10 @@
 import Basics
 import EtcdAPI
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// A change as an event, encoded once however many watchers receive it.
 ///
 /// The bytes are a whole `events` field of a `WatchResponse`.

@@ -1,5 +1,6 @@
 import Basics
 import EtcdAPI
+import StoreBasics
 
 /// Finds the watchers of a key.
 ///

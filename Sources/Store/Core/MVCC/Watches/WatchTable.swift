@@ -1,6 +1,10 @@
 import Basics
 import EtcdAPI
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 public struct WatchSettings: Sendable {
     /// The size from which a response is cut into fragments, for watchers that take them.
     public var fragmentBytes: Int

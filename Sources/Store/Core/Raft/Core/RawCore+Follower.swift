@@ -1,5 +1,9 @@
 #if PlantedBugs
 import Basics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 #endif
 
 /// What a leader's messages do to a follower's log (paper §5.3).

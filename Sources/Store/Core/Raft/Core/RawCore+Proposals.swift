@@ -1,5 +1,9 @@
 import Basics
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 extension RawCore {
     /// Proposes one entry.
     ///

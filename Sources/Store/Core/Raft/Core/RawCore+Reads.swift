@@ -1,5 +1,9 @@
 #if PlantedBugs
 import Basics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 #endif
 
 /// Linearizable reads without log entries (thesis §6.4).

@@ -1,5 +1,9 @@
 #if PlantedBugs
 import Basics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 #endif
 
 /// Sending the log to followers (paper §5.3).

@@ -1,5 +1,9 @@
 #if PlantedBugs
 import Basics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 #endif
 
 /// Messages from other members, and what their terms mean (paper §5.1).

@@ -1,5 +1,9 @@
 import Basics
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// The state of `RawNode` and everything it does.
 ///
 /// A struct, so that its methods work on one exclusive access to all of it: as properties of the

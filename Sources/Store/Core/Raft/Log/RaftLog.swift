@@ -1,4 +1,9 @@
 import Basics
+import StoreBasics
+
+#if PlantedBugs
+import PlantedBugs
+#endif
 
 /// The whole log: a durable store below, an unstable end above, and how far it is committed.
 ///

@@ -3,6 +3,10 @@ import Basics
 import EtcdAPI
 import Raft
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 extension ReplicaCore {
     func propose(
         _ token: UInt64,

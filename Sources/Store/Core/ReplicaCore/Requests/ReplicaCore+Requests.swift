@@ -4,6 +4,10 @@ import EtcdAPI
 import MVCC
 import Raft
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 extension ReplicaCore {
     /// Takes in a request; a reply with its token is among the effects of a later flush.
     ///

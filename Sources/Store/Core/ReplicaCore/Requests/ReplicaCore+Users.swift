@@ -4,6 +4,10 @@ import EtcdAPI
 import MVCC
 import Raft
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// The service Auth: what is asked and changed of users and roles, and logins.
 extension ReplicaCore {
     /// Answers a question, or proposes a change; all that was agreed on before it came is applied.

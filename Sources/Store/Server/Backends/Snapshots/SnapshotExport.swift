@@ -1,6 +1,7 @@
 import Basics
 import Bolt
 import MVCC
+import StoreBasics
 import Synchronization
 
 /// The committed rows as etcd's database file, made piece by piece in constant memory.

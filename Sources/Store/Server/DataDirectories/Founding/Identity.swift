@@ -1,5 +1,6 @@
 import Platform
 import ReplicaCore
+import StorePlatform
 
 /// Ids of clusters and members: SHA-1 over what `ClusterIdentity` says, as in etcd.
 package enum Identity {

@@ -1,6 +1,7 @@
 package import Basics
 package import ReplicaCore
 package import Storage
+import StoreBasics
 
 package struct InitialCluster: Sendable, Equatable {
     package struct Member: Sendable, Equatable {

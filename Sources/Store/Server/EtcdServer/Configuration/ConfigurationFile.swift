@@ -1,6 +1,7 @@
 import Basics
 import Platform
-import YAMLLimits
+import StoreBasics
+import YAMLChecks
 import Yams
 
 /// etcd's configuration file: YAML whose keys are the flags' names, with a few nested groups.

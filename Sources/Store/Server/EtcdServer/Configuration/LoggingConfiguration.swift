@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 package struct LoggingConfiguration: Sendable {
     package enum Output: Sendable, Equatable {

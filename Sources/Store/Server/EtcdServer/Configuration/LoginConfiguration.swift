@@ -1,5 +1,7 @@
 import Basics
 import Platform
+import StoreBasics
+import StorePlatform
 
 /// How users log in: `--auth-token`, `--auth-token-ttl` and `--bcrypt-cost`.
 package struct LoginConfiguration: Sendable, Equatable {

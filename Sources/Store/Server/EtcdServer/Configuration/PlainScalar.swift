@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 import Yams
 
 /// What a scalar of a configuration file is by YAML 1.1, which etcd reads its file with.

@@ -1,6 +1,7 @@
 import Basics
 import DataDirectories
 import Platform
+import StoreBasics
 
 extension ServerConfiguration {
     /// The configuration the flags make, checked.

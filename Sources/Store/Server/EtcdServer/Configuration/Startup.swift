@@ -1,4 +1,5 @@
 import Platform
+import StorePlatform
 
 /// What the command line, the environment and the configuration file come to together.
 package struct Startup: Sendable {

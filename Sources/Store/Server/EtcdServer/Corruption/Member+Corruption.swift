@@ -1,7 +1,7 @@
 import Access
 import Basics
 import EtcdAPI
-import Listening
+import HTTP
 import MVCC
 import NIOCore
 import PeerTransport
@@ -108,9 +108,9 @@ extension Member {
     private func askHash(of id: UInt64, at revision: Int64) -> EventLoopFuture<HTTPResponse> {
         let (loop, question) = (self.loop, PeerHash.encodeJSON(revision: revision))
         let timeout = TimeAmount.milliseconds(Int64(self.configuration.requestTimeoutMilliseconds))
-        return PeerHTTP.first(of: self.urls(of: id), on: loop) {
+        return HTTPClient.first(of: self.urls(of: id), on: loop) {
             [tls = self.configuration.peerTLS] url in
-            PeerHTTP.get(
+            HTTPClient.get(
                 url,
                 path: "/members/hashkv",
                 body: question,

@@ -1,6 +1,8 @@
 import Basics
 import DataDirectories
 import Platform
+import StoreBasics
+import StorePlatform
 
 /// The initial cluster as the SRV records of a domain have it: a member for each.
 ///

@@ -1,6 +1,7 @@
 import Basics
 import DataDirectories
 import ReplicaCore
+import StoreBasics
 
 /// The keys in another cluster under which the members of a new one register.
 ///

@@ -1,5 +1,5 @@
 import Basics
-import Listening
+import HTTP
 import NIOCore
 import PeerTransport
 
@@ -44,7 +44,7 @@ struct V2Registry: Registry {
         }
         let escaped = entry.utf8.map { "%\($0 < 16 ? "0" : "")\(String($0, radix: 16))" }
         let response = try await self.answer(
-            PeerHTTP.put(
+            HTTPClient.put(
                 self.server,
                 path: "\(self.path)/\(id)?prevExist=false",
                 form: "value=\(escaped.joined())",
@@ -65,7 +65,7 @@ struct V2Registry: Registry {
 
     private func get(_ rest: String, seconds: Int64 = 5) async throws -> HTTPResponse {
         try await self.answer(
-            PeerHTTP.get(
+            HTTPClient.get(
                 self.server,
                 path: self.path + rest,
                 timeout: .seconds(seconds),

@@ -2,7 +2,7 @@ import Access
 import Basics
 import EtcdAPI
 import GRPCTransport
-import Listening
+import HTTP
 import NIOCore
 import PeerTransport
 import ReplicaCore
@@ -84,10 +84,10 @@ extension Member {
         let (deadline, headers) = (errand.deadline, errand.headers)
         let bound = NIOLoopBound((self, errand), eventLoop: self.loop)
         let loop = self.loop
-        PeerHTTP.first(of: self.urls(of: leader), on: loop) {
+        HTTPClient.first(of: self.urls(of: leader), on: loop) {
             [tls = self.configuration.peerTLS] url in
             let left = deadline - .now()
-            return PeerHTTP.post(
+            return HTTPClient.post(
                 url,
                 path: path,
                 body: content,

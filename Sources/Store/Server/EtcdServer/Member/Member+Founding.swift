@@ -1,3 +1,4 @@
+import HTTP
 import NIOCore
 import PeerTransport
 import Raft
@@ -55,8 +56,15 @@ extension Member {
         let bound = NIOLoopBound(self, eventLoop: self.loop)
         let loop = self.loop
         let timeout = Int64(self.configuration.peerTimeoutMilliseconds)
-        PeerHTTP.first(of: self.urls(of: id), on: loop) { [tls = self.configuration.peerTLS] url in
-            PeerHTTP.get(url, path: "/members", tls: tls, timeout: .milliseconds(timeout), on: loop)
+        HTTPClient.first(of: self.urls(of: id), on: loop) {
+            [tls = self.configuration.peerTLS] url in
+            HTTPClient.get(
+                url,
+                path: "/members",
+                tls: tls,
+                timeout: .milliseconds(timeout),
+                on: loop
+            )
         }.whenComplete { result in
             let members = (try? result.get()).flatMap(PeerSurvey.members)
             bound.value.heard(members, from: id)

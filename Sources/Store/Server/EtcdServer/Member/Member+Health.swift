@@ -1,7 +1,7 @@
 import Access
 import Basics
 import EtcdAPI
-import Listening
+import HTTP
 import ReplicaCore
 
 /// What probes ask.

@@ -1,5 +1,5 @@
 import Basics
-import Listening
+import HTTP
 import NIOCore
 import PeerTransport
 import Raft
@@ -101,8 +101,9 @@ extension Member: PeerTransportDelegate {
     func askVersion(of id: UInt64) {
         let bound = NIOLoopBound(self, eventLoop: self.loop)
         let loop = self.loop
-        PeerHTTP.first(of: self.urls(of: id), on: loop) { [tls = self.configuration.peerTLS] url in
-            PeerHTTP.get(url, path: "/version", tls: tls, timeout: .seconds(5), on: loop)
+        HTTPClient.first(of: self.urls(of: id), on: loop) {
+            [tls = self.configuration.peerTLS] url in
+            HTTPClient.get(url, path: "/version", tls: tls, timeout: .seconds(5), on: loop)
         }.whenSuccess { response in
             guard response.status == 200, let versions = VersionAnswer(parsing: response.body)
             else { return }

@@ -9,6 +9,7 @@ import Platform
 import Raft
 import ReplicaCore
 import Storage
+import StorePlatform
 import V2
 
 /// One running member: the shell around the core.

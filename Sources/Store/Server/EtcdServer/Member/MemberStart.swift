@@ -8,6 +8,7 @@ import Platform
 import Raft
 import ReplicaCore
 import Storage
+import StorePlatform
 
 /// From a configuration and a data directory to what a member is made of.
 ///

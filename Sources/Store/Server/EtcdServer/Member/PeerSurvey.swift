@@ -1,5 +1,5 @@
 import Basics
-import Listening
+import HTTP
 import NIOCore
 import PeerTransport
 import ReplicaCore
@@ -24,7 +24,7 @@ struct PeerSurvey {
     /// Asks all of them at once, each for `timeout` at most.
     init(_ urls: [MemberURL], tls: TLSContext?, timeout: TimeAmount, _ loop: any EventLoop) throws {
         let asked = urls.map {
-            PeerHTTP.get($0, path: "/members", tls: tls, timeout: timeout, on: loop)
+            HTTPClient.get($0, path: "/members", tls: tls, timeout: timeout, on: loop)
         }
         let results = try EventLoopFuture.whenAllComplete(asked, on: loop).wait()
         for (url, result) in zip(urls, results) {
@@ -32,7 +32,7 @@ struct PeerSurvey {
             case .success(let response):
                 guard let answer = Answer(url, response) else { continue }
                 self.answers.append(answer)
-            case .failure(let error as PeerTransportError) where error.isSilence:
+            case .failure(let error as HTTPError) where error.isSilence:
                 self.silent.append(url)
             case .failure: break
             }

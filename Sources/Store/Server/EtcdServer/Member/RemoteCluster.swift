@@ -1,6 +1,6 @@
 import Basics
 import DataDirectories
-import Listening
+import HTTP
 import NIOCore
 import NIOHTTP1
 import PeerTransport
@@ -75,7 +75,7 @@ struct RemoteCluster {
         _ loop: any EventLoop
     ) throws {
         guard
-            let response = try? PeerHTTP.get(
+            let response = try? HTTPClient.get(
                 url,
                 path: "/version",
                 tls: configuration.peerTLS,

@@ -1,5 +1,5 @@
 import Basics
-import Listening
+import HTTP
 import ReplicaCore
 
 /// The body of `/version`.

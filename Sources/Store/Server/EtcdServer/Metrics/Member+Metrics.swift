@@ -1,11 +1,12 @@
 import Basics
 import EtcdAPI
 import GRPCTransport
-import Listening
+import HTTP
 import NIOCore
 import PeerTransport
 import Platform
 import ReplicaCore
+import StorePlatform
 
 extension Member {
     /// Answers `/metrics`.
@@ -54,7 +55,7 @@ extension Member {
                 continue
             }
             let began = MonotonicClock.now()
-            let answer = PeerHTTP.get(
+            let answer = HTTPClient.get(
                 url,
                 path: "/raft/probing",
                 tls: self.configuration.peerTLS,

@@ -4,6 +4,7 @@ import MVCC
 import PeerTransport
 import Platform
 import ReplicaCore
+import StorePlatform
 
 /// Names, kinds, labels and buckets are etcd's, its gauges that end in `_total` included.
 extension Metric {

@@ -1,7 +1,7 @@
 import Basics
 import GRPCTransport
 import Glibc
-import Listening
+import HTTP
 import NIOCore
 import NIOPosix
 import TLS

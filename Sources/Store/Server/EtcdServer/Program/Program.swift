@@ -2,6 +2,7 @@ import Backends
 import Glibc
 import Platform
 import ReplicaCore
+import StorePlatform
 
 public enum Program {
     public static func main() -> Never {

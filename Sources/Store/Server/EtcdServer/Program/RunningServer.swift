@@ -1,12 +1,13 @@
 import Basics
 import GRPCTransport
 import Glibc
-import Listening
+import HTTP
 import NIOCore
 import NIOPosix
 import PeerTransport
 import Platform
 import ReplicaCore
+import StorePlatform
 import TLS
 
 /// A server from its bound sockets to its end, seen from the program's first thread.

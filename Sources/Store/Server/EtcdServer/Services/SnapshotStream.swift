@@ -5,6 +5,7 @@ import NIOCore
 import PeerTransport
 import Platform
 import ReplicaCore
+import StorePlatform
 
 /// Answers `Maintenance.Snapshot`: the database in pieces, then its SHA-256.
 ///

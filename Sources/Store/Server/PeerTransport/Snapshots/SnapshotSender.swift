@@ -1,5 +1,5 @@
 import Basics
-import Listening
+import HTTP
 import NIOCore
 import NIOHTTP1
 import Raft
@@ -41,7 +41,7 @@ final class SnapshotSender {
 
     func start() {
         guard let url = self.url else { return self.end("no URL is known") }
-        PeerChannels
+        HTTPDialer
             .connect(
                 url,
                 tls: self.options.tls,
@@ -117,7 +117,7 @@ final class SnapshotSender {
         }
     }
 
-    private func answered(_ result: Result<HTTPResponse, PeerTransportError>) {
+    private func answered(_ result: Result<HTTPResponse, HTTPError>) {
         switch result {
         case .success(let response) where response.status == 204 && self.isSourceDone:
             self.end(nil)

@@ -1,4 +1,5 @@
 import Basics
+import HTTP
 import NIOCore
 import NIOHTTP1
 import Raft
@@ -70,7 +71,7 @@ final class StreamReader {
         }
         let attempt = self.attempt
         let handler = StreamReaderHandler(reader: self, attempt: attempt, url: url)
-        PeerChannels
+        HTTPDialer
             .connect(
                 url,
                 tls: self.options.tls,

@@ -1,5 +1,6 @@
 import Chaos
 import Foundation
+import LabPlatform
 import Platform
 import TestSupport
 

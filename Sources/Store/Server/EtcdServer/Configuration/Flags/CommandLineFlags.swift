@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 enum CommandLineRequest {
     /// To serve, with the flags given, and the old ones that were dropped.

@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 /// Flags given by `ETCD_*` variables: each counts unless the command line gave the same flag.
 enum EnvironmentFlags {

@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 /// The features of etcd 3.6 that `--feature-gates` switches, as in "CompactHashCheck=true".
 struct FeatureGates {

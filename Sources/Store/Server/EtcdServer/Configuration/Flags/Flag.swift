@@ -1,5 +1,6 @@
 import Basics
 import DataDirectories
+import StoreBasics
 
 /// One command-line flag: its name, what it takes, its default, and what becomes of it here.
 ///

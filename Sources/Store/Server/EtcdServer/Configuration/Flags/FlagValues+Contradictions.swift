@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 
 extension FlagValues {
     /// Throws the first thing that cannot be meant: one setting under two names, or a setting that

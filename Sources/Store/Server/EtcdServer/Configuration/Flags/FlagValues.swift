@@ -1,5 +1,6 @@
 import Basics
 import DataDirectories
+import StoreBasics
 
 /// The flags as they were given, each value still text; what was not given has its default.
 struct FlagValues: Sendable {

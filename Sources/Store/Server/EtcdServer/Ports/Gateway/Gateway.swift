@@ -1,7 +1,7 @@
 import Basics
 import EtcdAPI
 import GRPCTransport
-import Listening
+import HTTP
 import NIOCore
 import NIOHTTP1
 

@@ -1,7 +1,7 @@
 import Basics
 import EtcdAPI
 import GRPCTransport
-import Listening
+import HTTP
 import NIOCore
 
 /// A stream that came as JSON: requests are objects that follow each other, answers are lines.

@@ -1,7 +1,7 @@
 import Basics
 import EtcdAPI
 import GRPCTransport
-import Listening
+import HTTP
 import NIOHTTP1
 
 /// What the gateway's responses look like; etcd 3.6 has another gateway than its predecessors.

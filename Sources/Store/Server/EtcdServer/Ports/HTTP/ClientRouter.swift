@@ -1,6 +1,7 @@
 import Basics
-import Listening
+import HTTP
 import NIOHTTP1
+import StoreBasics
 
 /// Decides what becomes of a request to the client port: whether its host and origin are welcome, and
 /// whether the gateway, the v2 API or a route answers.

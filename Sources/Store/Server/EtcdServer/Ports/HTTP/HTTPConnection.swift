@@ -1,5 +1,5 @@
 import Glibc
-import Listening
+import HTTP
 import NIOCore
 import NIOHTTP1
 

@@ -1,4 +1,4 @@
-import Listening
+import HTTP
 import NIOCore
 import NIOHTTP1
 

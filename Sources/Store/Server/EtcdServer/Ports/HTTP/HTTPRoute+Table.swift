@@ -1,4 +1,4 @@
-import Listening
+import HTTP
 import NIOHTTP1
 
 /// Who answers which path, port by port.

@@ -2,7 +2,7 @@ import Access
 import Basics
 import EtcdAPI
 import GRPCTransport
-import Listening
+import HTTP
 import NIOCore
 import NIOHTTP1
 import ReplicaCore

@@ -1,5 +1,5 @@
 import EtcdAPI
-import Listening
+import HTTP
 import PeerTransport
 
 /// Errors as members tell them to each other, which is not how clients are told of them.

@@ -1,9 +1,10 @@
 import Basics
 import EtcdAPI
-import Listening
+import HTTP
 import NIOHTTP1
 import Platform
 import ReplicaCore
+import StorePlatform
 import V2
 
 /// `/v2/auth`.

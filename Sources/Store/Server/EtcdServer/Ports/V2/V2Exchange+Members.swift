@@ -1,7 +1,7 @@
 import Basics
 import DataDirectories
 import EtcdAPI
-import Listening
+import HTTP
 import NIOHTTP1
 import ReplicaCore
 import V2

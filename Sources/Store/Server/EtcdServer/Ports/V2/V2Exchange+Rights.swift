@@ -2,10 +2,11 @@ import Access
 import Basics
 import EtcdAPI
 import GRPCTransport
-import Listening
+import HTTP
 import NIOHTTP1
 import Platform
 import ReplicaCore
+import StorePlatform
 import V2
 
 /// Who may use the v2 API.

@@ -1,7 +1,7 @@
 import Access
 import Basics
 import EtcdAPI
-import Listening
+import HTTP
 import NIOCore
 import NIOHTTP1
 import ReplicaCore

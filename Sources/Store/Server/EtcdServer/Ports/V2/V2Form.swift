@@ -1,4 +1,5 @@
 import Basics
+import StoreBasics
 import V2
 
 /// The fields of a form and of a query, as Go reads them.

@@ -1,6 +1,6 @@
 import Access
 import EtcdAPI
-import Listening
+import HTTP
 import NIOCore
 import Platform
 import ReplicaCore

@@ -4,6 +4,7 @@ import EtcdAPI
 import GRPCTransport
 import Platform
 import ReplicaCore
+import StorePlatform
 import TLS
 
 /// What of the service Auth needs a clock, chance or time: who a caller says it is, logins and passwords.

@@ -1,6 +1,7 @@
 import Basics
 import COpenSSL
 import Platform
+import StoreBasics
 import TLS
 
 /// Makes and checks the signatures of JSON Web Tokens (RFC 7518 §3, RFC 8037).

@@ -1,0 +1,134 @@
+import Basics
+import DataDirectories
+import ReplicaCore
+import StoreBasics
+
+/// What is done to the directory of a member that does not run.
+extension Command {
+    static let defragOffline = Command(
+        name: "defrag",
+        summary: "Give back the free space of a stopped member",
+        example: "util defrag --data-dir /var/lib/tern/default",
+        options: [.dataDirectory]
+    ) { try Self.defragment(directory: $0.required(.dataDirectory)) }
+
+    static func defragment(directory: String) throws(Failure) {
+        do {
+            let (before, after) = try Defragmentation.run(dataDirectory: directory)
+            Console.note(
+                "Defragmented \(directory): \(Spelling.size(before)) became \(Spelling.size(after))"
+            )
+        } catch {
+            throw Failure("Failed to defragment etcd data[\(directory)] (\(error))")
+        }
+    }
+
+    static let migrate = Command(
+        name: "migrate",
+        summary: "Make a data directory another store's or version's",
+        details: """
+            --to ternd does ahead of time what ternd does when it starts on a directory of etcd, and \
+            --to etcd is the way back. --target-version alone changes the storage version of a \
+            directory of etcd.
+            """,
+        example: "util migrate --data-dir n1.etcd --to etcd",
+        options: [
+            .dataDirectory, .walDirectory, .targetStore, .targetVersion, .forceVersion, .dropV2,
+        ]
+    ) { invocation in
+        let directory = try invocation.required(.dataDirectory)
+        let store = try invocation.targetStore
+        let version = try invocation.targetVersion(for: store)
+        let wal = invocation.text(.walDirectory)
+        let migration = try Migration(
+            dataDirectory: directory,
+            walDirectory: wal.isEmpty ? nil : wal
+        )
+        let keeper = try migration.keeper
+        let dropsV2 = invocation.isOn(.dropV2)
+        let leavesTernd = keeper == .ternd || migration.isMoveToEtcdUnfinished
+        guard !dropsV2 || store == .etcd && leavesTernd else {
+            throw Failure.usage("--drop-v2 goes only with --to etcd, on a directory of ternd")
+        }
+        guard store != .ternd else {
+            if keeper == .etcd { try migration.toTernd() }
+            return Console.note("\(directory) is for ternd")
+        }
+        guard store != nil || keeper == .etcd else {
+            throw Failure(
+                "\(directory) is for ternd, which keeps no storage version; add --to etcd to leave it"
+            )
+        }
+        let isForced = invocation.isOn(.forceVersion)
+        let made = try migration.toEtcd(version, isForced: isForced, dropsV2: dropsV2)
+        Console.note("\(directory) is for etcd \(made.major).\(made.minor)")
+    }
+}
+
+extension Invocation {
+    func required(_ option: Option) throws(Failure) -> String {
+        // etcdutl ignores operands.
+        guard self.operands.isEmpty || self.program != .ternctl && self.isGiven(option) else {
+            throw .usage("\(self.name) takes no arguments; name the directory by --data-dir")
+        }
+        guard self.text(option).isEmpty else { return self.text(option) }
+        throw Failure("required flag(s) \"\(option.name)\" not set")
+    }
+
+    fileprivate var targetStore: Keeper? {
+        get throws(Failure) {
+            guard self.isGiven(.targetStore) else { return nil }
+            guard let store = Keeper(rawValue: self.text(.targetStore)) else {
+                throw .usage(
+                    "--to takes ternd or etcd, not \(GoValue.quoted(self.text(.targetStore)))"
+                )
+            }
+            return store
+        }
+    }
+
+    fileprivate func targetVersion(for store: Keeper?) throws(Failure) -> ClusterVersion? {
+        guard store == nil || self.isGiven(.targetVersion) else { return nil }
+        guard store != .ternd else { throw .usage("--target-version does not go with --to ternd") }
+        let text = try self.required(.targetVersion)
+        guard let version = ClusterVersion("\(text).0"), "\(version)" == "\(text).0" else {
+            throw .usage(
+                "wrong target version format, expected \"X.Y\", got \(GoValue.quoted(text))"
+            )
+        }
+        let least = ClusterVersion(major: 3, minor: store == nil ? 5 : 4)
+        guard version >= least else {
+            throw .usage("target version \"\(text)\" not supported. Minimal \"3.\(least.minor)\"")
+        }
+        return version
+    }
+}
+
+extension Option {
+    static let dataDirectory = Option(
+        "data-dir",
+        .text("DIR"),
+        "The data directory of a member that does not run."
+    )
+    fileprivate static let targetStore = Option(
+        "to",
+        .text("STORE"),
+        "Which store is to start there.",
+        choices: ["ternd", "etcd"]
+    )
+    fileprivate static let targetVersion = Option(
+        "target-version",
+        .text("X.Y"),
+        "The version of etcd that is to start there; one that the cluster has left behind is refused."
+    )
+    fileprivate static let dropV2 = Option(
+        "drop-v2",
+        .boolean,
+        "Give up the keys, users and roles of API v2, with which etcd 3.6 does not start."
+    )
+    fileprivate static let forceVersion = Option(
+        "force",
+        .boolean,
+        "Write that version even so. Not recommended."
+    )
+}

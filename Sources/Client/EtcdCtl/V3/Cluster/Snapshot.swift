@@ -1,0 +1,99 @@
+import EtcdAPI
+import EtcdClient
+import Platform
+import StorePlatform
+
+extension Command {
+    static let snapshot = Command(
+        name: "snapshot",
+        summary: "Save, look at and restore backups",
+        example: "snapshot save backup.db",
+        commands: [
+            .snapshotRestore(in: "snapshot"), SnapshotSaving.command,
+            .snapshotStatus(in: "snapshot"),
+        ]
+    )
+}
+
+private enum SnapshotSaving {
+    static let command = Command(
+        name: "save",
+        abbreviation: "s",
+        operands: "FILE",
+        summary: "Write a member's database to a file",
+        details: """
+            The file gets its name once it is whole, checked and on the disk. There is no limit of time \
+            unless --command-timeout is given.
+            """,
+        example: "snapshot save backup.db"
+    ) { invocation in
+        let path = try invocation.one("snapshot save expects one argument <filename>")
+        let connection = try Connection(invocation)
+        // All members of a lab's cluster are named without the user's doing.
+        guard connection.endpoints.count == 1 || connection.endpoints == Invocation.labEndpoints
+        else {
+            let all = connection.endpoints.joined(separator: " ")
+            throw Failure(
+                "snapshot must be requested to one selected node, not multiple [\(all)]",
+                .interrupted
+            )
+        }
+        let limit =
+            invocation.isGiven(.commandTimeout) ? invocation.duration(.commandTimeout) : .year
+        let version = try await Failure.with(.interrupted) {
+            try await Interruption.cancelling {
+                try await within(limit) { try await save(from: connection.client(), to: path) }
+            }
+        }
+        Console.print("Snapshot saved at \(path)")
+        if !version.isEmpty { Console.print("Server version \(version)") }
+        if await V2Glance(invocation, connection).hasKeys {
+            Console.note(
+                "Warning: the keys of API v2 are in no snapshot; `\(invocation.program) backup` copies them"
+            )
+        }
+    }
+
+    private static let hashBytes = 32
+
+    /// Returns the version of the stored form, which members tell from 3.6 on.
+    private static func save(from client: EtcdClient, to path: String) async throws -> String {
+        let file = try PendingFile(path)
+        let progress = ProgressLine("fetching the snapshot")
+        defer { progress.end() }
+        let digest = Digest(.sha256)
+        var (version, size, tail) = ("", 0, [UInt8]())
+        // A stream is not tried again elsewhere; this moves on to a member that has a leader.
+        if client.endpoints.count > 1 { _ = try await client.status() }
+        var pieces = try await client.snapshot().makeAsyncIterator()
+        while let piece = try await pieces.next() {
+            try file.write(piece.blob)
+            size += piece.blob.count
+            progress.show(size, of: UInt128(size) + UInt128(piece.remainingBytes))
+            if version.isEmpty { version = piece.version }
+            tail += piece.blob
+            tail.dropLast(self.hashBytes).withUnsafeBytes(digest.update)
+            tail = tail.suffix(self.hashBytes)
+        }
+        guard tail == digest.finish() else {
+            throw Failure("the \(size) bytes that came do not end with their SHA-256", .interrupted)
+        }
+        try file.commit()
+        return version
+    }
+
+    private static func within(
+        _ limit: Duration,
+        _ body: @escaping @Sendable () async throws -> String
+    ) async throws -> String {
+        try await withThrowingTaskGroup { group in
+            group.addTask { try await body() }
+            group.addTask {
+                try await Task.sleep(for: limit)
+                throw Failure("context deadline exceeded", .interrupted)
+            }
+            defer { group.cancelAll() }
+            return try await group.next() ?? ""
+        }
+    }
+}

@@ -1,0 +1,3 @@
+import EtcdCtl
+
+await EtcdCtlMain.run()
