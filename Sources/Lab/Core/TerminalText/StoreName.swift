@@ -1,4 +1,6 @@
-/// A store's name for display. Files and JSON output keep the recorded form.
+/// A store's name for display.
+///
+/// Files and JSON output keep the recorded form.
 package enum StoreName {
     /// Returns `ternd 0.1.0 (as etcd 3.6.14)` for `tern 3.6.14`, and any other name unchanged.
     ///
