@@ -43,7 +43,7 @@ extension TargetResolver {
         case .links(let effect, let topology):
             let links = try self.links(of: topology)
             guard !links.isEmpty else {
-                throw UnfitFault("\(fault): it would leave everybody connected")
+                throw UnfitFault("\(fault): no link would be cut")
             }
             return .links(effect, links)
         }

@@ -29,7 +29,7 @@ extension Fault: CustomStringConvertible {
     public init(words: [String]) throws(FaultSyntaxError) {
         guard let verb = words.first else {
             throw FaultSyntaxError(
-                "an empty text is not a fault: write one such as \"kill @leader\""
+                "the fault is empty: give one such as \"kill @leader\""
             )
         }
         guard let kind = FaultKind(rawValue: verb) else {
@@ -89,7 +89,7 @@ struct FaultWords {
     /// Refuses what nobody has consumed.
     func finish() throws(FaultSyntaxError) {
         guard let word = self.words.first else { return }
-        throw self.error("\"\(word)\" is one word too many")
+        throw self.error("unexpected argument \"\(word)\"")
     }
 
     /// Whether an option is there, wherever it stands.
@@ -107,7 +107,9 @@ struct FaultWords {
         guard index < self.words.count else { throw self.error("--signal needs a signal") }
         let text = self.words.remove(at: index)
         if let verb = Signals.verb(insteadOf: text) {
-            throw FaultSyntaxError("kill: \"\(text)\" ends no process; use \(verb) for that")
+            throw FaultSyntaxError(
+                "kill: \"\(text)\" does not terminate a process; use \(verb) instead"
+            )
         }
         guard let number = Signals.number(of: text) else {
             throw self.error(
@@ -153,7 +155,7 @@ struct FaultWords {
         guard groups.count > 1 else { throw self.error("\"\(text)\" is only one group") }
         let all = groups.flatMap { $0 }
         guard Set(all).count == all.count else {
-            throw self.error("\"\(text)\" names a target twice")
+            throw self.error("\"\(text)\" lists a target twice")
         }
         return groups
     }
@@ -175,7 +177,9 @@ struct FaultWords {
             let unit = hasUnit ? "" : String(parts[0].reversed().prefix { $0.isLetter }.reversed())
             jitter = try SpanText.parse(parts[1] + unit)
         }
-        guard latency > 0 else { throw self.error("a latency of \(text) slows nothing") }
+        guard latency > 0 else {
+            throw self.error("the latency must be greater than zero, not \(text)")
+        }
         guard jitter <= latency else {
             throw self.error("the jitter in \"\(text)\" is larger than the latency")
         }

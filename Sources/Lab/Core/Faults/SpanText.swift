@@ -45,7 +45,7 @@ public enum SpanText {
         let upper = try Self.parse(text[dots.upperBound...])
         guard lower <= upper else {
             throw FaultSyntaxError(
-                "\"\(text)\" is not a range: \(Self.print(lower)) is the longer end"
+                "\"\(text)\" is not a range: the lower bound \(Self.print(lower)) exceeds the upper bound"
             )
         }
         return lower...upper

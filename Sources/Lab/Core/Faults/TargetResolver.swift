@@ -54,13 +54,15 @@ public struct TargetResolver: Sendable {
         case .majority:
             let majority = self.members.count / 2 + 1
             guard self.running.count >= majority else {
-                throw UnfitFault("\(target): \(self.census), and a majority is \(majority)")
+                throw UnfitFault(
+                    "cannot resolve \(target): \(self.census), and a majority is \(majority)"
+                )
             }
             let drawn = self.drawn(self.running).prefix(majority)
             return self.running.filter { drawn.contains($0) }
         case .all: return try self.someone(self.running, as: target)
         case .clients:
-            throw UnfitFault("@clients: clients are no members; name one of them")
+            throw UnfitFault("@clients is not valid here: give a member name")
         }
     }
 
@@ -133,19 +135,19 @@ public struct TargetResolver: Sendable {
     /// How many members run, for a sentence.
     private var census: String {
         let count = self.running.count
-        return "\(count) of \(self.members.count) members run\(count == 1 ? "s" : "")"
+        return "\(count) of \(self.members.count) members \(count == 1 ? "is" : "are") running"
     }
 
     private func someone(_ found: [String], as target: Target) throws(UnfitFault) -> [String] {
         guard found.isEmpty else { return found }
-        throw UnfitFault("\(target): nobody is that now; \(self.census)")
+        throw UnfitFault("cannot resolve \(target): no member has this role; \(self.census)")
     }
 
     private func theLeader() throws(UnfitFault) -> String {
         if let leader = self.leader { return leader }
         let hasMajority = self.running.count * 2 > self.members.count
         let reason = hasMajority ? "; try again" : ": only \(self.census)"
-        throw UnfitFault("finding the leader: no member leads now\(reason)", exitCode: 3)
+        throw UnfitFault("cannot resolve @leader: the cluster has no leader\(reason)", exitCode: 3)
     }
 
     private func known(_ name: String) throws(UnfitFault) -> String {

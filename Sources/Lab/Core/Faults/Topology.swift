@@ -62,7 +62,7 @@ extension TargetResolver {
     private mutating func ring() throws(UnfitFault) -> [Link] {
         let count = self.members.count
         guard count >= 3 else {
-            throw UnfitFault("ring: it takes three members or more, not \(count)")
+            throw UnfitFault("ring: at least three members are required, found \(count)")
         }
         let ring = self.shuffled(self.members)
         // With so many others each is a bare majority: the nearest on both sides, and where their

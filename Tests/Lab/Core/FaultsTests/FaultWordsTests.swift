@@ -53,12 +53,12 @@ import Testing
     }
 
     @Test(arguments: [
-        ("", "an empty text is not a fault: write one such as \"kill @leader\""),
+        ("", "the fault is empty: give one such as \"kill @leader\""),
         ("kil n1", "\"kil\" is not a fault; did you mean \"kill\"?"),
         ("kill", "kill: a target is missing; write it as \"kill TARGET... [--signal NAME]\""),
         (
             "cut n1 n2 n3",
-            "cut: \"n3\" is one word too many; write it as \"cut A B [--one-way]\""
+            "cut: unexpected argument \"n3\"; write it as \"cut A B [--one-way]\""
         ),
         (
             "kill n1 --signal NOPE",
@@ -67,11 +67,11 @@ import Testing
         ),
         (
             "kill n1 --signal SIGSTOP",
-            "kill: \"SIGSTOP\" ends no process; use pause for that"
+            "kill: \"SIGSTOP\" does not terminate a process; use pause instead"
         ),
         (
             "kill n1 --signal 18",
-            "kill: \"18\" ends no process; use unpause for that"
+            "kill: \"18\" does not terminate a process; use unpause instead"
         ),
         (
             "kill @boss",
@@ -83,14 +83,14 @@ import Testing
             "\"--fast\" is not a target: write a member's name or a role such as @leader"
         ),
         ("split n1,n2", "split: \"n1,n2\" is only one group; write it as \"split A,B/C\""),
-        ("split n1/n1", "split: \"n1/n1\" names a target twice; write it as \"split A,B/C\""),
+        ("split n1/n1", "split: \"n1/n1\" lists a target twice; write it as \"split A,B/C\""),
         (
             "slow n1 n2 80",
             "\"80\" is not a duration: write a number and a unit, such as 300ms, 1.5s or 1m30s"
         ),
         (
             "slow n1 n2 0ms",
-            "slow: a latency of 0ms slows nothing; write it as \"slow A B LATENCY[±JITTER]\""
+            "slow: the latency must be greater than zero, not 0ms; write it as \"slow A B LATENCY[±JITTER]\""
         ),
         (
             "slow n1 n2 80ms±90ms",

@@ -33,10 +33,10 @@ import Testing
     @Test func `four leaders killed for good are more than five members can spare`() throws {
         #expect(
             try self.forecast(Self.kills, of: 5) == [
-                "from 12s to the end nobody can lead: only 2 of 5 members run; give the faults a time"
-                    + " to last with \"for\"",
-                "at 16s: kill @leader cannot be done: finding the leader: no member leads now: only 2"
-                    + " of 5 members run",
+                "from 12s to the end there is no quorum: only 2 of 5 members are running; set a duration for the faults"
+                    + " with \"for\"",
+                "at 16s: kill @leader cannot be injected: cannot resolve @leader: the cluster has no leader: only 2"
+                    + " of 5 members are running",
             ]
         )
         #expect(try self.forecast(Self.kills, of: 5, restarts: { _ in true }).isEmpty)
@@ -58,7 +58,7 @@ import Testing
         ]
         #expect(
             try self.forecast(steps, of: 3) == [
-                "from 3s to 5s nobody can lead: no majority of the members hears each other"
+                "from 3s to 5s there is no quorum: no majority of the members is connected"
             ]
         )
         #expect(try self.forecast(steps, of: 5).isEmpty)
@@ -80,7 +80,7 @@ import Testing
             drawn.insert(victim)
             // Two are left that hear each other only where the isolated member is the one that is down.
             let sentences = try self.forecast(steps, of: 3, seed: seed)
-            let hasGap = sentences.contains { $0.contains("nobody can lead") }
+            let hasGap = sentences.contains { $0.contains("there is no quorum") }
             #expect(hasGap == (victim != "n1"), "seed \(seed)")
         }
         #expect(drawn == Set(members))

@@ -130,17 +130,23 @@ private func resolve(
             Fault.pause(.member("n11")),
             "there is no member n11; did you mean \"n1\"? (members: n1, n2, n3)"
         ),
-        (.pause(.clients), "@clients: clients are no members; name one of them"),
+        (.pause(.clients), "@clients is not valid here: give a member name"),
         (
             .cut(.member("n1"), .member("n1"), oneWay: false),
             "n1 n1: there is no link between the two"
         ),
         (
             .bridge(.member("n1"), .member("n3")),
-            "bridge n1 n3: it would leave everybody connected"
+            "bridge n1 n3: no link would be cut"
         ),
-        (.pause(.majority), "@majority: 1 of 3 members runs, and a majority is 2"),
-        (.pause(.followers), "@followers: nobody is that now; 1 of 3 members runs"),
+        (
+            .pause(.majority),
+            "cannot resolve @majority: 1 of 3 members is running, and a majority is 2"
+        ),
+        (
+            .pause(.followers),
+            "cannot resolve @followers: no member has this role; 1 of 3 members is running"
+        ),
     ])
     func `what makes no sense now is refused in a sentence`(
         _ fault: Fault,

@@ -378,7 +378,7 @@ struct FaultInjectorTests {
         let error = await #expect(throws: UnfitFault.self) {
             try await injector.inject(.pause(.clients), seed: 1)
         }
-        #expect(error?.description == "@clients: clients are no members; name one of them")
+        #expect(error?.description == "@clients is not valid here: give a member name")
         #expect(error?.exitCode == 64)
         #expect(await injector.records.isEmpty)
     }
@@ -401,7 +401,7 @@ struct FaultInjectorTests {
             try await injector.inject(.cut(one, other, oneWay: true), seed: 1)
         }
         #expect(error?.exitCode == 64)
-        #expect(error?.message.hasPrefix("n1 is reached directly") == true)
+        #expect(error?.message.hasPrefix("n1 is not behind a proxy") == true)
     }
 
     @Test func `who cannot be woken does not keep the others asleep`() async throws {

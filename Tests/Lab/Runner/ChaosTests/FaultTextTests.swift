@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct FaultTextTests {
     private static let blind =
-        "in force, 0 bytes passed; not asked: fault 8 (kill n3) stands in the way"
+        "rule active, 0 bytes passed; not asked: fault 8 (kill n3) interferes"
 
     private func done(_ probes: [ProbeResult]) -> [String] {
         let record = FaultRecord(
@@ -25,22 +25,22 @@ import Testing
     }
 
     @Test func `a probe that could not ask is not called ok`() {
-        let seen = self.probe("link n1>n2", "was silent for 300 ms")
+        let seen = self.probe("link n1>n2", "did not answer within 300 ms")
         let blind = self.probe("link n1>n3", Self.blind)
         let lines = self.done([seen, blind])
-        #expect(lines[0] == "fault 9: ring bites (1 of 2 probes could ask)")
-        #expect(lines[2] == "  during  link n1>n2  ok      was silent for 300 ms")
+        #expect(lines[0] == "fault 9: ring took effect (1 of 2 probes could run)")
+        #expect(lines[2] == "  during  link n1>n2  ok      did not answer within 300 ms")
         #expect(lines[3] == "  during  link n1>n3  --      \(Self.blind)")
-        #expect(self.done([seen])[0] == "fault 9: ring bites")
+        #expect(self.done([seen])[0] == "fault 9: ring took effect")
     }
 
     @Test func `a fault that no probe could ask about is only in force by the rules`() {
         let blind = self.probe("link n1>n3", Self.blind)
         #expect(
             self.done([blind])[0]
-                == "fault 9: ring is in force by the rules; not probed: fault 8 (kill n3) stands in the way"
+                == "fault 9: ring is active according to the rules; not probed: fault 8 (kill n3) interferes"
         )
         let failed = self.probe("link n1>n2", "answered in 0.4 ms", passed: false)
-        #expect(self.done([blind, failed])[0] == "fault 9: ring DID NOT BITE")
+        #expect(self.done([blind, failed])[0] == "fault 9: ring DID NOT TAKE EFFECT")
     }
 }

@@ -191,7 +191,7 @@ import Verdicts
         let result = try await place.tern(["run", "try.yaml", "-o", "json"], sabotage: "kill")
         #expect(result.status == 2, "\(result.output)\(result.errors)")
         #expect(result.output.contains(#""verdict": "inconclusive""#))
-        #expect(result.output.contains("did not bite"))
+        #expect(result.output.contains("did not take effect"))
     }
 
     @Test(.timeLimit(.minutes(2)))
@@ -218,7 +218,7 @@ import Verdicts
         try Files.writeAtomically(Array(cluster.utf8), to: "\(place.path)/three.yaml")
         let result = try await place.tern(["run", "try.yaml"])
         #expect(result.status == 2, "\(result.output)\(result.errors)")
-        let warning = "note: from 1s to the end nobody can lead: only 0 of 1 members run"
+        let warning = "note: from 1s to the end there is no quorum: only 0 of 1 members are running"
         #expect(result.errors.contains(warning), "\(result.errors)")
         #expect(
             result.errors.contains("\nThe fault \"kill @leader\" at 3s could not be done: "),

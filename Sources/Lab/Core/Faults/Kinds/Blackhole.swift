@@ -9,10 +9,10 @@ extension FaultDefinition {
     static let blackhole = FaultDefinition(
         arguments: "TARGET...",
         example: "n1 --for 10s",
-        summary: "Swallows everything members send and receive, clients included.",
+        summary: "Drop all traffic to and from members, including client traffic.",
         details: """
-            Nothing is refused and nothing answers, as with a machine that lost its network. When it heals, \
-            connections that lost bytes are reset.
+            Connections are neither refused nor answered, as when a machine loses its network. When the \
+            fault is healed, connections that lost bytes are reset.
             """
     ) { words throws(FaultSyntaxError) in
         Fault(.blackhole, .links(.swallow, .around(try words.targets(), withClients: true)))

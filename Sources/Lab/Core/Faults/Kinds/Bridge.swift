@@ -9,7 +9,7 @@ extension FaultDefinition {
     static let bridge = FaultDefinition(
         arguments: "TARGET...",
         example: "n3 --for 10s",
-        summary: "Cuts the others into two halves that only these members still reach."
+        summary: "Partition the other members into two halves that reach only these members."
     ) { words throws(FaultSyntaxError) in
         Fault(.bridge, .links(.hold, .bridge(try words.targets())))
     } draw: { drawing in

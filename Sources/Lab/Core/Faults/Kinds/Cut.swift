@@ -8,10 +8,10 @@ extension FaultDefinition {
     static let cut = FaultDefinition(
         arguments: "A B [--one-way]",
         example: "n1 n2 --one-way --for 10s",
-        summary: "Stops every byte between two ends.",
+        summary: "Block all traffic between two endpoints.",
         details: """
-            Bytes are held, not lost: they are delivered when the cut heals. Connections whose sender gave \
-            up meanwhile are reset. With --one-way only what the first end sends to the second is stopped.
+            Data is buffered and delivered when the cut is healed. Connections whose sender timed out in \
+            the meantime are reset. With --one-way, only traffic from A to B is blocked.
             """
     ) { words throws(FaultSyntaxError) in
         let oneWay = words.flag("--one-way")

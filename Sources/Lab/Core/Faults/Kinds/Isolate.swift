@@ -9,7 +9,7 @@ extension FaultDefinition {
     static let isolate = FaultDefinition(
         arguments: "TARGET...",
         example: "@leader --for 5s",
-        summary: "Cuts members from all others; clients still reach them."
+        summary: "Partition members from their peers; clients can still connect."
     ) { words throws(FaultSyntaxError) in
         Fault(.isolate, .links(.hold, .around(try words.targets(), withClients: false)))
     } draw: { drawing in

@@ -9,10 +9,10 @@ extension FaultDefinition {
     static let kill = FaultDefinition(
         arguments: "TARGET... [--signal NAME]",
         example: "@leader --for 5s",
-        summary: "Sends members' processes a signal, SIGKILL unless told otherwise.",
+        summary: "Send a signal to member processes (default: SIGKILL).",
         details: """
-            With --for they stay down for that time; without it, until tern heal or tern start, unless their \
-            units start them again (Restart=). The signal is a name or a number, -s for short.
+            With --for, the members stay down for that duration. Otherwise they stay down until tern heal or \
+            tern start, unless their units restart them (Restart=). --signal (-s) takes a name or a number.
             """
     ) { words throws(FaultSyntaxError) in
         let signal = try words.signal() ?? 9

@@ -8,7 +8,7 @@ extension FaultDefinition {
     static let pause = FaultDefinition(
         arguments: "TARGET...",
         example: "@leader --for 2s",
-        summary: "Freezes members' processes without ending them."
+        summary: "Suspend member processes without terminating them."
     ) { words throws(FaultSyntaxError) in
         Fault(.pause, .processes(.freeze, try words.targets()))
     } draw: { drawing in

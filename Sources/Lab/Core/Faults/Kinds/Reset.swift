@@ -9,7 +9,7 @@ extension FaultDefinition {
     static let reset = FaultDefinition(
         arguments: "A B",
         example: "n1 n2",
-        summary: "Resets the open connections between two ends, once."
+        summary: "Reset the open connections between two endpoints once."
     ) { words throws(FaultSyntaxError) in
         let (one, other) = try words.pair()
         return Fault(.reset, .links(.reset, .between(one, other, oneWay: false)))

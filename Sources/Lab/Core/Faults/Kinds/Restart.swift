@@ -8,7 +8,7 @@ extension FaultDefinition {
     static let restart = FaultDefinition(
         arguments: "TARGET...",
         example: "@all",
-        summary: "Stops members and starts them again."
+        summary: "Stop members and start them again."
     ) { words throws(FaultSyntaxError) in
         Fault(.restart, .processes(.restart, try words.targets()))
     } draw: { drawing in

@@ -7,7 +7,7 @@ extension FaultDefinition {
     static let ring = FaultDefinition(
         arguments: "",
         example: "--for 10s",
-        summary: "Leaves every member a majority that it reaches, no two the same one."
+        summary: "Partition the cluster so that each member reaches a different majority."
     ) { _ in
         .ring
     } draw: { drawing in

@@ -18,9 +18,10 @@ extension FaultDefinition {
     static let slow = FaultDefinition(
         arguments: "A B LATENCY[±JITTER]",
         example: "n1 n2 80ms+-20ms --for 30s",
-        summary: "Delays every byte between two ends, both ways.",
+        summary: "Add latency between two endpoints, in both directions.",
         details:
-            "The latency is that of each way, with its jitter if any: 80ms, 80ms±20ms or 80ms+-20ms."
+            "The latency applies to each direction and may include jitter: 80ms,"
+            + " 80ms±20ms or 80ms+-20ms."
     ) { words throws(FaultSyntaxError) in
         let (one, other) = try words.pair()
         return Fault(.slow, .links(try words.latency(), .between(one, other, oneWay: false)))

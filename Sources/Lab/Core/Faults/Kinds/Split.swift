@@ -11,8 +11,8 @@ extension FaultDefinition {
     static let split = FaultDefinition(
         arguments: "A,B/C",
         example: "n1,n2/n3 --for 10s",
-        summary: "Cuts groups of members from each other.",
-        details: "Members that nobody names form one more group."
+        summary: "Partition the cluster into groups of members.",
+        details: "Unlisted members form an additional group."
     ) { words throws(FaultSyntaxError) in
         .split(try words.groups())
     } draw: { drawing in

@@ -9,7 +9,7 @@ extension FaultDefinition {
     static let stop = FaultDefinition(
         arguments: "TARGET...",
         example: "n2",
-        summary: "Stops members in an orderly way."
+        summary: "Stop members gracefully."
     ) { words throws(FaultSyntaxError) in
         Fault(.stop, .processes(.stop, try words.targets()))
     } draw: { drawing in

@@ -14,8 +14,8 @@ extension FaultDefinition {
     static let throttle = FaultDefinition(
         arguments: "A B RATE",
         example: "n1 n2 1mbit --for 30s",
-        summary: "Limits the rate between two ends, each way.",
-        details: "The rate is such as 1mbit or 64kB/s."
+        summary: "Limit the bandwidth between two endpoints, in each direction.",
+        details: "Example rates: 1mbit, 64kB/s."
     ) { words throws(FaultSyntaxError) in
         let (one, other) = try words.pair()
         let limit = LinkEffect.limit(bytesPerSecond: try Rate.parse(words.word("a rate")))

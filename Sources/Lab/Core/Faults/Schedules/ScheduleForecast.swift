@@ -40,7 +40,7 @@ public struct ScheduleForecast: Sendable {
             do throws(UnfitFault) {
                 let action = try resolver.action(of: step.fault)
                 if let down = action.members.first(where: { !cluster.running.contains($0) }) {
-                    throw UnfitFault("\(down) is down then")
+                    throw UnfitFault("\(down) is down at that time")
                 }
                 var returns = step.fault.isInstant
                 if case .processes(.signal(let number), _) = action { returns = restarts(number) }
@@ -67,15 +67,15 @@ public struct ScheduleForecast: Sendable {
             let until = gap.end.map { "from \(time) to \(SpanText.print($0))" }
             let reason =
                 gap.running * 2 > self.members
-                ? "no majority of the members hears each other"
-                : "only \(gap.running) of \(self.members) members run"
-            return "\(until ?? "from \(time) to the end") nobody can lead: \(reason)"
-                + (gap.end == nil ? "; give the faults a time to last with \"for\"" : "")
+                ? "no majority of the members is connected"
+                : "only \(gap.running) of \(self.members) members are running"
+            return "\(until ?? "from \(time) to the end") there is no quorum: \(reason)"
+                + (gap.end == nil ? "; set a duration for the faults with \"for\"" : "")
         }
         if self.gaps.count > 3 {
-            sentences.append("and \(self.gaps.count - 3) more times without a majority")
+            sentences.append("and \(self.gaps.count - 3) more intervals without a quorum")
         }
         return sentences
-            + self.impossible.map { step, reason in "\(step) cannot be done: \(reason)" }
+            + self.impossible.map { step, reason in "\(step) cannot be injected: \(reason)" }
     }
 }

@@ -46,7 +46,7 @@ package struct ActivePauses: Sendable {
         }
         guard !self.ending.isEmpty || !self.lasting.isEmpty else {
             let whom = names.isEmpty ? "@all" : names.joined(separator: " ")
-            throw ChaosError(.unusable, "unpause \(whom)", "no fault holds it paused")
+            throw ChaosError(.unusable, "unpause \(whom)", "it is not paused by a fault")
         }
     }
 
@@ -54,7 +54,7 @@ package struct ActivePauses: Sendable {
     package var notes: [String] {
         self.lasting.map { fault, members in
             "note: fault \(fault.id) (\(fault.fault)) still keeps \(members.joined(separator: ", "))"
-                + " paused; tern heal \(fault.id) ends it"
+                + " paused; end it with tern heal \(fault.id)"
         }
     }
 }
@@ -66,7 +66,7 @@ extension ChaosError {
         return ChaosError(
             .unusable,
             "several faults are active",
-            "\(list); give one number, or --all"
+            "\(list); give a fault number or --all"
         )
     }
 }

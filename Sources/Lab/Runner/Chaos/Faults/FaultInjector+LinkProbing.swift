@@ -40,7 +40,7 @@ extension FaultInjector {
     private func startingEnd(of link: Link, besides id: Int) -> String? {
         for case .member(let name) in [link.source, link.target] {
             if let other = self.recovery(of: name, besides: id) {
-                return "\(name) is coming back from \(other.title)"
+                return "\(name) is recovering from \(other.title)"
             }
         }
         return nil
@@ -70,7 +70,7 @@ extension FaultInjector {
     /// What keeps the ends of a link from being asked: another fault, or that one of them is down.
     private func hindrance(of link: Link, besides id: Int) async -> String? {
         if let other = self.obstacle(on: link, besides: id) {
-            return "\(other.title) stands in the way"
+            return "\(other.title) interferes"
         }
         for case .member(let name) in [link.source, link.target] {
             if let state = try? await self.processes.absence(of: name) {
@@ -112,7 +112,7 @@ extension FaultInjector {
         let carried = await self.carried(over: link, since: fault)
         let leaks = wanted.blockage != .none && carried > 0
         let detail =
-            "\(inForce ? "in force" : "not in force"), \(carried) bytes passed; "
+            "\(inForce ? "rule active" : "rule not active"), \(carried) bytes passed; "
             + ProbeResult.notAsked + reason
         return ProbeResult(
             phase: phase,
@@ -177,7 +177,7 @@ extension FaultInjector {
     ) async -> ProbeResult {
         let deadline = ContinuousClock.now + self.limits.working
         let bound = self.healedWithin(link, fault)
-        var seen = "there is no proxy on it"
+        var seen = "the link has no proxy"
         repeat {
             if let (answer, _) = await self.ask(over: link, limit: .seconds(1)) {
                 seen = "\(self.answerer(of: link)) \(answer.inWords)"
@@ -223,8 +223,8 @@ extension FaultInjector {
                 name: "link \(link)",
                 passed: !answer.answered && !answer.refused && bytes == 0 && carried == 0,
                 detail:
-                    "\(self.answerer(of: link)) \(answer.inWords); \(carried) bytes passed, \(held) of the probe "
-                    + "were held or lost"
+                    "\(self.answerer(of: link)) \(answer.inWords); \(carried) bytes passed, \(held) probe bytes "
+                    + "were buffered or dropped"
             )
         ]
         if !fault.action.links.contains(where: { $0.covers(link.reversed) }) {
@@ -239,7 +239,7 @@ extension FaultInjector {
             let isOpen = await self.fabric.condition(of: link).blockage == .none
             let detail =
                 "\(isOpen ? "open" : "blocked") by the rules; " + ProbeResult.notAsked
-                + "a member sends a client only answers, and no request arrives"
+                + "a member sends only responses to a client, and no request reaches it"
             return ProbeResult(phase: .during, name: name, passed: isOpen, detail: detail)
         }
         // No answer comes back, so each attempt takes its whole time, which a busy machine may exceed.
@@ -260,7 +260,7 @@ extension FaultInjector {
             phase: .during,
             name: "link \(link)",
             passed: false,
-            detail: "there is no proxy on it"
+            detail: "the link has no proxy"
         )
     }
 
@@ -291,14 +291,14 @@ extension FaultInjector {
             ? shortest >= least * 0.95
             : median >= max(least * 0.95, before + .nanoseconds(condition.latency / 2))
         guard isSeen || isMeasurable else {
-            let reason = "the least delay is too short to tell from an undisturbed round trip"
+            let reason = "the minimum delay is too short to distinguish from a normal round trip"
             return await self.lookFromOutside(at: link, .during, fault, because: reason)
         }
         return ProbeResult(
             phase: .during,
             name: "link \(link)",
             passed: await self.isInForce(condition, on: link) && isSeen,
-            detail: "a round trip takes \(median.milliseconds) ms, before \(before.milliseconds) ms"
+            detail: "round trip \(median.milliseconds) ms, baseline \(before.milliseconds) ms"
         )
     }
 
@@ -316,7 +316,7 @@ extension FaultInjector {
                 phase: .during,
                 name: "link \(link)",
                 passed: found <= rate,
-                detail: "limited to \(found) bytes/s by the rules in force"
+                detail: "limited to \(found) bytes/s by the active rules"
             )
         }
         // A quarter of a second's worth; etcd's HTTP server takes a megabyte of headers.

@@ -35,11 +35,11 @@ extension FaultInjector {
     ) async -> ProbeResult {
         let name = "process \(member)"
         let deadline = ContinuousClock.now + limit
-        var seen = "it has no process"
+        var seen = "no process is running"
         var runs = false
         repeat {
             if let other = self.hindrance(of: member, besides: fault.id) {
-                let detail = ProbeResult.notAsked + "\(other.title) holds it"
+                let detail = ProbeResult.notAsked + "\(other.title) interferes"
                 return ProbeResult(phase: phase, name: name, passed: true, detail: detail)
             }
             if let pid = try? await self.processes.pid(of: member) {
@@ -68,7 +68,7 @@ extension FaultInjector {
                 phase: .during,
                 name: name,
                 passed: false,
-                detail: "there was no process"
+                detail: "no process was running"
             )
         }
         if fault.effect == .freeze {
@@ -79,7 +79,7 @@ extension FaultInjector {
             try? await Task.sleep(for: .milliseconds(2))
         }
         let gone = !identity.isAlive
-        let detail = "process \(identity.pid) is \(gone ? "gone" : "still there")"
+        let detail = "process \(identity.pid) is \(gone ? "gone" : "still running")"
         return ProbeResult(phase: .during, name: name, passed: gone, detail: detail)
     }
 
@@ -126,7 +126,7 @@ extension FaultInjector {
         let isHeard = leader.map { cluster.hear(member, $0) } ?? !cluster.isCutOff(member)
         guard !isHeard else { return nil }
         let titles = others.filter(\.silences).map(\.title).joined(separator: " and ")
-        return titles.isEmpty ? "while too few members run" : "cut off by \(titles)"
+        return titles.isEmpty ? "while too few members are running" : "cut off by \(titles)"
     }
 
     /// Another fault that keeps a member from answering.
@@ -146,7 +146,7 @@ extension VersionAnswer {
     /// `answered in 0.4 ms`, `refused` or `was silent for 300 ms`.
     var inWords: String {
         if self.answered { return "answered in \(self.elapsed.milliseconds) ms" }
-        return self.refused ? "refused" : "was silent for \(self.elapsed.milliseconds) ms"
+        return self.refused ? "refused" : "did not answer within \(self.elapsed.milliseconds) ms"
     }
 }
 

@@ -55,7 +55,7 @@ extension FaultInjector {
             throw ChaosError(
                 .unusable,
                 "\(fault)",
-                "\(name) is reached directly, not through the lab; set \"links: proxy\" in the cluster file"
+                "\(name) is not behind a proxy; set \"links: proxy\" in the cluster file"
             )
         }
     }
@@ -66,7 +66,7 @@ extension FaultInjector {
             guard let state = try await self.processes.absence(of: member) else { continue }
             let advice =
                 self.hindrance(of: member, besides: 0).map {
-                    "\($0.title) keeps it down, until tern heal \($0.id)"
+                    "\($0.title) keeps it down; end it with tern heal \($0.id)"
                 }
                 ?? "start it first with tern start \(member)"
             throw ChaosError(

@@ -51,7 +51,7 @@ package actor FaultInjector {
         var kinds: Set<FaultKind> = []
         for word in (text ?? "").split(separator: ",") {
             guard let kind = FaultKind(rawValue: String(word)) else {
-                throw ChaosError(.unusable, "reading TERN_SABOTAGE", "\(word) is no kind of fault")
+                throw ChaosError(.unusable, "reading TERN_SABOTAGE", "\(word) is not a fault kind")
             }
             kinds.insert(kind)
         }

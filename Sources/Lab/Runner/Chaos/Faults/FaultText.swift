@@ -42,14 +42,14 @@ package enum FaultText {
 
     /// What the looks during a fault allow to be said of it: one that could not ask proves nothing.
     private static func verdict(_ record: FaultRecord) -> String {
-        guard record.outcome == .effective else { return "DID NOT BITE" }
+        guard record.outcome == .effective else { return "DID NOT TAKE EFFECT" }
         let during = record.probes.filter { $0.phase == .during }
         let silent = during.filter { !$0.wasAsked }
-        guard let reason = silent.first?.hindrance else { return "bites" }
+        guard let reason = silent.first?.hindrance else { return "took effect" }
         guard silent.count < during.count else {
-            return "is in force by the rules; not probed: \(reason)"
+            return "is active according to the rules; not probed: \(reason)"
         }
-        return "bites (\(during.count - silent.count) of \(during.count) probes could ask)"
+        return "took effect (\(during.count - silent.count) of \(during.count) probes could run)"
     }
 
     private static func ending(
@@ -62,7 +62,10 @@ package enum FaultText {
         }
         let command = "tern heal \(record.id) --cluster \(cluster)"
         guard let duration else { return self.row("heal", command) }
-        return self.row("heal", "by itself after \(SpanText.print(duration)), or \(command)")
+        return self.row(
+            "heal",
+            "automatically after \(SpanText.print(duration)), or with \(command)"
+        )
     }
 
     private static func row(_ name: String, _ text: String) -> String {
@@ -83,7 +86,7 @@ package struct FaultFailure: ExitCoded, Hashable {
         let failed = records.filter { $0.outcome != .effective }
         guard !failed.isEmpty else { return nil }
         self.description = failed.map { record in
-            let verdict = record.outcome == .ineffective ? "did not bite" : "did not heal"
+            let verdict = record.outcome == .ineffective ? "did not take effect" : "did not heal"
             let probes = record.probes.filter { !$0.passed }.map { "\($0.name): \($0.detail)" }
             return "fault \(record.id) (\(record.fault)) \(verdict): "
                 + probes.joined(separator: "; ")

@@ -82,8 +82,9 @@ package final class LinkFabric {
         } catch {
             throw ChaosError(
                 .failed,
-                "finding out whose connections are whose",
-                "this kernel does not say; load its module tcp_diag, or set links: direct"
+                "identifying the owners of connections",
+                "the kernel does not report them; load the tcp_diag module, or set links:"
+                    + " direct"
             )
         }
     }

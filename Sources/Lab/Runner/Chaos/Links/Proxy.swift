@@ -54,7 +54,7 @@ final class Proxy: SocketUser {
         for operation: String
     ) throws(ChaosError) -> SocketEnd {
         guard let end = SocketEnd(resolving: address.host, port: address.port) else {
-            throw ChaosError(.failed, operation, "there is no address \(address.host)")
+            throw ChaosError(.failed, operation, "cannot resolve \(address.host)")
         }
         return end
     }
