@@ -62,7 +62,7 @@ extension CheckOutcome {
                 Finding(
                     kind: "members-differ",
                     sentence: "The members hold different data.",
-                    detail: "At revision \(agreement.revision) "
+                    detail: "Hashes at revision \(agreement.revision): "
                         + "\(listed.joined(separator: ", ")).",
                     witness: []
                 )
@@ -79,12 +79,13 @@ extension CheckOutcome {
     mutating func weigh(_ sweep: SweepReport, least: Int) {
         guard sweep.ok < least else { return }
         if sweep.operations == 0 {
-            self.doubt("The history holds no operation, so it shows nothing.")
+            self.doubt("The history contains no operations.")
         } else if sweep.ok == 0 {
-            self.doubt("No operation of the history was answered, so it shows nothing.")
+            self.doubt("No operation in the history succeeded.")
         } else {
             self.doubt(
-                "Only \(sweep.ok) operations were acknowledged; a verdict needs \(least)."
+                "Only \(Figures.quantity(sweep.ok, "operation")) succeeded. A verdict requires at"
+                    + " least \(Figures.count(least))."
             )
         }
     }

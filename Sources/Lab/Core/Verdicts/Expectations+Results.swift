@@ -51,7 +51,7 @@ extension Expectations {
         _ history: History
     ) -> ExpectationResult {
         guard let lost else {
-            let sentence = "Nothing was read at the end, so lost writes could not be looked for."
+            let sentence = "The run has no final read, so lost writes cannot be detected."
             return Self.result("lostAcks", "\(limit)", "unknown", .inconclusive, sentence)
         }
         let count = lost.operations.count
@@ -65,7 +65,7 @@ extension Expectations {
             "\(count)",
             .violated,
             "Acknowledged writes are missing from the final reads.",
-            "The first one is operation \(first), acknowledged at revision \(revision)."
+            "The first lost write is operation \(first), acknowledged at revision \(revision)."
         )
     }
 
@@ -87,7 +87,7 @@ extension Expectations {
         }
         let expected = "at most \(SpanText.print(limit))"
         guard let (worst, excuse) = Self.worst(of: waits, limit, course.lateness) else {
-            return Self.result("newLeaderWithin", expected, "no leader was replaced", .holds)
+            return Self.result("newLeaderWithin", expected, "no leader change", .holds)
         }
         guard worst.isOver else {
             return Self.result(
@@ -95,7 +95,7 @@ extension Expectations {
                 expected,
                 "never",
                 .violated,
-                "After a fault hit the leader, no other one was seen.",
+                "No new leader was observed after a fault affected the leader.",
                 "The fault was \(worst.fault.title)."
             ).excused(by: excuse)
         }
@@ -108,9 +108,9 @@ extension Expectations {
             expected,
             observed,
             .violated,
-            "After a fault hit the leader, it took longer than promised until another one was seen.",
-            "After \(worst.fault.title) it took \(observed); at most \(SpanText.print(limit)) was"
-                + " promised."
+            "The election after a fault exceeded its time limit.",
+            "The election after \(worst.fault.title) took \(observed). The limit is"
+                + " \(SpanText.print(limit))."
         ).excused(by: excuse)
     }
 
@@ -135,9 +135,9 @@ extension Expectations {
             expected,
             observed,
             .violated,
-            "Around a fault, no write was acknowledged for longer than promised.",
-            "Around \(worst.fault.title) it was \(observed); at most \(SpanText.print(limit)) was"
-                + " promised."
+            "The write outage caused by a fault exceeded its time limit.",
+            "The outage caused by \(worst.fault.title) lasted \(observed). The limit is"
+                + " \(SpanText.print(limit))."
         ).excused(by: excuse)
     }
 
@@ -210,7 +210,7 @@ extension ExpectationResult {
         result.status = .inconclusive
         // A delay that makes the whole run doubtful is told there.
         if share.longest.complaint == nil { result.sentence = share.longest.sentence }
-        result.detail += " The lab was late for \(Figures.duration(share.length)) of that time."
+        result.detail += " Harness delays account for \(Figures.duration(share.length)) of it."
         return result
     }
 }

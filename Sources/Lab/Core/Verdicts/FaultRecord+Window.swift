@@ -36,8 +36,8 @@ extension FaultRecord {
         }
         switch self.outcome {
         case .effective: return nil
-        case .ineffective: return "The fault \(self.title) did not bite\(seen ?? "")."
-        case .notHealed: return "The fault \(self.title) did not heal\(seen ?? "")."
+        case .ineffective: return "The fault \(self.title) did not take effect\(seen ?? "")."
+        case .notHealed: return "The fault \(self.title) was not healed\(seen ?? "")."
         }
     }
 }

@@ -48,29 +48,31 @@ extension Judgement {
 
     private var doubt: String {
         let doubts = self.doubts
-        let first = doubts.first ?? "The run could not be judged."
+        let first = doubts.first ?? "The run could not be checked."
         if doubts.count < 2 { return first }
         return "\(first) (and \(Figures.quantity(doubts.count - 1, "more reason")))"
     }
 
     private var success: String {
         let count = self.results.count
-        let kept =
-            switch count {
-            case 0: "nothing contradicts the store's promises in"
-            case 1: "the expectation was met over"
-            default: "all \(count) expectations were met over"
-            }
         let operations = Figures.quantity(self.course.history.operations.count, "operation")
-        if self.course.faults.isEmpty { return "\(kept) \(operations); no fault was injected." }
-        let verb = self.course.faults.count == 1 ? "bit and healed" : "each bit and healed"
-        return
-            "\(kept) \(operations); \(Figures.quantity(self.course.faults.count, "fault")) \(verb)."
+        let checks =
+            count == 0
+            ? "no violation was found in \(operations)."
+            : "\(count) of \(Figures.quantity(count, "check")) passed on \(operations)."
+        let faults =
+            switch self.course.faults.count {
+            case 0: "No fault was injected."
+            case 1: "The fault took effect and was healed."
+            case 2: "Both faults took effect and were healed."
+            case let count: "All \(Figures.count(count)) faults took effect and were healed."
+            }
+        return "\(checks) \(faults)"
     }
 }
 
 extension ExpectationResult {
-    /// A line of a list of promises: `ok   lostAcks: 0, observed 0`.
+    /// A line of a list of promises: `ok   lostAcks: expected 0, observed 0`.
     package var line: String {
         let mark =
             switch self.status {
@@ -78,7 +80,7 @@ extension ExpectationResult {
             case .violated: "FAIL"
             case .inconclusive: "?   "
             }
-        return "  \(mark) \(self.name): \(self.expected), observed \(self.observed)"
+        return "  \(mark) \(self.name): expected \(self.expected), observed \(self.observed)"
     }
 
     /// Why it ended as it did, with everything that is known.
@@ -89,6 +91,6 @@ extension ExpectationResult {
     /// Why it ended as it did: its own sentence, or one made of its parts.
     package var statement: String {
         if !self.sentence.isEmpty { return self.sentence }
-        return "\(self.name) was to be \(self.expected) and is \(self.observed)."
+        return "\(self.name): expected \(self.expected), observed \(self.observed)."
     }
 }

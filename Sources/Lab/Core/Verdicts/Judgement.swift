@@ -60,7 +60,7 @@ package struct Judgement: Sendable {
         if expectations.lease { outcome.add(guarantees.lease) }
         if expectations.users { outcome.add(guarantees.users) }
         if history.isTruncated, expectations.agreement {
-            outcome.doubt("The last line of the history was cut short and left out.")
+            outcome.doubt("The last line of the history is truncated and was ignored.")
         }
         outcome.compare(course.agreement, isWanted: expectations.agreement)
         outcome.weigh(report, least: expectations.operationsMin)

@@ -118,6 +118,11 @@ private struct Sketch {
         let verdict = Sketch.healthy.verdict()
         #expect(verdict.status == .holds)
         #expect(verdict.results.map(\.name) == ["linearizable", "lostAcks"])
+        #expect(
+            verdict.sentence
+                == "Holds: 2 of 2 checks passed on 2 operations. No fault was injected."
+        )
+        #expect(verdict.results[0].line == "  ok   linearizable: expected yes, observed yes")
     }
 
     @Test func `a stale read violates, unless nothing was promised`() {
@@ -146,7 +151,9 @@ private struct Sketch {
         #expect(
             verdict.sentence == "Violated: Acknowledged writes are missing from the final reads."
         )
-        #expect(verdict.evidence == "The first one is operation 0, acknowledged at revision 2.")
+        #expect(
+            verdict.evidence == "The first lost write is operation 0, acknowledged at revision 2."
+        )
         expectations.lostAcks = 1
         #expect(sketch.verdict(expectations).status == .holds)
     }
@@ -207,7 +214,7 @@ private struct Sketch {
         let verdict = sketch.verdict()
         #expect(verdict.status == .violated)
         #expect(verdict.sentence == "Violated: The members hold different data.")
-        #expect(verdict.evidence == "At revision 2 n1 has aa, n2 has ab, n3 has aa.")
+        #expect(verdict.evidence == "Hashes at revision 2: n1 has aa, n2 has ab, n3 has aa.")
     }
 
     @Test func `hashes are compared only where all members were compacted to one revision`() {
@@ -289,7 +296,7 @@ private struct Sketch {
         guard status != .holds else { return }
         #expect(
             verdict.sentence
-                == "Inconclusive: The lab itself was late: by 712 ms for the link n1>n2 at 3.000 s."
+                == "Inconclusive: The test harness delayed link n1>n2 by 712 ms at 3.000 s."
         )
     }
 
@@ -434,8 +441,8 @@ private struct Sketch {
         late.history.events.append(delay.event)
         let verdict = late.verdict(expectations)
         #expect(verdict.status == .inconclusive)
-        #expect(verdict.doubts.first?.hasPrefix("The lab itself was late: ") == true)
-        #expect(verdict.doubts.last?.hasPrefix("After a fault hit the leader") == true)
+        #expect(verdict.doubts.first?.hasPrefix("The test harness delayed ") == true)
+        #expect(verdict.doubts.last?.hasPrefix("The election after a fault") == true)
     }
 
     /// The successor is seen 650 ms after the kill.
@@ -465,12 +472,12 @@ private struct Sketch {
         guard status == .inconclusive else { return }
         #expect(
             verdict.sentence
-                == "Inconclusive: The lab itself was late: by 450 ms for the link n1>n2 at 1.500 s."
+                == "Inconclusive: The test harness delayed link n1>n2 by 450 ms at 1.500 s."
         )
         #expect(
             verdict.results.last?.detail
-                == "After kill @leader → n1 it took 650ms; at most 200ms was promised. The lab was late"
-                + " for 450 ms of that time."
+                == "The election after kill @leader → n1 took 650ms. The limit is 200ms."
+                + " Harness delays account for 450 ms of it."
         )
     }
 

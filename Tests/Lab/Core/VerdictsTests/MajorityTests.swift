@@ -132,7 +132,8 @@ private struct Kills {
             #expect(!isExact, "\(result.sentence)")
         }
         #expect(
-            judgement.sentence == "Violated: After a fault hit the leader, no other one was seen."
+            judgement.sentence
+                == "Violated: No new leader was observed after a fault affected the leader."
         )
         #expect(judgement.evidence == "The fault was kill @leader → n2.")
     }

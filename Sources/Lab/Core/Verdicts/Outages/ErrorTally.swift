@@ -17,7 +17,7 @@ package enum ErrorTally {
             .map { position, count in
                 let label = labels[position / 2]
                 return FaultOutage.ErrorCount(
-                    error: label.isEmpty ? "no answer recorded" : label,
+                    error: label.isEmpty ? "no response recorded" : label,
                     outcome: position % 2 == 1 ? .info : .fail,
                     count: count
                 )

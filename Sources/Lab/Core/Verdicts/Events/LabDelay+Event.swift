@@ -29,7 +29,7 @@ extension LabDelay {
     var sentence: String {
         let length = Figures.duration(self.length)
         let time = Figures.moment(self.time)
-        return "The lab itself was late: by \(length) for the \(self.place) at \(time)."
+        return "The test harness delayed \(self.place) by \(length) at \(time)."
     }
 
     /// Why a run with such a delay shows little; nil when it is too short to matter by itself.
