@@ -111,7 +111,7 @@ import Workloads
         ),
         (
             "schedule:\n  - {at: 40s, fault: ring}\n",
-            "5:5: this fault starts when the load is already over (duration: 30s): let it last longer"
+            "5:5: this fault starts after the load has ended (duration: 30s); set a duration longer"
                 + " than 40s"
         ),
         (
@@ -120,11 +120,11 @@ import Workloads
         ),
         (
             "nemesis: {weights: {kill: 1}, interval: 3s..1s}\n",
-            "4:41: the first end of a range must not be the longer one"
+            "4:41: the lower bound of a range must not exceed its upper bound"
         ),
         (
             "expectations: {users: true}\n",
-            "4:23: only the workload users has users whose rights can be judged"
+            "4:23: permissions can be checked only with the workload \"users\""
         ),
         (
             "workload: {weights: {wirte: 3}}\n",
@@ -133,18 +133,18 @@ import Workloads
         ),
         (
             "nemesis: {weights: {}}\n",
-            "4:20: this nemesis draws nothing: give a kind of fault a weight above 0, as in kill: 1, "
-                + "or leave the nemesis out"
+            "4:20: this nemesis generates no faults: give a fault kind a weight above 0, as in kill: 1, "
+                + "or remove the nemesis"
         ),
         (
             "nemesis:\n  weights: {kill: 0, pause: 0}\n",
-            "5:12: this nemesis draws nothing: give a kind of fault a weight above 0, as in kill: 1, "
-                + "or leave the nemesis out"
+            "5:12: this nemesis generates no faults: give a fault kind a weight above 0, as in kill: 1, "
+                + "or remove the nemesis"
         ),
-        ("duration: 0s\n", "4:11: a run of no duration shows nothing"),
+        ("duration: 0s\n", "4:11: the duration of a run must be greater than zero"),
         (
             "nemesis: {weights: {kill: 1}, interval: 0s}\n",
-            "4:41: a nemesis needs time for its faults and between them"
+            "4:41: the durations and intervals of a nemesis must be greater than zero"
         ),
     ])
     func `what cannot be meant is answered with its place`(lines: String, problem: String) throws {
@@ -332,7 +332,7 @@ import Workloads
             try Self.withExperiment(text) { try Experiment.load($0, duration: 1_000_000_000) }
         }
         let problem =
-            "this fault starts when the load is already over (--duration 1s): let it last longer than"
+            "this fault starts after the load has ended (--duration 1s); set a duration longer than"
             + " 2s"
         #expect(error?.problems.map(\.message) == [problem])
         let two = Self.head + "schedule: [{at: 2s, fault: ring}, {at: 5s, fault: ring}]\n"
@@ -341,8 +341,8 @@ import Workloads
         }
         #expect(
             both?.problems.map(\.message) == [
-                "this and another fault start when the load is already over (--duration 1s): let it"
-                    + " last longer than 5s"
+                "this and another fault start after the load has ended (--duration 1s); set a"
+                    + " duration longer than 5s"
             ]
         )
     }
@@ -365,7 +365,7 @@ import Workloads
 
     @Test(arguments: [
         ("three", "three is a cluster, not an experiment; tern up three starts it"),
-        ("/usr/bin", "/usr/bin is a directory; name an experiment file in it"),
+        ("/usr/bin", "/usr/bin is a directory; specify an experiment file in it"),
         ("nowhere.yml", "there is no experiment file nowhere.yml"),
     ])
     func `what is no experiment is told for what it is`(word: String, sentence: String) {

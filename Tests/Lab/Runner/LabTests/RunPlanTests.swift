@@ -95,8 +95,8 @@ import Testing
             try RunDirectory.create(told: nil, name: "x", root: "\(file)/runs")
         } throws: { error in
             let text = "\(error)"
-            return text.hasPrefix("cannot keep runs in \(file)/runs (")
-                && text.hasSuffix("or name a directory with --out")
+            return text.hasPrefix("cannot store runs in \(file)/runs (")
+                && text.hasSuffix("or specify one with --out")
         }
     }
 }

@@ -166,7 +166,10 @@ import Verdicts
         let history = try place.history()
         // Found while it ran: the load ended long before its time, and the run as it always does.
         let notes = history.events.filter { $0.name == "note" }.compactMap { $0["text"] }
-        #expect(notes.contains { $0.hasPrefix("the load ends at a violation: ") }, "\(notes)")
+        #expect(
+            notes.contains { $0.hasPrefix("the load stops because of a violation: ") },
+            "\(notes)"
+        )
         let final = history.events.first { $0["name"] == "final" }
         #expect(final.map { $0.time < 30_000_000_000 } == true)
         #expect(history.faults.map(\.outcome) == [.effective])
@@ -221,7 +224,7 @@ import Verdicts
         let warning = "note: from 1s to the end there is no quorum: only 0 of 1 members are running"
         #expect(result.errors.contains(warning), "\(result.errors)")
         #expect(
-            result.errors.contains("\nThe fault \"kill @leader\" at 3s could not be done: "),
+            result.errors.contains("\nThe fault \"kill @leader\" at 3s could not be injected: "),
             "\(result.errors)"
         )
         #expect(!result.errors.contains("The fault \"pause @leader\""), "\(result.errors)")

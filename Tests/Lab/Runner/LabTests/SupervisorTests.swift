@@ -215,7 +215,7 @@ private struct Prepared {
         await #expect {
             try await up.run()
         } throws: { error in
-            "\(error)" == "the supervisor ended before it was ready; see \(log)"
+            "\(error)" == "the supervisor exited before it was ready; see \(log)"
         }
         #expect(try Files.readText(log) == "no memory\n")
     }

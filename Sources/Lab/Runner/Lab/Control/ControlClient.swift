@@ -19,12 +19,15 @@ package struct ControlClient: Sendable {
         for try await response in self.responses(to: request) {
             return response
         }
-        throw ControlError("the supervisor at \(self.path) hung up", isUnreachable: true)
+        throw ControlError(
+            "the supervisor at \(self.path) closed the connection",
+            isUnreachable: true
+        )
     }
 
     package func status() async throws -> ClusterStatus {
         guard case .status(let status) = try await self.send(.status) else {
-            throw ControlError("the supervisor at \(self.path) did not answer with a status")
+            throw ControlError("the supervisor at \(self.path) did not return a status")
         }
         return status
     }
@@ -97,7 +100,7 @@ package struct ControlClient: Sendable {
                 }
         } catch {
             throw ControlError(
-                "no supervisor answers at \(self.path)",
+                "cannot connect to the supervisor at \(self.path)",
                 isUnreachable: true
             )
         }

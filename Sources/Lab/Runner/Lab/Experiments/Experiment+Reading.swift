@@ -112,7 +112,7 @@ extension Experiment {
             }
         }
         if self.duration == 0, let duration = value["duration"] {
-            problems.append(duration.problem("a run of no duration shows nothing"))
+            problems.append(duration.problem("the duration of a run must be greater than zero"))
         }
     }
 
@@ -159,8 +159,9 @@ extension Experiment {
         let least = nemesis.quiet + nemesis.interval.lowerBound
         guard self.duration <= least else { return nil }
         return "\(self.name) would run for \(SpanText.print(self.duration)) without a fault"
-            + " (\(length)): the first comes after \(SpanText.print(nemesis.interval.lowerBound)), and"
-            + " none in the last \(SpanText.print(nemesis.quiet)): let it last longer than"
+            + " (\(length)): the first fault starts after"
+            + " \(SpanText.print(nemesis.interval.lowerBound)), and none in the last"
+            + " \(SpanText.print(nemesis.quiet)); set a duration longer than"
             + " \(SpanText.print(least))"
     }
 
@@ -169,7 +170,7 @@ extension Experiment {
         let others = count == 2 ? "another fault" : "\(count - 1) other faults"
         let who = count == 1 ? "this fault starts" : "this and \(others) start"
         let last = steps.map(\.at).max() ?? 0
-        return "\(who) when the load is already over (\(length)): let it last longer than"
+        return "\(who) after the load has ended (\(length)); set a duration longer than"
             + " \(SpanText.print(last))"
     }
 
@@ -184,7 +185,7 @@ extension Experiment {
         self.expectations.users = value?["users"]?.boolean ?? (self.workload.kind == .users)
         if let users = value?["users"], self.expectations.users, self.workload.kind != .users {
             problems.append(
-                users.problem("only the workload users has users whose rights can be judged")
+                users.problem("permissions can be checked only with the workload \"users\"")
             )
         }
         guard let value else { return }
@@ -219,7 +220,7 @@ extension ScheduledFault {
             let text = fault.string
         else { return nil }
         if let duration = value["for"], duration.duration == .zero {
-            problems.append(duration.problem("a fault that lasts no time does nothing"))
+            problems.append(duration.problem("the duration of a fault must be greater than zero"))
             return nil
         }
         do throws(FaultSyntaxError) {
@@ -250,8 +251,8 @@ extension Nemesis {
         {
             problems.append(
                 weights.problem(
-                    "this nemesis draws nothing: give a kind of fault a weight above 0, as in kill: 1, "
-                        + "or leave the nemesis out"
+                    "this nemesis generates no faults: give a fault kind a weight above 0, as in"
+                        + " kill: 1, or remove the nemesis"
                 )
             )
         }
@@ -270,15 +271,19 @@ extension Nemesis {
         let parts = text.split(separator: "..")
         let ends = parts.compactMap { Quantity.duration(parsing: String($0))?.nanoseconds }
         guard ends.count == parts.count else {
-            problems.append(value.problem("nobody waits as long as this range says"))
+            problems.append(value.problem("the durations in this range are too long"))
             return nil
         }
         guard let low = ends.first, let high = ends.last, low <= high else {
-            problems.append(value.problem("the first end of a range must not be the longer one"))
+            problems.append(
+                value.problem("the lower bound of a range must not exceed its upper bound")
+            )
             return nil
         }
         guard high > 0 else {
-            problems.append(value.problem("a nemesis needs time for its faults and between them"))
+            problems.append(
+                value.problem("the durations and intervals of a nemesis must be greater than zero")
+            )
             return nil
         }
         return low...high

@@ -15,7 +15,7 @@ extension Experiment {
         // Fails only when the working directory is gone.
         let clusterFile = (try? Files.absolute(self.clusterFile)) ?? self.clusterFile
         var lines = [
-            "# \(UnitText.comment(self.file)), with everything drawn from seed \(seed).",
+            "# \(UnitText.comment(self.file)), with all random choices generated from seed \(seed).",
             "apiVersion: tern/v1",
             "kind: Experiment",
             "cluster: \(Self.quoted(clusterFile))",

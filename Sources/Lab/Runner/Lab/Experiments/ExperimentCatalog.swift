@@ -18,14 +18,14 @@ package enum ExperimentCatalog {
         guard !ShippedFiles.isPath(argument) else {
             throw NotFound(
                 description: Files.isDirectory(argument)
-                    ? "\(argument) is a directory; name an experiment file in it"
+                    ? "\(argument) is a directory; specify an experiment file in it"
                     : "there is no experiment file \(argument)"
             )
         }
         if let named = ShippedFiles.file(argument, in: Self.subdirectory) { return named }
         if Files.isDirectory(argument) {
             throw NotFound(
-                description: "\(argument) is a directory; name an experiment, or a file in it"
+                description: "\(argument) is a directory; specify an experiment, or a file in it"
             )
         }
         if ShippedFiles.file(argument) != nil {
@@ -38,12 +38,12 @@ package enum ExperimentCatalog {
         let names = ShippedFiles.names(in: Self.subdirectory)
         guard !names.isEmpty else {
             throw NotFound(
-                description: "there is no experiment \"\(argument)\": name a file, or run where"
-                    + " \(ShippedFiles.directory)/\(Self.subdirectory) is"
+                description: "there is no experiment \"\(argument)\": specify a file, or run from a"
+                    + " directory that contains \(ShippedFiles.directory)/\(Self.subdirectory)"
             )
         }
         let guess = Suggestion.clause(for: argument, in: names)
-        let hint = guess.isEmpty ? "; there are \(names.joined(separator: ", "))" : guess
+        let hint = guess.isEmpty ? "; available: \(names.joined(separator: ", "))" : guess
         throw NotFound(description: "there is no experiment \"\(argument)\"\(hint)")
     }
 }

@@ -25,7 +25,7 @@ package enum ExperimentDescription {
 
     package static let experiment = YAMLObject(
         "experiment",
-        "A cluster, what clients ask of it, what happens to it, and what it promises.",
+        "An experiment: a cluster, a workload, faults and expectations.",
         [
             YAMLField(
                 "apiVersion",
@@ -37,31 +37,32 @@ package enum ExperimentDescription {
                 "kind",
                 .choice(["Experiment"]),
                 required: true,
-                "What the file describes."
+                "The kind of file."
             ),
             YAMLField(
                 "cluster",
                 .text(YAMLText("a cluster file or name")),
                 required: true,
-                "The cluster to run on: a cluster file, relative to this one, or the name of one that"
-                    + " stands beside this file, in the directory above it, in ./clusters or among the shipped"
-                    + " ones."
+                "The cluster to run on: a path relative to this file, or the name of a"
+                    + " cluster file in this file's directory, in its parent, in ./clusters or"
+                    + " among the shipped files."
             ),
             YAMLField(
                 "store",
                 .choice(StoreKind.allCases.map(\.rawValue)),
-                "The kind of store to run instead of the cluster file's."
+                "The store kind. Overrides the cluster file."
             ),
-            YAMLField("workload", .object(Self.workload), "What the clients do."),
+            YAMLField("workload", .object(Self.workload), "The client workload."),
             YAMLField(
                 "rate",
                 .number(0.1...1_000_000),
-                "How many operations all clients together begin in a second. Default: 200."
+                "Operations started per second, across all clients. Default: 200."
             ),
             YAMLField(
                 "clients",
                 .integer(1...1_000),
-                "How many clients there are, each with at most one operation open. Default: 6."
+                "The number of clients, each with at most one operation in flight. Default:"
+                    + " 6."
             ),
             YAMLField(
                 "clientPinning",
@@ -69,47 +70,53 @@ package enum ExperimentDescription {
                     .choice([Self.roundRobin]),
                     .list(.text(ClusterDescription.memberNameForm), count: 1...1_000),
                 ]),
-                "Which member each client talks to: round-robin deals them out over all members, a"
-                    + " list of members over these. Default: round-robin."
+                "The assignment of clients to members: round-robin over all members, or over"
+                    + " a list of members. Default: round-robin."
             ),
             YAMLField(
                 "duration",
                 .duration,
-                "How long the clients work before everything is healed. Default: 30s."
+                "The duration of the load, after which all faults are healed. Default: 30s."
             ),
             YAMLField(
                 "seed",
                 .integer(0...Int.max),
-                "What everything random is drawn from. Default: drawn at each run, and printed."
+                "The seed of all random choices. Default: randomly generated for each run,"
+                    + " and printed."
             ),
             YAMLField(
                 "schedule",
                 .list(.object(Self.step), count: 0...10_000),
-                "The faults, one by one; they may overlap. Not together with nemesis."
+                "An explicit list of faults, which may overlap. Mutually exclusive with"
+                    + " nemesis."
             ),
             YAMLField(
                 "nemesis",
                 .object(Self.nemesis),
-                "How to draw the faults from the seed. Not together with schedule."
+                "Settings for randomly generated faults. Mutually exclusive with schedule."
             ),
-            YAMLField("expectations", .object(Self.expectations), "What the run promises."),
+            YAMLField(
+                "expectations",
+                .object(Self.expectations),
+                "The guarantees and limits that the run is checked against."
+            ),
         ]
     )
 
     static let workload = YAMLObject(
         "workload",
-        "What the clients do.",
+        "The client workload.",
         [
             YAMLField(
                 "kind",
                 .choice(WorkloadOptions.Kind.allCases.map(\.rawValue)),
-                "register: reads, writes and compare-and-set on a few keys; kubernetes: guarded"
-                    + " updates, paginated lists and watches; watch: writes, and watches of all"
-                    + " sorts that are resumed after breaks; lease: leases with short lives and keys"
-                    + " attached to them; users: reads and writes by users whose roles are granted and"
-                    + " revoked meanwhile. Default: register."
+                "register: reads, writes and compare-and-set on a few keys; kubernetes:"
+                    + " guarded updates, paginated lists and watches; watch: writes, and various"
+                    + " watches that resume after disconnections; lease: short-lived leases with"
+                    + " attached keys; users: reads and writes by users while their roles are"
+                    + " granted and revoked. Default: register."
             ),
-            YAMLField("keys", .integer(2...1_000_000), "How many keys. Default: 10."),
+            YAMLField("keys", .integer(2...1_000_000), "The number of keys. Default: 10."),
             YAMLField(
                 "valueSize",
                 .integer(1...1_000_000),
@@ -118,28 +125,27 @@ package enum ExperimentDescription {
             YAMLField(
                 "reads",
                 .choice(WorkloadOptions.Reads.allCases.map(\.rawValue)),
-                "The consistency reads ask for. Default: linearizable."
+                "The consistency level of reads. Default: linearizable."
             ),
             YAMLField(
                 "weights",
                 .table(keys: Self.actionForm, Self.weight),
-                "How often each action is drawn, relative to the others; those left out keep their"
-                    + " default."
+                "The relative frequency of each action. Omitted actions keep their default."
             ),
             YAMLField(
                 "pageSize",
                 .integer(1...10_000),
-                "The most keys in a page of a list; kubernetes only. Default: 5."
+                "The maximum number of keys in a page of a list; kubernetes only. Default: 5."
             ),
             YAMLField(
                 "watchers",
                 .integer(1...100),
-                "How many watches a client holds open; watch only. Default: 3."
+                "The number of open watches per client; watch only. Default: 3."
             ),
             YAMLField(
                 "ttl",
                 .integer(1...100_000),
-                "The shortest life of a lease in seconds; lease only. Default: 2."
+                "The minimum lease TTL in seconds; lease only. Default: 2."
             ),
         ]
     )
@@ -148,32 +154,37 @@ package enum ExperimentDescription {
         "step",
         "One fault of a schedule.",
         [
-            YAMLField("at", .duration, required: true, "When it starts, after the load began."),
+            YAMLField(
+                "at",
+                .duration,
+                required: true,
+                "The start time, from the start of the load."
+            ),
             YAMLField(
                 "fault",
                 .text(Self.faultForm),
                 required: true,
-                "What is done, in the words of the command line, such as \"isolate @leader\"."
+                "The fault, in command-line syntax, such as \"isolate @leader\"."
             ),
-            YAMLField("for", .duration, "How long it lasts. Default: until the load ends."),
+            YAMLField("for", .duration, "The duration. Default: until the load ends."),
             YAMLField(
                 "optional",
                 .boolean,
-                "Whether it may be left out when it is meant for a leader and nobody leads in its time."
-                    + " Default: false, which makes such a run inconclusive."
+                "Whether to skip the fault if it targets the leader and there is no leader at"
+                    + " that time. Default: false, which makes such a run inconclusive."
             ),
         ]
     )
 
     static let nemesis = YAMLObject(
         "nemesis",
-        "How to draw faults.",
+        "Settings for randomly generated faults.",
         [
             YAMLField(
                 "weights",
                 .table(keys: Self.kindForm, Self.weight),
                 required: true,
-                "How often each kind of fault is drawn, relative to the others."
+                "The relative frequency of each fault kind."
             ),
             YAMLField(
                 "interval",
@@ -183,68 +194,68 @@ package enum ExperimentDescription {
             YAMLField(
                 "duration",
                 .text(Self.rangeForm),
-                "How long a fault lasts. Default: 2s..8s."
+                "The duration of a fault. Default: 2s..8s."
             ),
             YAMLField(
                 "durations",
                 .table(keys: Self.kindForm, .text(Self.rangeForm)),
-                "How long faults of one kind last, where that differs."
+                "Durations for individual fault kinds, overriding the general duration."
             ),
             YAMLField(
                 "overlap",
                 .integer(1...100),
-                "The most faults at the same time. Default: 2."
+                "The maximum number of concurrent faults. Default: 2."
             ),
             YAMLField(
                 "quiet",
                 .duration,
-                "How long before the end of the load all faults are healed. Default: 5s."
+                "The fault-free period at the end of the load. Default: 5s."
             ),
         ]
     )
 
     static let expectations = YAMLObject(
         "expectations",
-        "What the run promises.",
+        "The guarantees and limits that the run is checked against.",
         [
             YAMLField(
                 "linearizable",
                 .boolean,
-                "Whether every answer must fit one order of all operations, every read included."
+                "Whether all operations, including every read, must be linearizable."
                     + " Default: true."
             ),
             YAMLField(
                 "watch",
                 .boolean,
-                "Whether watches must keep their promises: filter, ordered, unique, atomic, reliable,"
+                "Whether watches must meet their guarantees: filter, ordered, unique, atomic, reliable,"
                     + " resumable, bookmarkable, prev_kv. Default: false."
             ),
             YAMLField(
                 "lease",
                 .boolean,
-                "Whether leases must keep theirs: no early expiry, nothing left after the end."
+                "Whether leases must meet their guarantees: no early expiry, no keys left afterwards."
                     + " Default: false."
             ),
             YAMLField(
                 "users",
                 .boolean,
-                "Whether users must be served exactly as far as their roles allow; for the workload"
-                    + " users only. Default: true."
+                "Whether requests must be allowed or denied according to the users'"
+                    + " permissions; workload users only. Default: true."
             ),
             YAMLField(
                 "lostAcks",
                 .integer(0...Int.max),
-                "The most acknowledged writes that may be lost. Default: 0."
+                "The maximum number of lost acknowledged writes. Default: 0."
             ),
             YAMLField(
                 "newLeaderWithin",
                 .duration,
-                "The longest time from the loss of a leader to a leader in a higher term."
+                "The maximum time from the loss of a leader to a leader in a higher term."
             ),
             YAMLField(
                 "writeOutage",
                 .duration,
-                "The longest time without an acknowledged write around a fault."
+                "The maximum time without an acknowledged write around a fault."
             ),
         ]
     )

@@ -3,27 +3,27 @@ import EtcdClient
 
 extension KubernetesClause {
     static let all = [
-        Self(text: "its version switches on consistent reads from the cache", check: Self.version),
+        Self(text: "the version enables consistent reads from the cache", check: Self.version),
         Self(text: "an object is created only once", check: Self.create),
         Self(
-            text: "an update from a stale revision fails, and reads the object",
+            text: "an update from a stale revision fails and returns the object",
             check: Self.update
         ),
         Self(
-            text: "a deletion from a stale revision fails, and reads the object",
+            text: "a deletion from a stale revision fails and returns the object",
             check: Self.delete
         ),
         Self(
-            text: "the pages of a list are of one revision, and count what is left",
+            text: "list pages share one revision and count the remaining keys",
             check: Self.list
         ),
-        Self(text: "a watch tells changes in order, with previous values", check: Self.watch),
+        Self(text: "a watch delivers events in order, with previous values", check: Self.watch),
         Self(
-            text: "a bookmark comes when asked for, and behind all that it covers",
+            text: "a requested bookmark arrives after all events that it covers",
             check: Self.progress
         ),
-        Self(text: "an event goes with its lease", check: Self.lease),
-        Self(text: "of two compactors one wins, and the other learns of it", check: Self.compactor),
+        Self(text: "an event is deleted with its lease", check: Self.lease),
+        Self(text: "one of two compactors wins, and the other detects it", check: Self.compactor),
     ]
 
     /// kube-apiserver trusts requests for progress from 3.4.31 and 3.5.13 on.
@@ -33,7 +33,7 @@ extension KubernetesClause {
         let least = parts.starts(with: [3, 4]) ? [3, 4, 31] : [3, 5, 13]
         try ClauseBreach.unless(
             !parts.lexicographicallyPrecedes(least),
-            "it says \(text); 3.4.31, 3.5.13 and later do"
+            "the store reports \(text); 3.4.31, 3.5.13 or later is required"
         )
     }
 
@@ -41,10 +41,10 @@ extension KubernetesClause {
         let first = try await place.change(if: .mod, .modRevision(0), place.writing(1))
         try ClauseBreach.unless(first.isDone, "the first creation failed")
         let second = try await place.change(if: .mod, .modRevision(0), place.writing(2))
-        try ClauseBreach.unless(!second.isDone, "it was created again")
+        try ClauseBreach.unless(!second.isDone, "the second creation succeeded")
         try ClauseBreach.unless(
             second.found?.modRevision == first.revision,
-            "its revision is not the one that its creation was told"
+            "the object's revision differs from the revision in the creation response"
         )
     }
 
@@ -64,16 +64,16 @@ extension KubernetesClause {
     ) async throws {
         let (old, new) = (try await place.put("object", 1), try await place.put("object", 2))
         let stale = try await place.change(if: .mod, .modRevision(old), change)
-        try ClauseBreach.unless(!stale.isDone, "it was done")
+        try ClauseBreach.unless(!stale.isDone, "the stale request succeeded")
         try ClauseBreach.unless(
             stale.found?.modRevision == new && stale.found?.value == [2],
-            "what was read is not the newest"
+            "the returned object is not the latest version"
         )
         let fresh = try await place.change(if: .mod, .modRevision(new), change)
         let left = try await place.client.range(RangeRequest(key: place.key("object"))).kvs.first
         try ClauseBreach.unless(
             fresh.isDone && left?.value == value,
-            "it was not done from the newest either"
+            "the request also failed with the latest revision"
         )
     }
 
@@ -90,7 +90,7 @@ extension KubernetesClause {
             )
             try ClauseBreach.unless(
                 page.more == (left > 2),
-                "a page is wrong about whether more follows"
+                "a page has an incorrect \"more\" flag"
             )
             listed += page.kvs
             if request.revision == 0 { request.revision = page.header?.revision ?? 0 }
@@ -99,7 +99,7 @@ extension KubernetesClause {
         }
         try ClauseBreach.unless(
             listed.map(\.key) == names.map(place.key) && listed.allSatisfy { $0.value == [0] },
-            "the pages hold other keys or values than there were at the first"
+            "the keys or values differ from those at the revision of the first page"
         )
     }
 
@@ -111,11 +111,11 @@ extension KubernetesClause {
         let events = try await watch.events(3)
         try ClauseBreach.unless(
             events.map(\.type) == [.put, .put, .delete],
-            "other changes were told"
+            "the watch delivered unexpected events"
         )
         try ClauseBreach.unless(
             events.map { $0.prevKV?.value } == [nil, [1], [2]],
-            "other previous values were told"
+            "the watch delivered unexpected previous values"
         )
         try await watch.cancel()
     }
@@ -143,7 +143,7 @@ extension KubernetesClause {
             let covered = revisions.count { $0 <= bookmark }
             try ClauseBreach.unless(
                 heard >= covered,
-                "one came before \(covered - heard) changes that it covers"
+                "a bookmark arrived before \(covered - heard) events that it covers"
             )
         }
         try await watch.cancel()
@@ -153,8 +153,14 @@ extension KubernetesClause {
         let lease = try await place.client.leaseGrant(LeaseGrantRequest(ttl: 5)).id
         let watch = try await place.watch(from: try await place.put("event", lease: lease))
         let events = try await watch.events(2)
-        try ClauseBreach.unless(events.map(\.type) == [.put, .delete], "other changes were told")
-        try ClauseBreach.unless(events[0].kv?.lease == lease, "the key does not name its lease")
+        try ClauseBreach.unless(
+            events.map(\.type) == [.put, .delete],
+            "the watch delivered unexpected events"
+        )
+        try ClauseBreach.unless(
+            events[0].kv?.lease == lease,
+            "the key is not attached to its lease"
+        )
         try await watch.cancel()
     }
 
@@ -163,10 +169,13 @@ extension KubernetesClause {
         for version: Int64 in [0, 1] {
             let winner = try await place.change(if: .version, .version(version), place.writing(1))
             let loser = try await place.change(if: .version, .version(version), place.writing(2))
-            try ClauseBreach.unless(winner.isDone && !loser.isDone, "not just the first one won")
+            try ClauseBreach.unless(
+                winner.isDone && !loser.isDone,
+                "the first compactor was not the only winner"
+            )
             try ClauseBreach.unless(
                 loser.found?.version == version + 1,
-                "the other was told another version"
+                "the second compactor received an unexpected version"
             )
         }
     }

@@ -78,7 +78,7 @@ package struct KubernetesContract: Encodable, Sendable {
             }
             group.addTask {
                 try? await Task.sleep(for: Self.patience)
-                return "nothing came within \(Self.patience.components.seconds) s"
+                return "timed out after \(Self.patience.components.seconds) s"
             }
             defer { group.cancelAll() }
             return await group.next() ?? nil
@@ -92,8 +92,8 @@ package struct KubernetesContract: Encodable, Sendable {
         let broken = self.clauses.count { $0.breach != nil }
         let head =
             self.holds
-            ? "Holds: all \(self.clauses.count) clauses of what Kubernetes asks of its store."
-            : "Violated: \(broken) of \(self.clauses.count) clauses of what Kubernetes asks of its store."
+            ? "Holds: all \(self.clauses.count) clauses of the Kubernetes storage contract."
+            : "Violated: \(broken) of \(self.clauses.count) clauses of the Kubernetes storage contract."
         let lines = self.clauses.map { result in
             result.breach.map { "  FAIL \(result.clause): \($0)" } ?? "  ok   \(result.clause)"
         }

@@ -58,8 +58,8 @@ extension ExperimentRun {
             try [directory.dataPath, directory.secretsPath].forEach(Files.remove)
         } else if Files.exists(directory.secretsPath) {
             self.printer.say(
-                "note: tern-secrets/ and data/ of this run hold its keys and passwords;"
-                    + " leave them out when you pass it on"
+                "note: tern-secrets/ and data/ of this run contain its keys and passwords;"
+                    + " exclude them when you share the run"
             )
         }
         return report

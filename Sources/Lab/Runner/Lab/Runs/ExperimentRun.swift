@@ -48,7 +48,7 @@ package struct ExperimentRun: Sendable {
             self.recorder.finish()
             self.printer.clear()
             guard Task.isCancelled || error is CancellationError else { throw error }
-            self.printer.say("what was recorded until then: \(self.plan.directory.history)")
+            self.printer.say("partial history: \(self.plan.directory.history)")
             throw Interrupted(description: "interrupted")
         }
         self.recorder.finish()
@@ -160,11 +160,11 @@ package struct ExperimentRun: Sendable {
         do {
             guard let violation = try await sweeper.run() else { return }
             self.board.violated(violation.sentence)
-            let sentence = "the load ends at a violation: \(violation.sentence)"
+            let sentence = "the load stops because of a violation: \(violation.sentence)"
             self.recorder.event("note", [.init("text", sentence)])
             self.printer.say(sentence)
         } catch {
-            let sentence = "the check while running ended: \(error)"
+            let sentence = "the online check stopped: \(error)"
             self.recorder.event("note", [.init("text", sentence)])
         }
     }
@@ -178,7 +178,7 @@ package struct ExperimentRun: Sendable {
             self.recorder.doubt(
                 "The cluster did not recover: no linearizable read succeeded through "
                     + "\(silent.joined(separator: ", ")) within "
-                    + "\(RunFinale.recoveryMax / 1_000_000_000) s after everything was healed."
+                    + "\(RunFinale.recoveryMax / 1_000_000_000) s after all faults were healed."
             )
         }
         self.enter("final")
@@ -202,7 +202,7 @@ package struct ExperimentRun: Sendable {
                 LabDelay(place: $0.place, time: $0.time - origin, length: $0.length)
             }
         } catch {
-            self.recorder.doubt("Nobody knows how late the supervisor was: \(error).")
+            self.recorder.doubt("The supervisor's delays could not be retrieved: \(error).")
         }
         for delay in delays where delay.time >= start {
             let event = delay.event

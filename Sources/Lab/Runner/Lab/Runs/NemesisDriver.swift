@@ -90,8 +90,9 @@ final class NemesisDriver: Sendable {
         guard !self.board.isViolated, !Task.isCancelled else { return false }
         let step = self.plan.schedule.steps[index]
         self.doubt(
-            "The lab itself was late: the load ended before the fault \"\(step.fault)\" at"
-                + " \(SpanText.print(step.at)) could start, because earlier faults overran."
+            "The test harness delayed the fault \"\(step.fault)\" at"
+                + " \(SpanText.print(step.at)) past the end of the load, because earlier faults"
+                + " overran."
         )
         return false
     }
@@ -114,9 +115,9 @@ final class NemesisDriver: Sendable {
             isLed = false
         }
         guard !self.board.isViolated, !Task.isCancelled else { return false }
-        let reason = isLed ? "other faults were in force" : "nobody led"
+        let reason = isLed ? "other faults were active" : "there was no leader"
         let waited = min(limit, (self.recorder.clock.now - begin) / 1_000_000 * 1_000_000)
-        let sentence = "\(step): left out, because \(reason) for \(SpanText.print(waited))"
+        let sentence = "\(step): skipped because \(reason) for \(SpanText.print(waited))"
         self.recorder.event("note", [.init("text", sentence)])
         return false
     }
@@ -146,7 +147,7 @@ final class NemesisDriver: Sendable {
             return record
         } catch {
             self.doubt(
-                "The fault \"\(step.fault)\" at \(SpanText.print(step.at)) could not be done: \(error)."
+                "The fault \"\(step.fault)\" at \(SpanText.print(step.at)) could not be injected: \(error)."
             )
             return nil
         }
@@ -160,7 +161,7 @@ final class NemesisDriver: Sendable {
         do {
             _ = try await self.client.send(.heal(id: nil))
             guard case .faults(let records) = try await self.client.send(.faults) else {
-                throw ControlError("the supervisor did not answer with its faults")
+                throw ControlError("the supervisor did not return its faults")
             }
             for record in records { await self.events.take(record) }
             return try await self.startMembersLeftDown(by: records)
@@ -181,7 +182,7 @@ final class NemesisDriver: Sendable {
             do {
                 try await self.client.send(.start(members: [process.member]))
             } catch {
-                self.doubt("The lab could not start \(process.member) again: \(error).")
+                self.doubt("The lab could not restart \(process.member): \(error).")
                 areStarted = false
             }
         }

@@ -34,7 +34,7 @@ package struct RunDirectory: Sendable, Hashable {
             let path = try Files.absolute(told)
             guard try !Files.exists(path) || Files.list(path).isEmpty else {
                 throw Failure(
-                    description: "\(told) is not empty: name a new directory",
+                    description: "\(told) is not empty: specify a new directory",
                     exitCode: 64
                 )
             }
@@ -47,8 +47,8 @@ package struct RunDirectory: Sendable, Hashable {
         } catch {
             throw Failure(
                 description:
-                    "cannot keep runs in \(root) (\(error)): run where you may write, or name"
-                    + " a directory with --out",
+                    "cannot store runs in \(root) (\(error)): run from a writable directory, or"
+                    + " specify one with --out",
                 exitCode: 3
             )
         }
@@ -82,7 +82,7 @@ package struct RunDirectory: Sendable, Hashable {
                 continue
             }
         }
-        throw Failure(description: "there are too many of this second already", exitCode: 3)
+        throw Failure(description: "too many runs were started in the same second", exitCode: 3)
     }
 
     private static func stamp(_ date: Date) -> String {

@@ -19,7 +19,10 @@ actor RunEvents {
             for try await event in client.events() { self.take(event) }
         } catch {
             guard !Task.isCancelled else { return }
-            self.recorder.event("note", [.init("text", "the supervisor's events ended: \(error)")])
+            self.recorder.event(
+                "note",
+                [.init("text", "the supervisor's event stream ended: \(error)")]
+            )
         }
     }
 

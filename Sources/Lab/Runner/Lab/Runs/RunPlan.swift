@@ -168,12 +168,13 @@ extension Experiment {
         if let far = cluster.members.first(where: { !$0.isLocal }) {
             throw UnfitExperiment(
                 description: "\(self.clusterFile): member \(far.name) runs on \(far.host); a run"
-                    + " needs every member on this machine"
+                    + " requires all members on this machine"
             )
         }
         if !self.workload.users.isEmpty, cluster.users == nil {
             throw UnfitExperiment(
-                description: "the workload users needs a cluster with users: add \"users: auto\" to"
+                description:
+                    "the workload \"users\" requires a cluster with authentication: add \"users: auto\" to"
                     + " \(self.clusterFile), or run with --cluster secure"
             )
         }

@@ -64,12 +64,12 @@ package struct ClusterCatalog: Sendable {
         }
         let meant = self.meant(candidates, among: known)
         guard let only = meant.first else {
-            throw ControlError("no cluster is up; start one with tern up", exitCode: 64)
+            throw ControlError("no cluster is running; start one with tern up", exitCode: 64)
         }
         guard meant.count == 1 else {
             let names = meant.joined(separator: ", ")
             throw ControlError(
-                "which cluster? There are \(names); name one with \(advice)",
+                "several clusters exist (\(names)); select one with \(advice)",
                 exitCode: 64
             )
         }
@@ -99,7 +99,7 @@ package struct ClusterCatalog: Sendable {
         if Files.isLink(place.path) { try Files.remove(place.path) }
         guard !Files.exists(place.path) else {
             throw ControlError(
-                "there is already a cluster \(name) in \(place.path); remove it with"
+                "cluster \(name) already exists in \(place.path); remove it with"
                     + " tern down \(name) -v, or choose another name"
             )
         }

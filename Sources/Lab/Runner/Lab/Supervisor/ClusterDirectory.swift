@@ -72,8 +72,8 @@ package struct ClusterDirectory: Hashable, Sendable {
         let places = [self.unitsPath, self.logsPath, self.runtimePath]
         guard let taken = places.first(where: Files.exists) else { return }
         throw ControlError(
-            "\(taken) is there already, and not from tern up, which keeps files of its own there; let"
-                + " stateDirectory name another directory",
+            "\(taken) already exists and was not created by tern up, which needs this"
+                + " path; set stateDirectory to another directory",
             exitCode: 64
         )
     }

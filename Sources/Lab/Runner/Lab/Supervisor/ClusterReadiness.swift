@@ -37,7 +37,7 @@ package struct ClusterReadiness: Sendable {
         let members = status.members
         guard !members.isEmpty else { return }
         guard let cluster = try ClusterDirectory(path: status.directory).cluster() else {
-            throw ControlError("\(status.directory) is not a cluster's directory")
+            throw ControlError("\(status.directory) is not a cluster directory")
         }
         let access = try ClusterAccess(cluster)
         let turn = Turn()
@@ -127,15 +127,15 @@ package struct ClusterReadiness: Sendable {
     ) -> ControlError? {
         if error.etcdError == .authFailed {
             return ControlError(
-                "\(member.name) refuses root's password in \(ClusterSecrets(cluster).passwordFile); write"
-                    + " the right one there while the cluster is down, or delete the data with"
-                    + " tern down \(cluster.name) -v"
+                "\(member.name) rejects the root password in"
+                    + " \(ClusterSecrets(cluster).passwordFile); correct that file while the"
+                    + " cluster is down, or delete the data with tern down \(cluster.name) -v"
             )
         }
         // Every sentence of a handshake that a rule has failed has this word.
         guard error.origin == .client, error.message.contains("certificate") else { return nil }
         return ControlError(
-            "the lab's client has no TLS connection to \(member.name): \(error.message)",
+            "the lab's client cannot establish a TLS connection to \(member.name): \(error.message)",
             exitCode: cluster.tls == nil ? 64 : 3
         )
     }
@@ -156,8 +156,8 @@ package struct ClusterReadiness: Sendable {
                 guard isOver || exits >= Self.exitsMax else { continue }
                 let words = try await LastWords.spoken(logAt: member.logPath)
                 throw ControlError(
-                    "\(member.process.member) ended with \(end) before it was ready"
-                        + (isOver ? "" : ", again and again") + (words.isEmpty ? "" : ": \(words)")
+                    "\(member.process.member) terminated with \(end) before it was ready"
+                        + (isOver ? "" : ", repeatedly") + (words.isEmpty ? "" : ": \(words)")
                         + "; its log is \(member.logPath)"
                 )
             }
@@ -175,7 +175,7 @@ package struct ClusterReadiness: Sendable {
         let quorum = status.members.count / 2 + 1
         let problem =
             status.members.count - missing.count < quorum
-            ? "cluster \(status.name) has no quorum" : "not every member serves"
+            ? "cluster \(status.name) has no quorum" : "not all members are ready"
         return ControlError(
             "\(problem) after \(limit.components.seconds) s: no linearizable read through \(names)"
                 + self.reasons(status, among: missing, otherwise: advice)
@@ -191,14 +191,14 @@ package struct ClusterReadiness: Sendable {
         let late = status.members.filter { missing.contains($0.process.member) }
         let deaths = late.compactMap { member in
             member.process.lastExit.map {
-                "; \(member.process.member) ended with \($0), its log is \(member.logPath)"
+                "; \(member.process.member) terminated with \($0), its log is \(member.logPath)"
             }
         }
         guard deaths.isEmpty else { return deaths.joined() }
         if let conflict = status.conflicts?.first { return "; \(conflict)" }
         let refusals = late.lazy.compactMap { member in
             LastWords.refusal(logAt: member.logPath).map {
-                "; \(member.process.member) says \"\($0)\", its log is \(member.logPath)\(advice)"
+                "; \(member.process.member) reports \"\($0)\", its log is \(member.logPath)\(advice)"
             }
         }
         return refusals.first ?? "; their logs are in \(status.directory)/logs\(advice)"

@@ -172,7 +172,7 @@ actor Supervisor {
             LastWords.reportsClusterMismatch(logAt: member.logPath)
         else { return nil }
         return
-            "\(member.process.member) and its peers are in different clusters: it does not answer,"
+            "\(member.process.member) and its peers are in different clusters: it does not respond,"
             + " and \(member.logPath) reports a cluster ID mismatch"
     }
 

@@ -43,7 +43,7 @@ struct SupervisorJournal: Sendable {
             return (event.member, "\(event.member) \(event.kind.rawValue)\(pid)\(detail)")
         case .leader(let change):
             let leader = change.member.isEmpty ? "nobody" : change.member
-            return (change.member, "\(leader) leads in term \(change.term)")
+            return (change.member, "\(leader) is the leader in term \(change.term)")
         case .fault(let record):
             return ("", "fault \(record.id) \(record.fault): \(record.outcome.rawValue)")
         }

@@ -50,7 +50,7 @@ package struct SupervisorMain: Sendable {
         }
         self.watchLifeline { end.yield(.asked(isOrderly: false)) }
         guard let cluster = try self.directory.cluster() else {
-            throw ControlError("\(self.directory.path) is not a cluster's directory")
+            throw ControlError("\(self.directory.path) is not a cluster directory")
         }
         guard let lock = try await self.takeLock() else {
             throw ControlError("cluster \(cluster.name) already has a supervisor")
@@ -134,7 +134,11 @@ package struct SupervisorMain: Sendable {
 
     private func report(_ sentence: String) {
         guard let report = self.options.report else { return }
-        try? Files.write(Array("\(sentence)\n".utf8), to: report, path: "the starter's pipe")
+        try? Files.write(
+            Array("\(sentence)\n".utf8),
+            to: report,
+            path: "the pipe to the parent process"
+        )
         Files.close(report)
     }
 }

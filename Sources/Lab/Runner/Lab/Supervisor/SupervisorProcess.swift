@@ -92,7 +92,7 @@ package final class SupervisorProcess: Sendable {
         if text == "ready" { return }
         _ = await self.process.wait()
         let fallback =
-            "the supervisor ended before it was ready; see \(directory.supervisorLogPath)"
+            "the supervisor exited before it was ready; see \(directory.supervisorLogPath)"
         throw ControlError(text.isEmpty ? fallback : text)
     }
 }

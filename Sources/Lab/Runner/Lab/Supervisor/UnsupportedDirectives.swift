@@ -3,6 +3,6 @@ package enum UnsupportedDirectives {
     package static func sentence(_ directives: [String]) -> String? {
         guard !directives.isEmpty else { return nil }
         let listed = directives.joined(separator: ", ")
-        return "not in force here, because only systemd can do it: \(listed)"
+        return "ignored because they require systemd: \(listed)"
     }
 }
