@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=cluster.schema.json
 #
-# Three hosts of a Kubernetes control plane, with TLS everywhere. Nothing here runs on this machine:
-# the file is for rendering units, which then are copied to the hosts.
+# Three hosts of a Kubernetes control plane, with TLS for clients and peers. No member runs on this
+# machine: render the units and copy them to the hosts.
 #     tern units render clusters/controllers.yaml --out units/controllers
 apiVersion: tern/v1
 kind: Cluster

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=cluster.schema.json
 #
-# Five etcd members on this machine: two may fail, and a majority can be split in interesting ways.
+# Five etcd members on this machine. The cluster tolerates two failures and allows complex partitions.
 #     tern up five
 apiVersion: tern/v1
 kind: Cluster

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=cluster.schema.json
 #
-# Three members on this machine that speak mutual TLS and let in none but users. The lab makes the
-# certificates and root's password, and keeps them in tern-secrets in the cluster's directory.
+# Three members on this machine, with mutual TLS and authentication. The lab generates the
+# certificates and the root password, and stores them in tern-secrets in the cluster's directory.
 #     tern up secure
 #     tern run demo --cluster secure
 apiVersion: tern/v1

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# About a minute with three members: the leader is killed, a link is cut, the leader is partitioned
-# away, and a member freezes. etcd should survive all of it.
+# About a minute with three members: the leader is killed, a link is cut, the leader is isolated,
+# and a member is paused. etcd is expected to tolerate all four faults.
 #     tern run demo
 apiVersion: tern/v1
 kind: Experiment

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# Five minutes in which members die and come back about every second, the leader as often as any other.
+# Five minutes of kills and restarts, about one a second. The leader is killed as often as any member.
 #     tern run kill-heavy --seed 1
 apiVersion: tern/v1
 kind: Experiment

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# Five members for five minutes: kills, partitions and pauses that overlap, drawn from the seed, three at
-# a time, so that the majority hangs by one member.
+# Five members for five minutes: randomly generated kills, partitions and pauses, up to three at a
+# time, so that the quorum depends on a single member.
 #     tern run kills-partitions-pauses-five --seed 1
 apiVersion: tern/v1
 kind: Experiment

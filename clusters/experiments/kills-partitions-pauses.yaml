@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# Five minutes of kills, partitions and pauses that overlap, drawn from the seed. The pauses stay
-# below 1.5 s, where etcd's known stale read after a pause (etcd issue 20418) is out of reach.
+# Five minutes of randomly generated, overlapping kills, partitions and pauses. Pauses stay below
+# 1.5 s to avoid etcd's known stale read after a pause (etcd issue 20418).
 #     tern run kills-partitions-pauses --seed 1
 apiVersion: tern/v1
 kind: Experiment

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# A minute of what a Kubernetes API server does to etcd, while members die and links are cut:
-# guarded creates, updates and deletes, lists in pages at one revision, watches from where they end.
+# A minute of a Kubernetes API server's workload, with kills and partitions: guarded creates, updates
+# and deletes, paginated lists at one revision, and watches that start from a list's revision.
 #     tern run kubernetes
 apiVersion: tern/v1
 kind: Experiment

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# A minute of leases with short lives while members die and links are cut: keys attached to them,
-# some kept alive for a while, some left, some revoked, and all used on after their end.
+# A minute of short-lived leases with attached keys, with kills and partitions. Leases are kept alive
+# for a while, left to expire or revoked, and all are used again after they end.
 #     tern run lease
 apiVersion: tern/v1
 kind: Experiment

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# Two minutes of pauses of three seconds and more. etcd may answer a linearizable read from before
-# the pause when it resumes (etcd issue 20418): the verdict is then 1, with the stale read as witness.
+# Two minutes of pauses of at least three seconds. After a pause, etcd may serve a stale linearizable
+# read (etcd issue 20418). The verdict is then Violated (exit code 1), with that read as the witness.
 #     tern run long-pauses
 apiVersion: tern/v1
 kind: Experiment

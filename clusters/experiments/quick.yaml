@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# About ten seconds: the leader is killed, then another one is partitioned away.
+# About ten seconds: the leader is killed, then the next leader is isolated.
 #     tern run quick
 apiVersion: tern/v1
 kind: Experiment

@@ -1,9 +1,10 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# Shows that the checker has teeth: reads are issued as serializable, n1 is cut off, and half of the
-# clients stay with it while the others write through the majority. Their reads are stale, as etcd
-# documents, so the expectation "linearizable" must fail and name two operations. The cut comes at
-# once, because the load ends at the first stale read, and without a cut there soon is one too.
+# Shows that the checker detects stale reads. Reads are serializable, n1 is partitioned, and half of
+# the clients stay on it while the others write through the majority. Reads from n1 are stale, as
+# etcd documents, so the expectation "linearizable" must fail with two operations as the witness.
+# The partition starts immediately, because the load stops at the first stale read, and one soon
+# occurs even without a partition.
 #     tern run serializable-minority
 apiVersion: tern/v1
 kind: Experiment

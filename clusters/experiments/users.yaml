@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# A minute in which two users read and write while root grants and revokes their rights, members die
-# and links are cut. About half of the requests are denied, and have to be.
+# A minute in which two users read and write while root grants and revokes their permissions, with
+# kills and partitions. About half of the requests must be denied.
 #     tern run users --store tern
 apiVersion: tern/v1
 kind: Experiment

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# A minute of writers and watches of all sorts: of keys, ranges and everything, with filters, from
-# the past and the future, resumed after breaks, refused when what they want is compacted.
-# etcd before 3.4.25 and 3.5.8 answers a request for progress before events of earlier revisions
-# (etcd #15220), and is caught: watch-bookmarkable. With weights {progress: 0} nobody asks.
+# A minute of writes and watches: on keys, ranges and the whole keyspace, with filters, from past and
+# future revisions, resumed after disconnections, and canceled when their revision is compacted.
+# etcd before 3.4.25 and 3.5.8 answers a progress request before events of earlier revisions
+# (etcd #15220), which violates watch-bookmarkable. weights {progress: 0} disables these requests.
 #     tern run watch
 apiVersion: tern/v1
 kind: Experiment

@@ -23,7 +23,7 @@ import Testing
         #expect(census.confirmedLeader()?.member == "n3")
         #expect(
             census.conflicts == [
-                "n1 is in another cluster and leads it: its cluster id is b, not a; it does not share"
+                "n1 is in another cluster and is its leader: its cluster ID is b, not a; it does not share"
                     + " this cluster's data"
             ]
         )
@@ -36,7 +36,7 @@ import Testing
             self.answer(3, cluster: 0xa, leader: 3, term: 2),
         ])
         #expect(census.confirmedLeader()?.member == "n3")
-        #expect(census.conflicts == ["2 members claim to lead: n1 in term 9, n3 in term 2"])
+        #expect(census.conflicts == ["2 members claim leadership: n1 in term 9, n3 in term 2"])
     }
 
     @Test func `a tie keeps the id that the cluster had`() {

@@ -36,13 +36,13 @@ import Testing
         let number = "members: 1\nstore: {flags: {election-timeout: 1s}}\n"
         #expect(
             try self.problems(number) == [
-                "f:5:35: etcd \(version) cannot read \"1s\" as the value of --election-timeout"
+                "f:5:35: etcd \(version) cannot parse \"1s\" as the value of --election-timeout"
             ]
         )
         let truth = "members: 1\nstore: {flags: {pre-vote: maybe}}\n"
         #expect(
             try self.problems(truth) == [
-                "f:5:27: etcd \(version) cannot read \"maybe\" as the value of --pre-vote"
+                "f:5:27: etcd \(version) cannot parse \"maybe\" as the value of --pre-vote"
             ]
         )
         #expect(try self.problems("members: 1\nstore: {flags: {pre-vote: true}}\n") == [])
@@ -126,13 +126,13 @@ import Testing
     static let unlaunchable: [(String, String)] = [
         (
             "members: [{name: a, address: 192.0.2.10}]",
-            "starting cluster lab: none of its members runs on this machine, but on 192.0.2.10;"
+            "starting cluster lab: its members run on 192.0.2.10, not on this machine;"
                 + " render their units with tern units render"
         ),
         (
             "members: 1\nscheme: https\nstore: {flags: {cert-file: c, key-file: k,"
                 + " trusted-ca-file: a, peer-auto-tls: true}}",
-            "starting cluster lab: n1 demands a certificate of its clients; name one for the lab with"
+            "starting cluster lab: n1 requires a client certificate; set one for the lab with"
                 + " client: {cert: FILE, key: FILE}"
         ),
     ]

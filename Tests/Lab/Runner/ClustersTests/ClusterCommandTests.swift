@@ -110,9 +110,10 @@ import Testing
             )
             return try await self.tern(["units", "render", path, "--links", "direct"]).errors
         }
-        let note = "note: n1: etcd makes its log in /var/lib itself, where etcd may not write; "
+        let note =
+            "note: n1: etcd creates its WAL directory in /var/lib, which etcd cannot write to; "
         #expect(try await notes("/var/lib/etcd-wal").contains(note))
-        #expect(try await !notes("/var/lib/etcd/wal").contains("makes its log"))
+        #expect(try await !notes("/var/lib/etcd/wal").contains("creates its WAL"))
     }
 
     @Test func `a member that does not exist is answered with those that do`() async throws {
@@ -121,7 +122,7 @@ import Testing
         #expect(result.status == 64)
         #expect(
             result.errors.hasSuffix(
-                "there is no member \"n22\"; did you mean \"n2\"? it has n1, n2\n"
+                "there is no member \"n22\"; did you mean \"n2\"? members: n1, n2\n"
             )
         )
     }
@@ -138,7 +139,7 @@ import Testing
         let bad = try await self.tern(["doctor"], nothing)
         #expect(bad.status == 3)
         #expect(bad.output.contains("fail  etcd"))
-        #expect(bad.output.contains("$TERN_ETCD is /nowhere/etcd, which is not there\n"))
+        #expect(bad.output.contains("$TERN_ETCD is /nowhere/etcd, which does not exist\n"))
         #expect(bad.output.contains("\n        correct or unset it\n"))
         #expect(bad.errors.hasPrefix("tern: 1 of the checks failed"))
         let json = try await self.tern(["doctor", "-o", "json"], nothing)

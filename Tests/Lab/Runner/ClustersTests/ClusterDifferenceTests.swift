@@ -87,7 +87,7 @@ import Testing
             let options = ResolutionOptions(stateDirectory: changed.stateDirectory)
             #expect(try changed.difference(from: running, options) != nil)
         } catch let error as YAMLError {
-            let reasons = ["has data for", "/nowhere/etcd", "asks for version"]
+            let reasons = ["has data for", "/nowhere/etcd", "requires version"]
             #expect(reasons.contains { error.description.contains($0) }, "\(error)")
         }
     }

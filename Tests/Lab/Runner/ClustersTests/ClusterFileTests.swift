@@ -48,7 +48,7 @@ import Testing
             "member:\nnodes: 3",
             [
                 "f:4:1: unknown key \"member\" in cluster; did you mean \"members\"?",
-                "f:5:1: unknown key \"nodes\" in cluster; it has apiVersion, kind, name, token,"
+                "f:5:1: unknown key \"nodes\" in cluster; valid keys: apiVersion, kind, name, token,"
                     + " initialState, store, members, ports, links, scheme, tls, client, users, systemd, stateDirectory",
             ]
         ),
@@ -56,23 +56,23 @@ import Testing
             "members: 3\nports: {cleint: 1, peer: 2}",
             ["f:5:9: unknown key \"cleint\" in ports; did you mean \"client\"?"]
         ),
-        ("members: 0", ["f:4:10: expected a whole number from 1 to 99, found the number 0"]),
+        ("members: 0", ["f:4:10: expected an integer from 1 to 99, found the number 0"]),
         (
             "members: three",
             [
-                "f:4:10: expected a whole number from 1 to 99 or a list, found \"three\""
+                "f:4:10: expected an integer from 1 to 99 or a list, found \"three\""
             ]
         ),
         (
             "members: [{name: a}, {name: b}, {name: a}]",
             [
-                "f:4:40: two members are called \"a\"; the other is on line 4"
+                "f:4:40: two members are named \"a\"; the other is on line 4"
             ]
         ),
         (
             "members: [{name: clients}]",
             [
-                "f:4:18: \"clients\" has a meaning in faults; choose another name"
+                "f:4:18: \"clients\" is reserved in the fault syntax; choose another name"
             ]
         ),
         (
@@ -97,13 +97,13 @@ import Testing
         (
             "members: [{name: a, urls: {advertiseClient: 'http://0.0.0.0:2379'}}]",
             [
-                "f:4:45: nobody can connect to 0.0.0.0; advertise an address of the member"
+                "f:4:45: 0.0.0.0 is not a reachable address; advertise an address of the member"
             ]
         ),
         (
             "members: [{name: a, urls: {listenPeer: 'http://example.org:2379'}}]",
             [
-                "f:4:40: etcd listens on addresses only; write the address of example.org"
+                "f:4:40: etcd listens on IP addresses only; give the IP address of example.org"
             ]
         ),
         (
@@ -116,7 +116,7 @@ import Testing
         (
             "members: [{name: a, urls: {listenPeer: 'http://127.0.0.1:70000'}}]",
             [
-                "f:4:40: \"http://127.0.0.1:70000\" is no URL of a member: its port must be a number"
+                "f:4:40: \"http://127.0.0.1:70000\" is not a valid member URL: its port must be a number"
                     + " from 1 to 65535"
             ]
         ),
@@ -163,8 +163,8 @@ import Testing
         (
             #"members: [{name: a, dataDirectory: "/d\nUser=root"}]"#,
             [
-                #"f:4:36: no unit can name the directory "/d\nUser=root"; choose one without control"#
-                    + " characters and without a backslash at its end"
+                #"f:4:36: a unit cannot refer to the directory "/d\nUser=root"; choose one without control"#
+                    + " characters or a trailing backslash"
             ]
         ),
         (
@@ -177,13 +177,13 @@ import Testing
         (
             "members: [{name: a, address: 0.0.0.0}]",
             [
-                "f:4:30: nobody can connect to 0.0.0.0; give the member's address"
+                "f:4:30: 0.0.0.0 is not a reachable address; give the member's address"
             ]
         ),
         (
             "members: 1\nsystemd: {killSignal: SIGTREM}",
             [
-                "f:5:23: SIGTREM is no signal of Linux; did you mean \"SIGTERM\"?"
+                "f:5:23: SIGTREM is not a Linux signal; did you mean \"SIGTERM\"?"
             ]
         ),
     ]

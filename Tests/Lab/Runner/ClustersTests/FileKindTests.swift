@@ -10,17 +10,17 @@ import Testing
         ),
         (
             "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: x}\nspec: {replicas: 3}\n",
-            "f:2:7: expected a cluster (kind: Cluster), found something of kind \"Deployment\""
+            "f:2:7: expected a cluster (kind: Cluster), found kind \"Deployment\""
         ),
         (
             "{\"verdict\": \"holds\", \"sentence\": \"x\", \"faults\": []}",
             "f:1:1: this is not a cluster: it has neither apiVersion: tern/v1 nor kind: Cluster;"
-                + " tern schema cluster tells what one looks like"
+                + " tern schema cluster prints the schema"
         ),
         (
             "hello\n",
             "f:1:1: this is not a cluster: it has neither apiVersion: tern/v1 nor kind: Cluster;"
-                + " tern schema cluster tells what one looks like"
+                + " tern schema cluster prints the schema"
         ),
     ]
 

@@ -6,36 +6,36 @@ import Testing
 
 @Suite struct SecurityTests {
     static let mistakes: [(String, String)] = [
-        ("members: 1\ntls: auto\nscheme: http", "f:6:9: with tls: auto every URL is https"),
+        ("members: 1\ntls: auto\nscheme: http", "f:6:9: tls: auto requires https for every URL"),
         (
             "tls: auto\nmembers: [{name: a, urls: {advertisePeer: 'http://127.0.0.1:1'}}]",
-            "f:5:43: with tls: auto every URL is https"
+            "f:5:43: tls: auto requires https for every URL"
         ),
         (
             "members: 1\ntls: auto\nstore: {flags: {peer-key-file: k}}",
-            "f:6:32: tls: auto decides --peer-key-file; for certificates of your own write scheme:"
+            "f:6:32: tls: auto sets --peer-key-file; to use your own certificates, set scheme:"
                 + " https instead"
         ),
         (
             "members: 1\ntls: auto\nclient: {cacert: a}",
-            "f:6:1: tls: auto makes the client's files; leave one of the two out"
+            "f:6:1: tls: auto generates the client's files; remove either tls or client"
         ),
         (
             "tls: auto\nmembers: [{name: a, address: 192.0.2.10}]",
-            "f:4:6: tls: auto makes certificates on this machine, and a runs on 192.0.2.10; make them"
-                + " with tern pki, and name them in store.flags with scheme: https"
+            "f:4:6: tls: auto generates certificates on this machine, but a runs on 192.0.2.10; generate them"
+                + " with tern pki, and set them in store.flags with scheme: https"
         ),
         (
             "members: 1\nclient: {cert: c}",
-            "f:5:1: the client's cert and key go together; give both"
+            "f:5:1: the client's cert and key must be set together"
         ),
         (
             "members: [{name: a, client: {cacert: a}}]",
-            "f:4:21: the client's files are of no use with http; set scheme: https"
+            "f:4:21: the client's files are not used with http; set scheme: https"
         ),
         (
             "members: 1\nusers: auto\nstore: {flags: {bcrypt-cost: 11}}",
-            "f:5:8: with bcrypt-cost 11 a login takes longer than the lab waits for a member; users:"
+            "f:5:8: with bcrypt-cost 11 a login exceeds the lab's timeout for a member; users:"
                 + " auto allows at most 10"
         ),
     ]

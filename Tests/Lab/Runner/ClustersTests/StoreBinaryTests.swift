@@ -62,13 +62,13 @@ import Testing
         let cases: [(String?, [String: String], String)] = [
             (
                 nil, cache,
-                "finding etcd: it is neither in PATH nor at /nowhere/tern/etcd/usr/bin/etcd; put"
-                    + " Debian's there (apt download etcd-server && mkdir -p '/nowhere/tern/etcd' &&"
-                    + " dpkg -x etcd-server_*.deb '/nowhere/tern/etcd'), set $TERN_ETCD, or name it as store.binary"
+                "finding etcd: it is neither in PATH nor at /nowhere/tern/etcd/usr/bin/etcd; install"
+                    + " Debian's build there (apt download etcd-server && mkdir -p '/nowhere/tern/etcd' &&"
+                    + " dpkg -x etcd-server_*.deb '/nowhere/tern/etcd'), set $TERN_ETCD, or set store.binary"
             ),
             (
                 nil, ["TERN_ETCD": "/nowhere/x"],
-                "finding etcd: $TERN_ETCD is /nowhere/x, which is not there; correct or unset it"
+                "finding etcd: $TERN_ETCD is /nowhere/x, which does not exist; correct or unset it"
             ),
             (
                 nil, ["TERN_ETCD": "/etc/passwd"],
@@ -77,7 +77,7 @@ import Testing
             ),
             (
                 "/nowhere/x", cache,
-                "finding /nowhere/x: there is no such file; correct store.binary"
+                "finding /nowhere/x: no such file; correct store.binary"
             ),
             (
                 "/etc/passwd", cache,
@@ -86,7 +86,7 @@ import Testing
             ("/", cache, "finding /: it cannot be executed; correct store.binary"),
             (
                 "etcdd", cache,
-                "finding etcdd: no directory in PATH has it; give store.binary a path"
+                "finding etcdd: not found in PATH; set store.binary to a path"
             ),
         ]
         for (written, environment, sentence) in cases {
@@ -102,7 +102,7 @@ import Testing
         // Some programs have versions too.
         let path = try self.program("x", "true (GNU coreutils) 9.1")
         let start =
-            "asking \(path) for its version: it answered \"true (GNU coreutils) 9.1\", so it is not etcd; "
+            "reading the version of \(path): it printed \"true (GNU coreutils) 9.1\", so it is not etcd; "
         let written = #expect(throws: ClustersError.self) { try self.find(path) }
         #expect(written?.description == start + "correct store.binary")
         let told = #expect(throws: ClustersError.self) { try self.find(nil, ["TERN_ETCD": path]) }
@@ -121,8 +121,9 @@ import Testing
             try StoreBinary.find(.tern, asWritten: nil, in: search)
         }
         #expect(
-            none?.description == "finding ternd: it is not in PATH; put it beside tern, set"
-                + " $TERN_TERND, or name it as store.binary"
+            none?.description
+                == "finding ternd: it is not in PATH; install it in the same directory as tern, set"
+                + " $TERN_TERND, or set store.binary"
         )
     }
 
@@ -161,7 +162,7 @@ import Testing
         }
         #expect(
             error?.description
-                == "f:6:11: finding /nowhere/etcd: there is no such file; correct store.binary"
+                == "f:6:11: finding /nowhere/etcd: no such file; correct store.binary"
         )
     }
 
@@ -178,7 +179,7 @@ import Testing
             try ClusterSpec(parsing: text, file: "f").resolve()
         }
         #expect(
-            error?.problems[0].message == "the file asks for version 3.5.0, but \(path) is 3.4.23"
+            error?.problems[0].message == "the file requires version 3.5.0, but \(path) is 3.4.23"
         )
     }
 

@@ -36,7 +36,7 @@ import Testing
         (
             "zzzzzz: x",
             [
-                "f:1:1: unknown key \"zzzzzz\" in thing; it has name, kind, count, share, loud, wait,"
+                "f:1:1: unknown key \"zzzzzz\" in thing; valid keys: name, kind, count, share, loud, wait,"
                     + " size, flags, parts, many"
             ]
         ),
@@ -50,9 +50,9 @@ import Testing
             "kind: gren",
             ["f:1:7: expected \"red\" or \"green\", found \"gren\"; did you mean \"green\"?"]
         ),
-        ("count: 10", ["f:1:8: expected a whole number from 1 to 9, found the number 10"]),
-        ("count: 1.5", ["f:1:8: expected a whole number from 1 to 9, found the number 1.5"]),
-        ("count: \"1\"", ["f:1:8: expected a whole number from 1 to 9, found \"1\""]),
+        ("count: 10", ["f:1:8: expected an integer from 1 to 9, found the number 10"]),
+        ("count: 1.5", ["f:1:8: expected an integer from 1 to 9, found the number 1.5"]),
+        ("count: \"1\"", ["f:1:8: expected an integer from 1 to 9, found \"1\""]),
         ("share: 2", ["f:1:8: expected a number from 0.0 to 1.0, found the number 2"]),
         ("loud: yes", ["f:1:7: expected true or false, found \"yes\""]),
         ("wait: 5", ["f:1:7: expected a duration such as 500ms, 2s or 1m30s, found the number 5"]),
@@ -65,10 +65,10 @@ import Testing
         ("flags: {A: 1}", ["f:1:9: expected a flag, found \"A\""]),
         ("flags: {a: [1]}", ["f:1:12: expected a single value, found a list"]),
         ("parts: []", ["f:1:8: expected at least 1 in this list, found 0"]),
-        ("parts: [1, 2, 9]", ["f:1:15: expected a whole number from 0 to 5, found the number 9"]),
+        ("parts: [1, 2, 9]", ["f:1:15: expected an integer from 0 to 5, found the number 9"]),
         ("parts: 3", ["f:1:8: expected a list, found the number 3"]),
-        ("many: x", ["f:1:7: expected a whole number from 1 to 9 or a list, found \"x\""]),
-        ("many: 99", ["f:1:7: expected a whole number from 1 to 9, found the number 99"]),
+        ("many: x", ["f:1:7: expected an integer from 1 to 9 or a list, found \"x\""]),
+        ("many: 99", ["f:1:7: expected an integer from 1 to 9, found the number 99"]),
         ("- a", ["f:1:1: expected a mapping (thing), found a list"]),
         ("", ["f:1:1: the file is empty"]),
         ("name: a\nname: b", ["f:1:1: key \"name\" is given twice in one mapping"]),
@@ -128,21 +128,21 @@ import Testing
             [
                 "f:1:7: expected a name, found \"X\"",
                 "f:4:1: a tab indents this line, which YAML does not allow: type spaces",
-                "f:5:8: expected a whole number from 1 to 9, found the number 0",
+                "f:5:8: expected an integer from 1 to 9, found the number 0",
             ]
         ),
         (
             "name:\u{A0}x\ncount: 0",
             [
                 "f:1:6: a no-break space (U+00A0) stands here: type an ordinary space",
-                "f:2:8: expected a whole number from 1 to 9, found the number 0",
+                "f:2:8: expected an integer from 1 to 9, found the number 0",
             ]
         ),
         (
             "name: a\ncount: 0\nname: b",
             [
                 "f:1:1: key \"name\" is given twice in one mapping",
-                "f:2:8: expected a whole number from 1 to 9, found the number 0",
+                "f:2:8: expected an integer from 1 to 9, found the number 0",
             ]
         ),
     ]

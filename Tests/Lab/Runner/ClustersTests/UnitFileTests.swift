@@ -49,7 +49,7 @@ import Testing
     }
 
     static let broken: [(String, String)] = [
-        ("Type=notify", "a.service:1: an assignment stands before the first section"),
+        ("Type=notify", "a.service:1: assignment before the first section"),
         ("[Service]\nnonsense", "a.service:2: expected Key=value, found \"nonsense\""),
         ("[Service\n", "a.service:1: a section is written as [Name], found \"[Service\""),
         ("[Service]\n=x", "a.service:2: expected Key=value, found \"=x\""),
@@ -97,21 +97,21 @@ import Testing
         ),
         ("Type=notify", "a.service: a service needs exactly one ExecStart=, found 0"),
         ("ExecStart=/x ; /y", "a.service: ExecStart= has more than one command"),
-        ("ExecStart=/x \"a", "a.service: ExecStart= has a quote that is never closed"),
+        ("ExecStart=/x \"a", "a.service: ExecStart= has an unterminated quote"),
         ("ExecStart=/x \\q", "a.service: ExecStart= has the unknown escape \\q"),
-        ("ExecStart=/x %z", "a.service: ExecStart= uses %z, which Tern does not know"),
+        ("ExecStart=/x %z", "a.service: ExecStart= uses %z, which Tern does not support"),
         (
             "ExecStart=/x\nType=forking",
-            "a.service: Type=forking is not something Tern's launcher can do"
+            "a.service: Type=forking is not supported by Tern's launcher"
         ),
         (
             "ExecStart=/x\nRestart=maybe",
-            "a.service: Restart=maybe is not something Tern's launcher can do"
+            "a.service: Restart=maybe is not supported by Tern's launcher"
         ),
-        ("ExecStart=/x\nRestartSec=soon", "a.service: RestartSec=soon is no time span"),
-        ("ExecStart=/x\nKillSignal=SIGX", "a.service: KillSignal=SIGX is no signal"),
-        ("ExecStart=/x\nLimitNOFILE=many", "a.service: LimitNOFILE=many is no number of files"),
-        ("ExecStart=/x\nEnvironment=A", "a.service: Environment=A is no NAME=value"),
+        ("ExecStart=/x\nRestartSec=soon", "a.service: RestartSec=soon is not a valid time span"),
+        ("ExecStart=/x\nKillSignal=SIGX", "a.service: KillSignal=SIGX is not a signal"),
+        ("ExecStart=/x\nLimitNOFILE=many", "a.service: LimitNOFILE=many is not a valid file limit"),
+        ("ExecStart=/x\nEnvironment=A", "a.service: Environment=A is not of the form NAME=value"),
         (
             "ExecStart=/x\nWorkingDirectory=x",
             "a.service: WorkingDirectory=x is not an absolute path"

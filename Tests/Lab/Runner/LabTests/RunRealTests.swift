@@ -229,7 +229,7 @@ import Verdicts
         )
         #expect(!result.errors.contains("The fault \"pause @leader\""), "\(result.errors)")
         let notes = try place.history().events.compactMap { $0["text"] }
-        let left = notes.contains { $0.hasPrefix("at 3s: pause @leader for 1s: left out") }
+        let left = notes.contains { $0.hasPrefix("at 3s: pause @leader for 1s: skipped") }
         #expect(left, "\(notes)")
     }
 
@@ -248,13 +248,13 @@ import Verdicts
         kill(supervisor, SIGCONT)
         #expect(await child.wait() == .exited(2))
         let verdict = try Files.readText(place.latest.file("verdict.json"))
-        let sentence = #""sentence": "Inconclusive: The lab itself was late: by "#
+        let sentence = #""sentence": "Inconclusive: The test harness delayed "#
         #expect(verdict.contains(sentence), "\(verdict)")
         // Whoever watches the members stood still with it.
         let delays = try place.history().events.filter { $0.name == "delay" }
         #expect(delays.contains { $0["place"]?.hasPrefix("observer of n") == true }, "\(delays)")
         let checked = try await place.tern(["check", place.latest.path])
-        #expect(checked.status == 2 && checked.output.contains("The lab itself was late"))
+        #expect(checked.status == 2 && checked.output.contains("The test harness delayed"))
     }
 
     @Test(.timeLimit(.minutes(2)), arguments: [SIGKILL, SIGINT])

@@ -28,7 +28,11 @@ package enum BriefCommand {
         var status: Int32 = 0
         while waitpid(pid, &status, 0) < 0 && errno == EINTR {}
         guard let output else {
-            throw PlatformError("running", path, reason: "it printed nothing for 10 seconds")
+            throw PlatformError(
+                "running",
+                path,
+                reason: "timed out after 10 seconds without output"
+            )
         }
         return String(decoding: output, as: UTF8.self)
     }

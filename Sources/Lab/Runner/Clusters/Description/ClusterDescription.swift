@@ -43,7 +43,7 @@ package enum ClusterDescription {
 
     package static let cluster = YAMLObject(
         "cluster",
-        "A cluster for Tern to render, start, break and judge.",
+        "A cluster that Tern renders as units, starts and tests.",
         [
             YAMLField(
                 "apiVersion",
@@ -55,7 +55,7 @@ package enum ClusterDescription {
                 "kind",
                 .choice(["Cluster"]),
                 required: true,
-                "What the file describes."
+                "The kind of file."
             ),
             YAMLField(
                 "name",
@@ -66,34 +66,34 @@ package enum ClusterDescription {
             YAMLField(
                 "token",
                 .text(Self.wordForm),
-                "The initial cluster token, which goes into every id. Default: the name."
+                "The initial cluster token, from which the cluster and member IDs are derived. Default: the name."
             ),
             YAMLField(
                 "initialState",
                 .choice(InitialState.allCases.map(\.rawValue)),
-                "Whether the members found a new cluster or join an existing one. Default: new."
+                "Whether the members bootstrap a new cluster or join an existing one. Default: new."
             ),
             YAMLField(
                 "store",
                 .object(Self.store),
-                "What the members run. Default: etcd, or ternd on a machine without etcd."
+                "The store that the members run. Default: etcd, or ternd on a machine without etcd."
             ),
             YAMLField(
                 "members",
                 .either([.integer(1...99), .list(.object(Self.member), count: 1...99)]),
                 required: true,
-                "How many members there are, named n1, n2, …, or a list of them."
+                "The number of members, named n1, n2, …, or a list of members."
             ),
             YAMLField(
                 "ports",
                 .either([.choice(["auto"]), .object(Self.clusterPorts)]),
-                "Where the members of this machine are reached. Default: auto, which allots free"
-                    + " ports at each start and keeps them while the data lives."
+                "The ports of the local members. Default: auto, which allocates free ports at"
+                    + " startup and keeps them as long as the data exists."
             ),
             YAMLField(
                 "links",
                 .choice(LinkMode.allCases.map(\.rawValue)),
-                "Whether the lab's proxies carry the traffic, so that links can be cut."
+                "Whether traffic passes through the lab's proxies, so that links can be cut."
                     + " Default: proxy when all members are on this machine, otherwise direct."
             ),
             YAMLField(
@@ -105,29 +105,29 @@ package enum ClusterDescription {
             YAMLField(
                 "tls",
                 .choice(Automatic.allCases.map(\.rawValue)),
-                "With auto the lab makes a CA and certificates, and clients and peers speak mutual"
-                    + " TLS. Default: what scheme and the flags say."
+                "With auto, the lab generates a CA and certificates, and clients and peers"
+                    + " use mutual TLS. Default: determined by scheme and the flags."
             ),
             YAMLField(
                 "client",
                 .object(Self.client),
-                "What the lab's client shows and trusts where members have certificates of their own."
+                "The TLS files of the lab's client, for members with their own certificates."
             ),
             YAMLField(
                 "users",
                 .choice(Automatic.allCases.map(\.rawValue)),
-                "With auto the lab makes root with a random password, enables authentication, and"
+                "With auto, the lab creates the user root with a random password, enables authentication, and"
                     + " logs in as root. Default: no users."
             ),
             YAMLField(
                 "systemd",
                 .object(Self.systemd),
-                "What the rendered units say about restarts, limits and accounts."
+                "The restart policy, limits and account of the rendered units."
             ),
             YAMLField(
                 "stateDirectory",
                 .text(Self.pathForm),
-                "Where the lab keeps data, logs and units of the members of this machine; relative"
+                "The directory for the data, logs and units of the local members, relative"
                     + " to this file. Default: tern/clusters/NAME under $XDG_STATE_HOME or"
                     + " ~/.local/state."
             ),
@@ -136,12 +136,12 @@ package enum ClusterDescription {
 
     static let store = YAMLObject(
         "store",
-        "What the members run.",
+        "The store that the members run.",
         [
             YAMLField(
                 "kind",
                 .choice(StoreKind.allCases.map(\.rawValue)),
-                "The kind of store. Default: etcd, or tern on a machine without etcd."
+                "The store kind. Default: etcd, or tern on a machine without etcd."
             ),
             YAMLField(
                 "binary",
@@ -153,13 +153,13 @@ package enum ClusterDescription {
             YAMLField(
                 "version",
                 .text(Self.wordForm),
-                "The version that must be found, such as \"3.4.23\". Default: whatever the"
-                    + " executable says it is."
+                "The required version, such as \"3.4.23\". Default: the version that the"
+                    + " executable reports."
             ),
             YAMLField(
                 "flags",
                 Self.flags,
-                "Further flags for every member, without their dashes."
+                "Additional flags for every member, without leading dashes."
             ),
             YAMLField(
                 "environment",
@@ -187,51 +187,56 @@ package enum ClusterDescription {
             YAMLField(
                 "address",
                 .text(Self.hostForm),
-                "The address in its URLs. Default: the host, or 127.0.0.1."
+                "The address in the member's URLs. Default: the host, or 127.0.0.1."
             ),
-            YAMLField("ports", .object(Self.memberPorts), "Ports of its own."),
-            YAMLField("urls", .object(Self.urls), "URLs of its own, instead of derived ones."),
+            YAMLField("ports", .object(Self.memberPorts), "The member's ports."),
+            YAMLField(
+                "urls",
+                .object(Self.urls),
+                "The member's URLs, overriding the derived ones."
+            ),
             YAMLField(
                 "dataDirectory",
                 .text(Self.pathForm),
-                "Where it keeps its data. Default: data/NAME in the state directory, or"
+                "The data directory. Default: data/NAME in the state directory, or"
                     + " /var/lib/etcd on another host."
             ),
-            YAMLField("flags", Self.flags, "Further flags, which win over those of the store."),
+            YAMLField("flags", Self.flags, "Additional flags, which override store.flags."),
             YAMLField(
                 "environment",
                 Self.environment,
-                "Environment variables, which win over those of the store."
+                "Environment variables, which override those of the store."
             ),
             YAMLField(
                 "client",
                 .object(Self.client),
-                "What the lab's client shows to this member and trusts, instead of the cluster's."
+                "The TLS files of the lab's client for this member, overriding the cluster's."
             ),
         ]
     )
 
     static let client = YAMLObject(
         "client",
-        "The files of the lab's client, relative to this file.",
+        "The TLS files of the lab's client, relative to this file.",
         [
             YAMLField(
                 "cacert",
                 .text(Self.pathForm),
-                "The authorities that it trusts. Default: the member's trusted-ca-file, or the"
-                    + " system's; under auto-tls the member is not judged."
+                "The trusted CA certificates. Default: the member's trusted-ca-file, or the"
+                    + " system's. With auto-tls, the member's certificate is not verified."
             ),
-            YAMLField("cert", .text(Self.pathForm), "The certificate that it shows."),
-            YAMLField("key", .text(Self.pathForm), "The key of that certificate."),
+            YAMLField("cert", .text(Self.pathForm), "The client certificate."),
+            YAMLField("key", .text(Self.pathForm), "The private key of the client certificate."),
         ]
     )
 
     static let clusterPorts = YAMLObject(
         "ports",
-        "The ports of the first member at an address; each further one there adds one.",
+        "The ports of the first member at an address, incremented for each additional"
+            + " member.",
         [
-            YAMLField("client", Self.port, required: true, "Where clients connect."),
-            YAMLField("peer", Self.port, required: true, "Where other members connect."),
+            YAMLField("client", Self.port, required: true, "The client port."),
+            YAMLField("peer", Self.port, required: true, "The peer port."),
         ]
     )
 
@@ -239,8 +244,8 @@ package enum ClusterDescription {
         "ports",
         "The ports of one member.",
         [
-            YAMLField("client", Self.port, "Where clients connect."),
-            YAMLField("peer", Self.port, "Where other members connect."),
+            YAMLField("client", Self.port, "The client port."),
+            YAMLField("peer", Self.port, "The peer port."),
         ]
     )
 
@@ -251,37 +256,37 @@ package enum ClusterDescription {
             YAMLField(
                 "listenClient",
                 .text(Self.urlForm),
-                "Where its process listens for clients."
+                "The URL to listen on for client traffic."
             ),
-            YAMLField("advertiseClient", .text(Self.urlForm), "What clients connect to."),
+            YAMLField("advertiseClient", .text(Self.urlForm), "The URL advertised to clients."),
             YAMLField(
                 "listenPeer",
                 .text(Self.urlForm),
-                "Where its process listens for its peers."
+                "The URL to listen on for peer traffic."
             ),
-            YAMLField("advertisePeer", .text(Self.urlForm), "What its peers connect to."),
+            YAMLField("advertisePeer", .text(Self.urlForm), "The URL advertised to peers."),
         ]
     )
 
     static let systemd = YAMLObject(
         "systemd",
-        "What the rendered units say.",
+        "The settings of the rendered units.",
         [
             YAMLField(
                 "restart",
                 .choice(RestartPolicy.allCases.map(\.rawValue)),
-                "When a process that ended is started again. Default: no for a proxied cluster,"
-                    + " because the experiment decides, otherwise on-failure."
+                "The restart policy. Default: no for a proxied cluster, where the experiment"
+                    + " controls restarts, otherwise on-failure."
             ),
             YAMLField(
                 "restartDelay",
                 .duration,
-                "How long to wait before that. Default: 100ms proxied, otherwise 5s."
+                "The delay before a restart. Default: 100ms proxied, otherwise 5s."
             ),
             YAMLField(
                 "startLimitBurst",
                 .integer(0...10_000),
-                "How many starts are allowed in startLimitInterval; 0 allows any number."
+                "The maximum number of starts in startLimitInterval; 0 disables the limit."
                     + " Default: 0 proxied, otherwise 5."
             ),
             YAMLField(
@@ -292,26 +297,26 @@ package enum ClusterDescription {
             YAMLField(
                 "timeoutStop",
                 .duration,
-                "How long an orderly stop may take before SIGKILL. Default: 10s proxied, otherwise"
+                "The timeout of a graceful stop, before SIGKILL. Default: 10s proxied, otherwise"
                     + " 90s."
             ),
             YAMLField(
                 "killSignal",
                 .text(Self.signalForm),
-                "The signal of an orderly stop. Default: SIGTERM."
+                "The signal of a graceful stop. Default: SIGTERM."
             ),
             YAMLField(
                 "openFiles",
                 .integer(64...1_048_576),
-                "How many files and connections may be open. Default: 65536, or less where this"
-                    + " machine allows less."
+                "The limit on open files and connections. Default: 65536, or this machine's"
+                    + " limit if that is lower."
             ),
             YAMLField("user", .text(Self.accountForm), "The account that runs the process."),
             YAMLField("group", .text(Self.accountForm), "The group that runs the process."),
             YAMLField(
                 "hardening",
                 .boolean,
-                "Whether the unit fences the process in. Default: true."
+                "Whether the unit sandboxes the process. Default: true."
             ),
         ]
     )

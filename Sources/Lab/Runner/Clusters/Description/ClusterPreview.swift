@@ -29,7 +29,7 @@ package struct ClusterPreview: Sendable {
             throw YAMLError([
                 YAMLProblem(
                     .none(in: file),
-                    "\(file) is neither a file nor a cluster that was up; name a cluster file"
+                    "\(file) is neither a file nor a previously started cluster; specify a cluster file"
                 )
             ])
         }
@@ -39,14 +39,16 @@ package struct ClusterPreview: Sendable {
         options.previous = try ResolvedCluster.recorded(in: directory)
         var notes: [String] = []
         if PortPlan.needsReservation(spec, options, links: spec.effectiveLinks(options)) {
-            notes.append("note: tern up chooses the ports that the file leaves open when it starts")
+            notes.append("note: tern up allocates the unspecified ports at startup")
         }
         self.cluster = try spec.onStoreAtHand(options).resolve(options)
         if let taken = self.cluster.takenPorts() {
-            notes.append("note: \(taken), so tern up would refuse unless that is this cluster")
+            notes.append(
+                "note: \(taken), so tern up will fail unless that process belongs to this cluster"
+            )
         }
         if self.cluster.version == nil, !self.cluster.localMembers.isEmpty {
-            notes.append("note: no \(self.cluster.binary) was found here; tern doctor says more")
+            notes.append("note: \(self.cluster.binary) was not found; run tern doctor for details")
         }
         for member in self.cluster.members {
             let obstacle = StoragePlan.obstacle(to: member, of: self.cluster)
@@ -65,13 +67,13 @@ package struct ClusterPreview: Sendable {
             if areWritten { try secrets.makeCertificates() }
             notes.append(
                 "note: the certificates of tls: auto are in \(secrets.path)"
-                    + (areWritten ? "" : " once tern up or --out has made them")
+                    + (areWritten ? "" : " once tern up or --out has generated them")
             )
         }
         if self.cluster.users != nil {
             notes.append(
-                "note: users: auto is the work of tern up; a new cluster of these units alone is open"
-                    + " to everybody"
+                "note: users: auto is applied by tern up; a new cluster started from these"
+                    + " units alone has no authentication"
             )
         }
         return notes
@@ -84,7 +86,7 @@ package struct ClusterPreview: Sendable {
         guard let member = self.cluster[name] else {
             let names = self.cluster.members.map(\.name)
             let guess = Suggestion.clause(for: name, in: names)
-            let known = "it has \(names.joined(separator: ", "))"
+            let known = "members: \(names.joined(separator: ", "))"
             let message =
                 "there is no member \"\(name)\"\(guess.isEmpty ? ";" : guess) \(known)"
             throw YAMLError([

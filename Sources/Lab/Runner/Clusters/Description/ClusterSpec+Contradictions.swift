@@ -36,10 +36,11 @@ extension ClusterSpec {
             if let first = seen[member.name] {
                 let place = self.position(of: "members.\(first).name")
                 let message =
-                    "two members are called \"\(member.name)\"; the other is on line \(place.line)"
+                    "two members are named \"\(member.name)\"; the other is on line \(place.line)"
                 problems.append(self.problem(path, message))
             } else if ["all", "any", "clients"].contains(member.name) {
-                let message = "\"\(member.name)\" has a meaning in faults; choose another name"
+                let message =
+                    "\"\(member.name)\" is reserved in the fault syntax; choose another name"
                 problems.append(self.problem(path, message))
             }
             seen[member.name] = seen[member.name] ?? index
@@ -60,8 +61,8 @@ extension ClusterSpec {
             }
             if self.tls != nil, Self.automaticFlags.contains(flag.name) {
                 let message =
-                    "tls: auto decides --\(flag.name); for certificates of your own write scheme: https"
-                    + " instead"
+                    "tls: auto sets --\(flag.name); to use your own certificates, set scheme:"
+                    + " https instead"
                 return self.problem(place, message)
             }
             if let foreign = Self.foreignFlags.first(where: { $0.flag == flag.name }) {
@@ -79,12 +80,13 @@ extension ClusterSpec {
             for (key, url) in [("Client", urls.advertiseClient), ("Peer", urls.advertisePeer)] {
                 guard let url, url.isWildcard else { continue }
                 let message =
-                    "nobody can connect to \(url.host); advertise an address of the member"
+                    "\(url.host) is not a reachable address; advertise an address of the member"
                 problems.append(self.problem("\(path).advertise\(key)", message))
             }
             for (key, url) in [("Client", urls.listenClient), ("Peer", urls.listenPeer)] {
                 guard let url, !url.isAddress, url.host != "localhost" else { continue }
-                let message = "etcd listens on addresses only; write the address of \(url.host)"
+                let message =
+                    "etcd listens on IP addresses only; give the IP address of \(url.host)"
                 problems.append(self.problem("\(path).listen\(key)", message))
             }
         }
@@ -121,6 +123,6 @@ extension ClusterSpec {
             return []
         }
         let guess = Suggestion.clause(for: signal, in: SignalName.all.map(\.name))
-        return [self.problem("systemd.killSignal", "\(signal) is no signal of Linux\(guess)")]
+        return [self.problem("systemd.killSignal", "\(signal) is not a Linux signal\(guess)")]
     }
 }

@@ -18,7 +18,7 @@ extension ClusterSpec {
         }
         if holdsData, previous.users != nil, cluster.users == nil {
             let message =
-                "cluster \(cluster.name) has data that only its users may read; keep users: auto, or"
+                "cluster \(cluster.name) has data with authentication enabled; keep users: auto, or"
                 + " \(advice)"
             return [YAMLProblem(.none(in: self.file), message)]
         }

@@ -91,7 +91,7 @@ extension ClusterSpec {
             let isWritten = self.positions["members.\(index).urls"] != nil
             guard member.advertisePeerURL.isWildcard, !isWritten else { return nil }
             let message =
-                "nobody can connect to \(member.advertisePeerURL.host); give the member's address"
+                "\(member.advertisePeerURL.host) is not a reachable address; give the member's address"
             return self.problem("members.\(index).address", message)
         }
     }
@@ -117,8 +117,8 @@ private struct PortUse {
         let uses = [
             ("clients of \(name)", "advertiseClient", "client", member.advertiseClientURL),
             ("peers of \(name)", "advertisePeer", "peer", member.advertisePeerURL),
-            ("\(name)'s process and clients", "listenClient", "client", member.listenClientURL),
-            ("\(name)'s process and peers", "listenPeer", "peer", member.listenPeerURL),
+            ("the client listener of \(name)", "listenClient", "client", member.listenClientURL),
+            ("the peer listener of \(name)", "listenPeer", "peer", member.listenPeerURL),
         ]
         return uses.map { what, urlKey, portKey, url in
             let host = url.isWildcard ? member.advertisePeerURL.host : url.host

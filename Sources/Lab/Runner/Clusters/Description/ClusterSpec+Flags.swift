@@ -21,7 +21,7 @@ extension ClusterSpec {
                 }
                 let line = output.split(separator: "\n").first.map(String.init) ?? ""
                 guard let refused = flags.firstIndex(where: { Self.names($0, line) }) else {
-                    let message = "\(cluster.binary) refuses these flags: \(line)"
+                    let message = "\(cluster.binary) rejects these flags: \(line)"
                     problems.append(self.problem("store.flags", message))
                     break
                 }
@@ -50,7 +50,7 @@ extension ClusterSpec {
             separator: " "
         )
         guard refusal.hasPrefix("flag provided but not defined") else {
-            let message = "\(store) cannot read \"\(flag.value)\" as the value of --\(flag.name)"
+            let message = "\(store) cannot parse \"\(flag.value)\" as the value of --\(flag.name)"
             return self.problem(place, message)
         }
         let known = (try? BriefCommand.output(of: cluster.binary, ["--help"])) ?? ""

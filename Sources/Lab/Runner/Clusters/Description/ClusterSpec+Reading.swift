@@ -183,7 +183,7 @@ extension MemberSpec {
         do throws(MemberURL.Flaw) {
             return try MemberURL(member: text)
         } catch {
-            problems.append(value.problem("\"\(text)\" is no URL of a member: \(error)"))
+            problems.append(value.problem("\"\(text)\" is not a valid member URL: \(error)"))
             return nil
         }
     }

@@ -96,8 +96,8 @@ extension ClusterSpec {
         }
         guard let unfit else { return [] }
         let sentence =
-            "no unit can name the directory \(UnitText.listItem(unfit.path)); choose one without"
-            + " control characters and without a backslash at its end"
+            "a unit cannot refer to the directory \(UnitText.listItem(unfit.path));"
+            + " choose one without control characters or a trailing backslash"
         return [self.problem(unfit.key, sentence)]
     }
 
@@ -202,7 +202,7 @@ extension ClusterSpec {
 
     private func checkVersion(of found: StoreBinary) throws(YAMLError) {
         guard let wanted = self.store.version, wanted != found.version else { return }
-        let message = "the file asks for version \(wanted), but \(found.path) is \(found.version)"
+        let message = "the file requires version \(wanted), but \(found.path) is \(found.version)"
         throw YAMLError([self.problem("store.version", message)])
     }
 

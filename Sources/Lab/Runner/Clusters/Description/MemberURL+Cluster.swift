@@ -49,7 +49,7 @@ extension MemberURL: Codable {
         } catch {
             throw DecodingError.dataCorruptedError(
                 in: container,
-                debugDescription: "\(text) is no URL of a member: \(error)"
+                debugDescription: "\(text) is not a valid member URL: \(error)"
             )
         }
     }

@@ -69,7 +69,9 @@ package final class PortReservation: Sendable {
         // Somebody else's directory or link in /tmp would let them direct what we open.
         guard lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFDIR,
             status.st_uid == getuid()
-        else { throw ClustersError(operation, "\(path) is not a directory of yours; remove it") }
+        else {
+            throw ClustersError(operation, "\(path) is not a directory owned by you; remove it")
+        }
         return path
     }
 

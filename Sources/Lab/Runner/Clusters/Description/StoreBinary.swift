@@ -88,7 +88,7 @@ package struct StoreBinary: Sendable, Hashable {
         let (name, variable) = (kind == .etcd ? "etcd" : "ternd", Self.variable(kind))
         if let told = search.told(variable) {
             guard let found = Executables.find(told, path: search.path) else {
-                let fault = Files.exists(told) ? "which cannot be executed" : "which is not there"
+                let fault = Files.exists(told) ? "which cannot be executed" : "which does not exist"
                 throw ClustersError(
                     "finding \(name)",
                     "$\(variable) is \(told), \(fault); correct or unset it",
@@ -107,11 +107,11 @@ package struct StoreBinary: Sendable, Hashable {
         let cache = search.etcdCache
         let advice =
             kind == .etcd
-            ? "put Debian's there (apt download etcd-server && mkdir -p '\(cache)' && dpkg -x"
-                + " etcd-server_*.deb '\(cache)')" : "put it beside tern"
+            ? "install Debian's build there (apt download etcd-server && mkdir -p '\(cache)' && dpkg -x"
+                + " etcd-server_*.deb '\(cache)')" : "install it in the same directory as tern"
         throw ClustersError(
             "finding \(name)",
-            "it is \(place ?? "not in PATH"); \(advice), set $\(variable), or name it as"
+            "it is \(place ?? "not in PATH"); \(advice), set $\(variable), or set"
                 + " store.binary"
         )
     }
@@ -148,12 +148,12 @@ package struct StoreBinary: Sendable, Hashable {
             if let found = Executables.find(written, path: search.path) {
                 return Self.absolute(found)
             }
-            let reason = "no directory in PATH has it; give store.binary a path"
+            let reason = "not found in PATH; set store.binary to a path"
             throw ClustersError("finding \(written)", reason)
         }
         let path = Self.absolute(written, in: search.directory)
         guard Files.exists(path) else {
-            throw ClustersError("finding \(path)", "there is no such file; correct store.binary")
+            throw ClustersError("finding \(path)", "no such file; correct store.binary")
         }
         guard Files.isFile(path), Executables.find(path) != nil else {
             throw ClustersError("finding \(path)", "it cannot be executed; correct store.binary")
@@ -174,9 +174,9 @@ package struct StoreBinary: Sendable, Hashable {
     package static func version(
         of path: String,
         _ kind: StoreKind = .etcd,
-        advice: String = "name another"
+        advice: String = "specify another executable"
     ) throws(ClustersError) -> String {
-        let operation = "asking \(path) for its version"
+        let operation = "reading the version of \(path)"
         let output: String
         do throws(PlatformError) {
             output = try BriefCommand.output(of: path, ["--version"])
@@ -188,7 +188,7 @@ package struct StoreBinary: Sendable, Hashable {
             let name = kind == .etcd ? "etcd" : "ternd"
             throw ClustersError(
                 operation,
-                "it answered \"\(line.prefix(80))\", so it is not \(name); \(advice)"
+                "it printed \"\(line.prefix(80))\", so it is not \(name); \(advice)"
             )
         }
         return version

@@ -81,7 +81,7 @@ package struct DoctorVerdict: ExitCoded {
     }
 
     package var description: String {
-        "\(self.failed) of the checks failed; do what stands below each, then run tern doctor again"
+        "\(self.failed) of the checks failed; follow the advice below each, then run tern doctor again"
     }
 }
 
@@ -119,12 +119,12 @@ extension Doctor {
                 name,
                 .fail,
                 "\(error)",
-                advice: "set $XDG_STATE_HOME to a directory of yours"
+                advice: "set $XDG_STATE_HOME to a writable directory"
             )
         }
         guard access(path, W_OK) == 0 else {
-            let advice = "set $XDG_STATE_HOME to a directory of yours"
-            return Finding(name, .fail, "\(path) cannot be written", advice: advice)
+            let advice = "set $XDG_STATE_HOME to a writable directory"
+            return Finding(name, .fail, "\(path) is not writable", advice: advice)
         }
         return Finding(name, .ok, path)
     }
@@ -135,7 +135,7 @@ extension Doctor {
             let ports = reservation.ports
             return Finding("ports", .ok, "\(ports.lowerBound) to \(ports.upperBound) are free")
         } catch {
-            let advice = "stop what listens on 20000 to 31999, or give clusters ports of their own"
+            let advice = "free some ports from 20000 to 31999, or set ports in the cluster files"
             return Finding("ports", .fail, error.reason, advice: advice)
         }
     }
@@ -181,7 +181,7 @@ extension Doctor {
         }
         do {
             try SocketTable.checkAnswers()
-            return Finding("proc", .ok, "whose process and socket is whose can be seen")
+            return Finding("proc", .ok, "process and socket owners are visible")
         } catch {
             return Finding("proc", .fail, "\(error)", advice: "modprobe tcp_diag, as root")
         }
@@ -189,7 +189,8 @@ extension Doctor {
 
     private static func userNamespaces(_ environment: [String: String]) -> Finding {
         let name = "user namespaces"
-        let advice = "only network namespaces need them: sysctl kernel.unprivileged_userns_clone=1"
+        let advice =
+            "required only for network namespaces: sysctl kernel.unprivileged_userns_clone=1"
         guard let unshare = Executables.find("unshare", path: environment["PATH"]) else {
             return Finding(
                 name,
@@ -211,13 +212,13 @@ extension Doctor {
         }
         let isOld = Files.isDirectory("/sys/fs/cgroup/freezer")
         let found = isOld ? "version 1 with a freezer" : "none mounted"
-        let advice = "pausing uses signals here, which is all the lab needs"
+        let advice = "not required: the lab pauses members with signals"
         return Finding("cgroup", .warn, found, advice: advice)
     }
 
     private static func systemd(_ environment: [String: String]) -> Finding {
         guard Executables.find("systemd-analyze", path: environment["PATH"]) != nil else {
-            let advice = "only checking rendered units needs it: install the package systemd"
+            let advice = "required only to verify rendered units: install the systemd package"
             return Finding("systemd", .warn, "systemd-analyze is missing", advice: advice)
         }
         let runs = Files.isDirectory("/run/systemd/system")

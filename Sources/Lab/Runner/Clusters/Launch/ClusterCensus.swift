@@ -46,14 +46,14 @@ package struct ClusterCensus: Sendable {
     package var conflicts: [String] {
         let ours = String(self.clusterID ?? 0, radix: 16)
         var sentences = self.foreign.filter(\.isReachable).map { other in
-            "\(other.member) is in another cluster\(other.claimsToLead ? " and leads it" : ""): its"
-                + " cluster id is \(String(other.clusterID ?? 0, radix: 16)), not \(ours); it does not"
+            "\(other.member) is in another cluster\(other.claimsToLead ? " and is its leader" : ""): its"
+                + " cluster ID is \(String(other.clusterID ?? 0, radix: 16)), not \(ours); it does not"
                 + " share this cluster's data"
         }
         if self.claimants.count > 1 {
             let claims = self.claimants.map { "\($0.member) in term \($0.term)" }
             sentences.append(
-                "\(claims.count) members claim to lead: \(claims.joined(separator: ", "))"
+                "\(claims.count) members claim leadership: \(claims.joined(separator: ", "))"
             )
         }
         return sentences

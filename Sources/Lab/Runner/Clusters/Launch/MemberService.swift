@@ -28,7 +28,7 @@ package struct MemberService: Hashable, Sendable {
         guard let killMode = KillMode(rawValue: mode) else {
             throw ClustersError(
                 "reading \(unitName)",
-                "KillMode=\(mode) is not something Tern's launcher can do"
+                "KillMode=\(mode) is not supported by Tern's launcher"
             )
         }
         self.killMode = killMode

@@ -22,7 +22,11 @@ extension Observer {
         )
         return Observer(members: members) { member in
             guard let client = clients[member.name] else {
-                return .unreachable(member.name, "nobody asked for it", isRefused: false)
+                return .unreachable(
+                    member.name,
+                    "no client is configured for this member",
+                    isRefused: false
+                )
             }
             return await client.observe(member.name)
         } closing: {

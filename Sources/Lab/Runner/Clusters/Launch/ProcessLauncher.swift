@@ -296,7 +296,7 @@ extension ProcessLauncher {
             guard recent.count < limit.burst else {
                 self.members[name]?.state = .failed
                 let times = "\(recent.count) starts within \(limit.interval)"
-                self.tell(.failed, name, detail: "\(times) are its unit's limit")
+                self.tell(.failed, name, detail: "start limit reached: \(times)")
                 return
             }
         }

@@ -6,7 +6,7 @@ extension ResolvedCluster {
             let hosts = self.members.map(\.host).joined(separator: ", ")
             throw ClustersError(
                 operation,
-                "none of its members runs on this machine, but on \(hosts); render their units with"
+                "its members run on \(hosts), not on this machine; render their units with"
                     + " tern units render"
             )
         }
@@ -18,7 +18,7 @@ extension ResolvedCluster {
         if let closed {
             throw ClustersError(
                 operation,
-                "\(closed.name) demands a certificate of its clients; name one for the lab with client:"
+                "\(closed.name) requires a client certificate; set one for the lab with client:"
                     + " {cert: FILE, key: FILE}",
                 exitCode: 64
             )

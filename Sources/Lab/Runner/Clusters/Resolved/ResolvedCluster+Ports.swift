@@ -87,8 +87,8 @@ extension ResolvedCluster {
         case .base: "choose another base under ports.\(key)"
         case .members: "stop it, or give the member another port in the cluster file"
         case .data:
-            "\(self.name) had that port before, and its data is bound to it: stop that process, or"
-                + " delete the data with tern down \(self.name) -v and start anew"
+            "\(self.name) used that port before, and its data is bound to it: stop that"
+                + " process, or delete the data with tern down \(self.name) -v and start again"
         }
     }
 }

@@ -26,7 +26,7 @@ extension ResolvedCluster {
                 from: Data(Files.read(path, bytesMax: Files.recordBytesMax))
             )
         } catch {
-            throw ClustersError("reading \(path)", "it is no record of a cluster; remove it")
+            throw ClustersError("reading \(path)", "it is not a valid cluster record; remove it")
         }
     }
 }

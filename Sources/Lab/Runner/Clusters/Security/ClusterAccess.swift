@@ -82,7 +82,7 @@ package struct ClusterAccess: Sendable {
             )
             return EtcdCredentials(name: "root", password: String(text.prefix { !$0.isNewline }))
         } catch {
-            throw ClustersError("reaching cluster \(cluster.name)", "\(error)")
+            throw ClustersError("connecting to cluster \(cluster.name)", "\(error)")
         }
     }
 
@@ -105,7 +105,7 @@ package struct ClusterAccess: Sendable {
                 // Another host's files need not be here; then it is seen as unreachable.
                 guard member.isLocal else { continue }
                 throw ClustersError(
-                    "reaching \(member.name) of cluster \(cluster.name)",
+                    "connecting to \(member.name) of cluster \(cluster.name)",
                     "\(error)",
                     exitCode: cluster.tls == nil ? 64 : 3
                 )

@@ -22,11 +22,11 @@ extension ClusterSpec {
             if self.tls != nil {
                 return self.problem(
                     path,
-                    "tls: auto makes the client's files; leave one of the two out"
+                    "tls: auto generates the client's files; remove either tls or client"
                 )
             }
             guard (files.cert == nil) != (files.key == nil) else { return nil }
-            return self.problem(path, "the client's cert and key go together; give both")
+            return self.problem(path, "the client's cert and key must be set together")
         }
         return problems + (self.tls == nil ? [] : self.plainProblems())
     }
@@ -41,21 +41,22 @@ extension ClusterSpec {
             ].map { ("members.\(index).urls.\($0)", $1?.scheme) }
         }
         return ([("scheme", self.scheme)] + urls).filter { $1 == .http }.map { path, _ in
-            self.problem(path, "with tls: auto every URL is https")
+            self.problem(path, "tls: auto requires https for every URL")
         }
     }
 
     func securityProblems(in cluster: ResolvedCluster) -> [YAMLProblem] {
         if self.tls != nil, let far = cluster.members.first(where: { !$0.isLocal }) {
             let message =
-                "tls: auto makes certificates on this machine, and \(far.name) runs on \(far.host);"
-                + " make them with tern pki, and name them in store.flags with scheme: https"
+                "tls: auto generates certificates on this machine, but \(far.name) runs on"
+                + " \(far.host); generate them with tern pki, and set them in store.flags with"
+                + " scheme: https"
             return [self.problem("tls", message)]
         }
         let costs = cluster.members.compactMap { $0.setting("bcrypt-cost").flatMap { Int($0) } }
         if self.users != nil, let cost = costs.max(), cost > Self.bcryptCostMax {
             let message =
-                "with bcrypt-cost \(cost) a login takes longer than the lab waits for a member;"
+                "with bcrypt-cost \(cost) a login exceeds the lab's timeout for a member;"
                 + " users: auto allows at most \(Self.bcryptCostMax)"
             return [self.problem("users", message)]
         }
@@ -65,7 +66,7 @@ extension ClusterSpec {
             self.members[$0].client != nil && !cluster.members[$0].isSecure(.client)
         }
         return ((isIdle ? ["client"] : []) + idle.map { "members.\($0).client" }).map {
-            self.problem($0, "the client's files are of no use with http; set scheme: https")
+            self.problem($0, "the client's files are not used with http; set scheme: https")
         }
     }
 

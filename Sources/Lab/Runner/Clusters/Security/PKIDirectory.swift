@@ -31,7 +31,7 @@ package struct PKIDirectory {
             for needed in [self.pair("ca").certificate, self.pair(name).key]
             where !Files.exists(needed) {
                 throw PKIError(
-                    "\(self.pair(name).certificate) is there without \(needed); put that back, or remove it"
+                    "\(self.pair(name).certificate) exists without \(needed); restore that file, or remove the certificate"
                 )
             }
         }
@@ -49,11 +49,11 @@ package struct PKIDirectory {
     ) throws -> [String] {
         try Self.check(name)
         guard usage != .server && usage != .peer || !hosts.isEmpty else {
-            throw PKIError("a server's certificate needs a --host")
+            throw PKIError("a server certificate requires --host")
         }
         let pair = self.pair(name)
         if let taken = [pair.certificate, pair.key].first(where: Files.exists) {
-            throw PKIError("\(taken) is there already; remove it, or renew it with tern pki rotate")
+            throw PKIError("\(taken) already exists; remove it, or renew it with tern pki rotate")
         }
         let days = usage == nil ? max(3_650, self.days) : self.days
         let made = try PKIError.from {
@@ -71,7 +71,7 @@ package struct PKIDirectory {
     /// Keys stay, so that one file changes and no reader finds half a pair.
     package func rotate(_ names: [String]) throws -> [String] {
         try names.forEach(Self.check)
-        guard !names.contains("ca") else { throw PKIError("the authority itself is not renewed") }
+        guard !names.contains("ca") else { throw PKIError("the CA certificate cannot be renewed") }
         let usual = ["server", "peer", "healthcheck-client", Self.apiServer]
             .map { self.pair($0).certificate }.filter(Files.exists)
         let paths = names.isEmpty ? usual : names.map { self.pair($0).certificate }
@@ -85,7 +85,7 @@ package struct PKIDirectory {
 
     private static func check(_ name: String) throws {
         guard name.isEmpty || name.contains("/") else { return }
-        throw PKIError("\"\(name)\" is no file's name")
+        throw PKIError("\"\(name)\" is not a valid file name")
     }
 
     private func pair(_ name: String) -> TLSSettings.Pair { Self.pair(name, in: self.path) }

@@ -81,7 +81,7 @@ extension UnitFile {
     ) throws(UnitFileError) -> Word {
         guard let text = self.value(key, in: "Service") else { return standard }
         guard let word = Word(rawValue: text) else {
-            throw self.error("\(key)=\(text) is not something Tern's launcher can do")
+            throw self.error("\(key)=\(text) is not supported by Tern's launcher")
         }
         return word
     }
@@ -96,7 +96,7 @@ extension UnitFile {
         guard let text = self.value(key, in: section) else { return standard }
         if text == "infinity" { return nil }
         guard let span = TimeSpan.duration(parsing: text) else {
-            throw self.error("\(key)=\(text) is no time span")
+            throw self.error("\(key)=\(text) is not a valid time span")
         }
         return zeroIsEver && span == .zero ? nil : span
     }
@@ -111,7 +111,7 @@ extension UnitFile {
                     omittingEmptySubsequences: false
                 )
                 guard halves.count == 2, !halves[0].isEmpty else {
-                    throw self.error("Environment=\(word) is no NAME=value")
+                    throw self.error("Environment=\(word) is not of the form NAME=value")
                 }
                 variables.append(EnvironmentVariable(String(halves[0]), String(halves[1])))
             }
@@ -198,7 +198,7 @@ extension UnitFile {
     fileprivate func startLimit() throws(UnitFileError) -> ServiceUnit.StartLimit? {
         let text = self.value("StartLimitBurst", in: "Unit") ?? "5"
         guard let burst = Int(text), burst >= 0 else {
-            throw self.error("StartLimitBurst=\(text) is no number")
+            throw self.error("StartLimitBurst=\(text) is not a number")
         }
         let interval = try self.span(
             "StartLimitIntervalSec",
@@ -213,7 +213,7 @@ extension UnitFile {
     fileprivate func killSignal() throws(UnitFileError) -> Int32 {
         let text = self.value("KillSignal", in: "Service") ?? "SIGTERM"
         guard let signal = SignalName.number(of: text) else {
-            throw self.error("KillSignal=\(text) is no signal")
+            throw self.error("KillSignal=\(text) is not a signal")
         }
         return signal
     }
@@ -224,7 +224,7 @@ extension UnitFile {
             return nil
         }
         guard let limit = Int(text.split(separator: ":").first ?? ""), limit > 0 else {
-            throw self.error("LimitNOFILE=\(text) is no number of files")
+            throw self.error("LimitNOFILE=\(text) is not a valid file limit")
         }
         return limit
     }

@@ -74,8 +74,8 @@ struct StoragePlan {
             let place = Self.logPlace(member, cluster), rootsOwn.contains(place)
         else { return nil }
         return
-            "\(member.name): etcd makes its log in \(place) itself, where \(user) may not write; let"
-            + " wal-dir name a place one directory deeper"
+            "\(member.name): etcd creates its WAL directory in \(place), which \(user)"
+            + " cannot write to; set wal-dir to a path one directory deeper"
     }
 
     private static func list(_ key: String, _ items: [String]) -> String {

@@ -35,7 +35,7 @@ extension UnitFile {
                 throw self.error("\(directive)= ends in a lone %; write %% for a percent sign")
             }
             guard let replacement = self.specifier(letter) else {
-                throw self.error("\(directive)= uses %\(letter), which Tern does not know")
+                throw self.error("\(directive)= uses %\(letter), which Tern does not support")
             }
             result += replacement
             rest = rest.dropFirst()
@@ -99,7 +99,7 @@ private struct WordSplitter {
                 word += Array(String(Character(scalar)).utf8)
             }
         }
-        guard quote == nil else { throw Failure(message: "a quote that is never closed") }
+        guard quote == nil else { throw Failure(message: "an unterminated quote") }
         return String(decoding: word, as: UTF8.self)
     }
 
@@ -113,7 +113,7 @@ private struct WordSplitter {
 
     /// What follows a backslash (systemd.syntax(7), "Supported escapes").
     private mutating func escape() throws(Failure) -> [UInt8] {
-        guard let scalar = self.peek else { throw Failure(message: "a lone backslash at its end") }
+        guard let scalar = self.peek else { throw Failure(message: "a trailing backslash") }
         self.index += 1
         switch scalar {
         case "a": return [0x07]
@@ -138,7 +138,7 @@ private struct WordSplitter {
     private mutating func unicode(digits: Int) throws(Failure) -> [UInt8] {
         let number = try self.number(digits: digits, radix: 16)
         guard let scalar = Unicode.Scalar(UInt32(number)) else {
-            throw Failure(message: "an escape that is no character")
+            throw Failure(message: "an escape that is not a valid character")
         }
         return Array(String(Character(scalar)).utf8)
     }

@@ -128,7 +128,7 @@ private struct UnitReader {
             throw self.error("expected Key=value, found \"\(text)\"")
         }
         guard let current = self.current else {
-            throw self.error("an assignment stands before the first section")
+            throw self.error("assignment before the first section")
         }
         let key = Self.trimmed(text[..<equals])
         let value = Self.trimmed(text[text.index(after: equals)...])

@@ -125,7 +125,7 @@ package struct UnitRenderer: Sendable {
         return [
             "#",
             "# Clients and peers reach this member through proxies of the lab, which listen on the",
-            "# advertised URLs while `tern up` or `tern run` holds the cluster. To run the unit under",
+            "# advertised URLs while `tern up` or `tern run` manages the cluster. To run the unit under",
             "# systemd alone, render it with `tern units render --links direct`.",
         ]
     }

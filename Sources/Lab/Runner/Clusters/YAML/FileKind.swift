@@ -26,7 +26,7 @@ enum FileKind {
         guard Self.looksLikeOurs(value) else {
             let message =
                 "this is not \(wanted.noun): it has neither apiVersion: tern/v1 nor kind:"
-                + " \(wanted.kind); tern schema \(object.name) tells what one looks like"
+                + " \(wanted.kind); tern schema \(object.name) prints the schema"
             throw YAMLError([value.problem(message)])
         }
         guard let kind = value["kind"], let word = kind.string, word != wanted.kind else { return }
@@ -37,7 +37,7 @@ enum FileKind {
         }
         guard Suggestion.nearest(to: word, in: words) == nil else { return }
         let message =
-            "expected \(wanted.noun) (kind: \(wanted.kind)), found something of kind \"\(word)\""
+            "expected \(wanted.noun) (kind: \(wanted.kind)), found kind \"\(word)\""
         throw YAMLError([kind.problem(message)])
     }
 

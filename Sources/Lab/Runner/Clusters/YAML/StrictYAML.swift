@@ -40,7 +40,7 @@ package enum StrictYAML {
     package static func text(ofFile path: String) throws(YAMLError) -> String {
         guard Files.exists(path) else { throw Self.unusable(path, "there is no file \(path)") }
         guard !Files.isDirectory(path) else {
-            throw Self.unusable(path, "\(path) is a directory; name a file in it")
+            throw Self.unusable(path, "\(path) is a directory; specify a file in it")
         }
         let bytes: [UInt8]
         do throws(PlatformError) {
@@ -96,7 +96,7 @@ struct NodeReader {
         case .mapping(let mapping):
             return YAMLValue(.mapping(self.entries(of: mapping, position)), at: position)
         case .alias:
-            self.problems.append(YAMLProblem(position, "an alias to itself cannot be followed"))
+            self.problems.append(YAMLProblem(position, "an alias cannot refer to itself"))
             return YAMLValue(.null, at: position)
         }
     }

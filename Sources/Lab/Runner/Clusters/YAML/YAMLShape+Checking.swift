@@ -142,7 +142,7 @@ extension YAMLObject {
             } else if let missing {
                 ", which needs the key \"\(missing)\" instead"
             } else {
-                "; it has \(keys.joined(separator: ", "))"
+                "; valid keys: \(keys.joined(separator: ", "))"
             }
         return YAMLProblem(entry.position, "unknown key \"\(entry.key)\" in \(self.name)\(hint)")
     }

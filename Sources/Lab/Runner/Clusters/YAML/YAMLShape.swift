@@ -83,7 +83,7 @@ extension YAMLShape {
             [text.noun, text.rule.map { "(\($0))" }].compactMap(\.self).joined(separator: " ")
         case .choice(let words): Self.alternatives(words.map { "\"\($0)\"" })
         case .integer(let range):
-            "a whole number \(Self.span(range.lowerBound, range.upperBound, range.upperBound == .max))"
+            "an integer \(Self.span(range.lowerBound, range.upperBound, range.upperBound == .max))"
         case .number(let range):
             "a number \(Self.span(range.lowerBound, range.upperBound, range.upperBound == .infinity))"
         case .boolean: "true or false"

@@ -126,7 +126,7 @@ extension YAMLValue {
     package var summary: String {
         switch self.content {
         case .null: "nothing"
-        case .boolean(let boolean): "the truth value \(boolean)"
+        case .boolean(let boolean): "the boolean \(boolean)"
         case .integer, .number: "the number \(self.text)"
         case .string(let string): "\"\(string)\""
         case .list: "a list"

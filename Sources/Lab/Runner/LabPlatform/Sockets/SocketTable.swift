@@ -54,7 +54,7 @@ package enum SocketTable {
             tern_find_sockets($0, &inodes, Int32(inodes.count))
         }
         guard count >= 0 else {
-            throw PlatformError("asking", "the kernel for TCP sockets", code: -count)
+            throw PlatformError("querying", "the kernel for TCP sockets", code: -count)
         }
         return inodes.prefix(Int(count)).map { UInt64($0) }
     }
