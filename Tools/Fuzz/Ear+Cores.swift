@@ -167,7 +167,7 @@ extension Ear {
                 if random.chance(0.02) { member.core.tick(1 << 40) }
                 member.settle()
             }
-            if member.isOver { throw FixtureError("requests of clients ended the member") }
+            if member.isOver { throw FixtureError("client requests stopped the member") }
         }
     }
 

@@ -18,7 +18,9 @@ extension Ear {
         let names = ["history.jsonl", ReportForm.json.fileName, RunFiles.drawn]
         let texts = try names.map { name in
             guard let text = try? String(contentsOfFile: "\(original)/\(name)", encoding: .utf8)
-            else { throw FixtureError("no run to read again: \(made.output)\(made.errors)") }
+            else {
+                throw FixtureError("cannot record the sample run: \(made.output)\(made.errors)")
+            }
             return text
         }
         return { random in
@@ -71,7 +73,7 @@ extension Ear {
             } catch {
                 let path = directory.supervisorLogPath
                 let log = (try? String(contentsOfFile: path, encoding: .utf8)) ?? ""
-                throw FixtureError("the supervisor ended: \(error) \(log.prefix(1_500))")
+                throw FixtureError("the supervisor exited: \(error) \(log.prefix(1_500))")
             }
             withExtendedLifetime(scratch) {}
         }

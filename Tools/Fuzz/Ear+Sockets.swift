@@ -71,7 +71,7 @@ extension Ear {
             let answer = PlainExchange.ask(port: member.clientPort, version) ?? []
             guard String(decoding: answer, as: UTF8.self).contains("etcdserver") else {
                 let log = (try? String(contentsOfFile: member.logPath, encoding: .utf8)) ?? ""
-                throw FixtureError("ternd does not answer any more: \(log.suffix(1_500))")
+                throw FixtureError("ternd stopped responding: \(log.suffix(1_500))")
             }
             // The fixture ends its member when nobody holds it.
             withExtendedLifetime(fixture) {}

@@ -24,7 +24,7 @@ extension Ear {
             }
             let dump = member.core.v2Store.dump()
             guard try V2Store(dump: dump).dump() == dump else {
-                throw FixtureError("a dump is read as another store")
+                throw FixtureError("the v2 store differs after a dump and reload")
             }
             guard var store = try? V2Store(dump: random.damaged(dump)) else { return }
             for _ in 0..<10 {

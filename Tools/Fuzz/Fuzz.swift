@@ -44,7 +44,7 @@ import TestSupport
             case "--note": self.note = value
             default:
                 throw FixtureError(
-                    "\(name) is none of --seconds, --seed, --only, --cases, --self-test"
+                    "unknown option \(name). Use --seconds, --seed, --only, --cases or --self-test."
                 )
             }
         }
@@ -67,7 +67,7 @@ import TestSupport
             ears = (Ear.all + [Ear.planted]).filter { $0.name == only }
             guard !ears.isEmpty else {
                 let names = Ear.all.map(\.name).joined(separator: ", ")
-                throw FixtureError("there is no \(only); there are \(names)")
+                throw FixtureError("unknown fuzz target \(only). The targets are: \(names)")
             }
         }
         if let note = self.note { return try await self.work(ears[0], note) }
@@ -94,8 +94,8 @@ import TestSupport
             seed &+= 1 << 32
         } while self.cases == nil && Date() < end && !ears.isEmpty
         let dead = all.count - ears.count
-        guard dead == 0 else { throw FixtureError("\(dead) of \(all.count) ears died") }
-        print("fuzz: no trap in \(total) cases")
+        guard dead == 0 else { throw FixtureError("\(dead) of \(all.count) fuzz targets failed") }
+        print("fuzz: no failure in \(total) cases")
     }
 
     /// Has a worker go through cases.
@@ -147,13 +147,15 @@ import TestSupport
     private func testItself() async throws {
         let first = try await self.listen(.planted, self.seed, seconds: 20, cases: nil)
         guard case .died(let death) = first else {
-            throw FixtureError("the planted trap was not found")
+            throw FixtureError("self-test: the planted crash was not detected")
         }
         let second = try await self.listen(.planted, death.last, seconds: 20, cases: 1)
         guard case .died(let again) = second, again.last == death.last else {
-            throw FixtureError("the planted trap is not in the case of seed \(death.last)")
+            throw FixtureError("self-test: seed \(death.last) did not reproduce the planted crash")
         }
-        print("fuzz: the planted trap was found in the case of seed \(death.last), and there again")
+        print(
+            "fuzz: self-test: the planted crash was detected and reproduced at seed \(death.last)"
+        )
     }
 }
 
@@ -175,10 +177,10 @@ private struct Death: CustomStringConvertible {
         let command = "tern-fuzz --only \(self.ear)"
         let whole = "\(command) --seed \(self.first) --cases \(self.last &- self.first &+ 1)"
         return """
-            \(self.ear) died (\(self.result.exit)) in the case of seed \(self.last)
+            \(self.ear) failed (\(self.result.exit)) at seed \(self.last)
             \(self.result.errors.prefix(1_500))\(self.result.output.suffix(2_000))
-              again: \(command) --seed \(self.last) --cases 1
-              with all cases of its turn before it: \(whole)
+              replay: \(command) --seed \(self.last) --cases 1
+              replay with the preceding cases: \(whole)
             """
     }
 }

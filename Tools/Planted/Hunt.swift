@@ -55,7 +55,7 @@ struct Hunt {
     private static func report(_ bug: PlantedBug?, _ start: UInt64, _ found: Catch) {
         let name = bug?.rawValue ?? "none"
         let count = found.seeds.map { "\($0)" } ?? "-"
-        let line = "\(name) from \(start): \(count) \(found.check) \(found.sentence)\n"
+        let line = "\(name) from seed \(start): \(count) \(found.check) \(found.sentence)\n"
         FileHandle.standardError.write(Data(line.utf8))
     }
 

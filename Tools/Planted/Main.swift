@@ -36,7 +36,7 @@ import PlantedBugs
         }
         exit(command.run() ? 0 : 1)
         #else
-        print("tern-planted: built without the trait PlantedBugs, so that there is nothing to find")
+        print("tern-planted: built without the trait PlantedBugs. Run scripts/planted instead.")
         exit(64)
         #endif
     }
@@ -88,7 +88,7 @@ struct Command {
         let control = hunt.run([nil])[0]
         let held = control.filter { $0.seeds == nil && $0.check.isEmpty }.count
         print(
-            "\nWithout a bug \(held) of \(control.count) starts held for \(hunt.seedsMax) seeds each."
+            "\nWithout a bug, \(held) of \(control.count) ranges of \(hunt.seedsMax) seeds passed."
         )
         for problem in rows.compactMap(\.problem) { print("tern-planted: \(problem)") }
         for found in control where !found.check.isEmpty {

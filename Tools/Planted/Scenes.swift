@@ -28,11 +28,11 @@ enum Scenes {
     /// holds on every seed without, and is broken on every seed with it.
     static func run() -> Bool {
         var isGood = true
-        print("| scenario | planted bug | without it | with it | caught by |")
+        print("| scenario | planted bug | without the bug | with the bug | detected by |")
         print("|---|---|---|---|---|")
         for (name, bug) in self.variants {
             guard let scenario = Scenario.all.first(where: { $0.name == name }) else {
-                print("tern-planted: there is no scenario \(name)")
+                print("tern-planted: unknown scenario \(name)")
                 return false
             }
             let without = self.violations(scenario, nil)
@@ -40,8 +40,8 @@ enum Scenes {
             let checks = Set(with.map(\.property.rawValue)).sorted().joined(separator: ", ")
             let count = self.seeds.count
             print(
-                "| \(name) | \(bug.rawValue) | \(count - without.count) of \(count) hold"
-                    + " | \(with.count) of \(count) are broken | \(checks) |"
+                "| \(name) | \(bug.rawValue) | \(count - without.count) of \(count) pass"
+                    + " | \(with.count) of \(count) fail | \(checks) |"
             )
             for violation in without { print("tern-planted: \(name): \(violation.sentence)") }
             isGood = isGood && without.isEmpty && with.count == count

@@ -31,7 +31,8 @@ struct Row {
     /// What is wrong with it; nil when every start caught it.
     var problem: String? {
         let missed = self.catches.filter { $0.seeds == nil }.count
-        return missed > 0 ? "\(self.bug.rawValue) was missed from \(missed) starts" : nil
+        return missed > 0
+            ? "\(self.bug.rawValue) was not detected from \(missed) starting seeds" : nil
     }
 
     /// A row of the table in `docs/internals/simulator.md`.
@@ -43,7 +44,7 @@ struct Row {
     }
 
     static let head = """
-        | bug | caught by | median | most |
+        | bug | detected by | median | maximum |
         |---|---|---:|---:|
         """
 }

@@ -53,7 +53,7 @@ struct Worker {
         let result = Simulation.run(HuntOptions.options(self.seeds.lowerBound), traceLines: 4_000)
         for field in result.options.fields { self.say("\(field.name): \(field.value)") }
         for line in result.trace { self.say(line) }
-        self.say(result.violation.map { "\($0.property.rawValue): \($0.sentence)" } ?? "held")
+        self.say(result.violation.map { "\($0.property.rawValue): \($0.sentence)" } ?? "holds")
     }
 
     /// Written at once: the next line may never come.
