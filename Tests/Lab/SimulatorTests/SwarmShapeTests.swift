@@ -33,6 +33,25 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        ("triggered-faults", "ambushes", SwarmPart.ambushes),
+        ("partition-on-removal", "wedges", .wedges),
+        ("kill-new-leader", "regicide", .regicide),
+        ("isolate-leader", "exile", .exile),
+        ("duplication", "repetition", .repetition),
+    ])
+    func `both spellings are accepted, and the plain name is printed`(
+        name: String,
+        alias: String,
+        part: SwarmPart
+    ) {
+        #expect(SwarmPart(name: name) == part)
+        #expect(SwarmPart(name: alias) == part)
+        var shape = SwarmShape()
+        shape.without = [part]
+        #expect(shape.arguments == ["--without", name])
+    }
+
     @Test func `another run of the same options is another run`() {
         var shape = SwarmShape()
         shape.seconds = 1

@@ -132,15 +132,15 @@ struct LogCheck {
         guard index < UInt64(self.committed.count) else {
             return (
                 .stateMachineSafety,
-                "n\(node + 1) has a snapshot at entry \(index), which nobody has applied"
+                "n\(node + 1) has a snapshot at index \(index), which no member has applied"
             )
         }
         let mark = self.committed[Int(index)].mark
         guard mark.term == term else {
             return (
                 .stateMachineSafety,
-                "n\(node + 1) has a snapshot at entry \(index) of term \(term), but the entry"
-                    + " committed there is of term \(mark.term)"
+                "n\(node + 1) has a snapshot at index \(index) of term \(term), but the entry"
+                    + " committed at that index has term \(mark.term)"
             )
         }
         self.logs[node].base = index
@@ -176,7 +176,9 @@ struct LogCheck {
             return nil
         }
         guard index < UInt64(self.first.count) else {
-            return (.logMatching, "n\(node + 1) holds entry \(index), before which nobody held one")
+            return (
+                .logMatching, "n\(node + 1) has entry \(index), but no member had its predecessor"
+            )
         }
         var known = self.first[Int(index)]
         if known == mark { return nil }
@@ -194,8 +196,8 @@ struct LogCheck {
         guard known != mark else { return nil }
         return (
             .logMatching,
-            "n\(node + 1) holds another entry \(index) of term \(mark.term), or others before it,"
-                + " than was held before"
+            "the Raft log of n\(node + 1) up to entry \(index) of term \(mark.term) differs"
+                + " from an earlier log with that entry"
         )
     }
 
@@ -210,7 +212,8 @@ struct LogCheck {
             guard applied < self.logs[node].applied else { return nil }
             return (
                 .monotonicity,
-                "n\(node + 1) had applied entry \(self.logs[node].applied), and now only \(applied)"
+                "the applied index of n\(node + 1) decreased from \(self.logs[node].applied)"
+                    + " to \(applied)"
             )
         }
         let from = max(self.logs[node].applied, self.logs[node].base)
@@ -220,7 +223,7 @@ struct LogCheck {
             guard let mark = self.logs[node].mark(index) else {
                 return (
                     .durableAcknowledgement,
-                    "n\(node + 1) has applied entry \(index), which is not durable there"
+                    "n\(node + 1) applied entry \(index) before persisting it"
                 )
             }
             if index == UInt64(self.committed.count) {
@@ -230,14 +233,14 @@ struct LogCheck {
             } else if index > UInt64(self.committed.count) {
                 return (
                     .stateMachineSafety,
-                    "n\(node + 1) applies entry \(index), but nobody has applied the one before"
+                    "n\(node + 1) applied entry \(index), but no member applied its predecessor"
                 )
             } else if self.committed[Int(index)].mark != mark {
                 let other = self.committed[Int(index)]
                 return (
                     .stateMachineSafety,
-                    "n\(node + 1) applies entry \(index) of term \(mark.term), but"
-                        + " n\(other.seenBy + 1) has applied another one of term \(other.mark.term)"
+                    "n\(node + 1) applied entry \(index) of term \(mark.term), but"
+                        + " n\(other.seenBy + 1) applied a different entry of term \(other.mark.term)"
                 )
             }
         }
@@ -250,12 +253,14 @@ struct LogCheck {
     ) -> Finding? {
         let log = self.logs[node]
         if core.term < log.term {
-            return (.monotonicity, "n\(node + 1) falls from term \(log.term) to \(core.term)")
+            return (
+                .monotonicity, "the term of n\(node + 1) decreased from \(log.term) to \(core.term)"
+            )
         }
         if core.commitIndex < log.commit {
             return (
                 .monotonicity,
-                "n\(node + 1) knew entry \(log.commit) to be committed, and now only"
+                "the commit index of n\(node + 1) decreased from \(log.commit) to"
                     + " \(core.commitIndex)"
             )
         }
@@ -277,7 +282,7 @@ struct LogCheck {
         let other = self.leaders[Int(term)]
         guard other < 0 || other == Int32(node) else {
             return (
-                .electionSafety, "n\(other + 1) and n\(node + 1) both lead in term \(term)"
+                .electionSafety, "n\(other + 1) and n\(node + 1) are both leader in term \(term)"
             )
         }
         self.leaders[Int(term)] = Int32(node)
@@ -290,7 +295,7 @@ struct LogCheck {
         guard index > 0, !isCompacted, held != expected else { return nil }
         return (
             .leaderCompleteness,
-            "n\(node + 1) leads in term \(term) without entry \(index) of term \(expected), which"
+            "n\(node + 1) is leader in term \(term) without entry \(index) of term \(expected), which"
                 + " n\(self.committed[index].seenBy + 1) has applied"
         )
     }

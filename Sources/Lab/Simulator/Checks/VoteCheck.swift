@@ -34,8 +34,8 @@ struct VoteCheck {
         guard last.term == term, lastTerm <= term, last.index > durable else { return nil }
         return (
             .durableAcknowledgement,
-            "n\(node + 1) acknowledged entry \(last.index) in term \(term), and now only"
-                + " \(durable) entries are durable there"
+            "n\(node + 1) acknowledged entry \(last.index) in term \(term), but its WAL"
+                + " is now durable only up to index \(durable)"
         )
     }
 
@@ -62,8 +62,8 @@ struct VoteCheck {
         case .appResp where !message.reject && message.index > durable:
             return (
                 .durableAcknowledgement,
-                "n\(node + 1) acknowledges entry \(message.index), but only \(durable) entries are"
-                    + " durable there"
+                "n\(node + 1) acknowledged entry \(message.index), but its WAL is durable"
+                    + " only up to index \(durable)"
             )
         case .appResp where !message.reject:
             self.noteAcknowledgement(node, message)
@@ -81,14 +81,14 @@ struct VoteCheck {
         if last.term == term, last.candidate != candidate {
             return (
                 .singleVote,
-                "n\(node + 1) votes in term \(term) for member \(candidate) after it voted for"
+                "n\(node + 1) voted in term \(term) for member \(candidate) after voting for"
                     + " member \(last.candidate)"
             )
         }
         if last.term > term {
             return (
                 .singleVote,
-                "n\(node + 1) votes in term \(term) after it voted in term \(last.term)"
+                "n\(node + 1) voted in term \(term) after voting in term \(last.term)"
             )
         }
         self.votes[node] = (term, candidate)

@@ -45,7 +45,7 @@ extension World {
         guard node.stall.replaceableTicks > 6 * self.stallTicks else { return }
         self.fail(
             .handover,
-            "\(node.name) still leads although its WAL write has been pending for"
+            "\(node.name) is still leader although its WAL write has been pending for"
                 + " \(node.stall.pendingTicks) ticks and a quorum of its followers is healthy"
         )
     }
@@ -96,8 +96,8 @@ extension World {
             else { continue }
             return self.fail(
                 .leaseRenewal,
-                "\(node.name) counts lease \(lease.id) down from \(before) s to \(remaining) s while its"
-                    + " WAL is stalled"
+                "\(node.name) reduced the TTL of lease \(lease.id) from \(before) s to"
+                    + " \(remaining) s while its WAL was stalled"
             )
         }
     }
@@ -121,7 +121,7 @@ extension World {
         {
             return self.fail(
                 .leaseRenewal,
-                "\(node.name) revokes lease \(call.lease) while a renewal that came in time waits there"
+                "\(node.name) revoked lease \(call.lease) while a timely renewal was pending"
             )
         }
     }

@@ -76,7 +76,7 @@ extension World {
         }
         if let sighting = accident.sighting { self.coverage.add(sighting) }
         self.trace.note(
-            accident.kind == .lostDisk ? "has lost its data" : "has an older copy of its data",
+            accident.kind == .lostDisk ? "data lost" : "data replaced by an older copy",
             Int32(node.place),
             at: self.now
         )
@@ -123,7 +123,7 @@ extension World {
             return true
         }
         if self.isKnownAsStarted(node) {
-            self.didNotStart(node, .refused("others know it as started, and it has no data"))
+            self.didNotStart(node, .refused("it is already bootstrapped but has no data"))
             return false
         }
         if node.isDamaged {

@@ -33,7 +33,12 @@ extension World {
         let bit = UInt8(1 << self.random.below(8))
         node.isDamaged = true
         self.count(.hazard(misdirects ? .misdirectedWrite : .bitRot), node)
-        self.trace.note("is damaged", Int32(node.place), UInt64(offset), at: self.now)
+        self.trace.note(
+            "file corrupted at offset $1",
+            Int32(node.place),
+            UInt64(offset),
+            at: self.now
+        )
         node.disk.corrupt(file) { bytes in
             if misdirects {
                 let moved = Array(bytes[source..<(source + length)])

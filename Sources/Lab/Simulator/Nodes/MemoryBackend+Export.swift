@@ -80,5 +80,5 @@ extension MemoryBackend {
 
 /// A database file is not as it was written.
 struct ExportError: Error, CustomStringConvertible {
-    var description: String { "the received database is damaged" }
+    var description: String { "the received snapshot is corrupt" }
 }

@@ -6,7 +6,7 @@ extension Scenario {
     /// The leader's disk is full for ten seconds, and the others have room.
     static let fullLeader = Scenario(
         "full-leader",
-        "a leader whose disk was full kept leading, and no lease was renewed or expired"
+        "a leader with a full disk remained leader, and no lease was renewed or expired"
     ) { seed in
         let stage = Stage([.writing, .reading, .reading], seed: seed)
         let leader = stage.waitForLeader()
@@ -15,7 +15,7 @@ extension Scenario {
         stage.world.nodes[leader].fullUntil = stage.world.now + 12 * Stage.second
         stage.run(for: 10 * Stage.second)
         if !stage.isEmpty(stage.have(follower, .read("held"))) {
-            stage.world.fail(.progress, "one full disk of three keeps a lease from expiring")
+            stage.world.fail(.progress, "a lease did not expire while one of three disks was full")
         }
         return stage.end()
     }
@@ -23,7 +23,7 @@ extension Scenario {
     /// The disk that all members share stalls for twice a lease's time to live.
     static let sharedStall = Scenario(
         "shared-stall",
-        "a lease ran out while the leader's disk was stalled"
+        "a lease expired while the leader's disk was stalled"
     ) { seed in
         let stage = Stage([.writing, .reading, .reading], seed: seed)
         let leader = stage.waitForLeader()
@@ -32,10 +32,13 @@ extension Scenario {
         for node in stage.world.nodes { node.stalledUntil = stage.world.now + 8 * Stage.second }
         stage.run(for: 8 * Stage.second + Stage.second / 2)
         if stage.isEmpty(stage.have(leader, .read("held"))) {
-            stage.world.fail(.leaseRenewal, "a lease ran out while the disk was stalled")
+            stage.world.fail(.leaseRenewal, "a lease expired while the disk was stalled")
         }
         if stage.world.nodes[leader].core?.term != term {
-            stage.world.fail(.handover, "leadership moved between members on one stalled disk")
+            stage.world.fail(
+                .handover,
+                "leadership moved between members that share a stalled disk"
+            )
         }
         return stage.end()
     }
@@ -59,7 +62,7 @@ extension Scenario {
         stage.ask(leader, renewal, .lease, timeout: 5 * Stage.second)
         stage.run(for: 3 * Stage.second)
         if stage.isEmpty(stage.have(leader, .read("held"))) {
-            stage.world.fail(.leaseRenewal, "a lease ended although it was renewed in time")
+            stage.world.fail(.leaseRenewal, "a lease expired although it was renewed in time")
         }
         return stage.end()
     }

@@ -6,8 +6,8 @@ extension Scenario {
     /// to come is one to a question from before the newest reads.
     static let staleRead = Scenario(
         "etcd-20418",
-        "a linearizable read through a follower returned what had been overwritten, after members"
-            + " stood still for a few seconds"
+        "a linearizable read through a follower returned a stale value after members"
+            + " were paused for a few seconds"
     ) { seed in
         let stage = Stage([.reading, .reading, .reading], seed: seed) { options in
             options.electionTicks = 60
@@ -30,7 +30,7 @@ extension Scenario {
     /// The last revision is a deletion, and the store is compacted at it before it crashes.
     static let revisionFalls = Scenario(
         "etcd-17780",
-        "the revision of the store fell, after a crash during a compaction at a deletion"
+        "the revision decreased after a crash during a compaction at a deletion's revision"
     ) { seed in
         let stage = Stage([.reading], seed: seed)
         _ = stage.waitForLeader()
@@ -48,7 +48,7 @@ extension Scenario {
     /// The database is committed as for a defragmentation, and the member crashes at once.
     static let appliedTwice = Scenario(
         "etcd-14685",
-        "entries were applied twice, after a crash that followed a defragmentation"
+        "entries were applied twice after a crash that followed a defragmentation"
     ) { seed in
         let stage = Stage([.writing], seed: seed) { $0.commitTicks = 20 }
         _ = stage.waitForLeader()
@@ -64,7 +64,7 @@ extension Scenario {
     /// The leader stands still while another one takes its place and prolongs the lease.
     static let deposedRevocation = Scenario(
         "etcd-15247",
-        "a leader that had stood still revoked a lease that its successor had prolonged"
+        "a leader resumed from a pause and revoked a lease that its successor had renewed"
     ) { seed in
         let stage = Stage([.reading, .reading, .reading], seed: seed)
         let leader = stage.waitForLeader()
@@ -80,7 +80,7 @@ extension Scenario {
         }
         let held = stage.have(successor, .read("held"))
         if stage.isEmpty(held) {
-            stage.world.fail(.leases, "a lease that was prolonged every second ended early")
+            stage.world.fail(.leases, "a lease that was renewed every second expired early")
         }
         return stage.end()
     }
@@ -88,7 +88,7 @@ extension Scenario {
     /// A transaction that writes reads at a revision that is compacted.
     static let halfTransaction = Scenario(
         "etcd-18667",
-        "a transaction that read a compacted revision was refused, and its write was done"
+        "a transaction that read a compacted revision failed, but its write was applied"
     ) { seed in
         let stage = Stage([.reading, .reading, .reading], seed: seed)
         let leader = stage.waitForLeader()

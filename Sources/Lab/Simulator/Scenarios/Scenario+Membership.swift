@@ -9,7 +9,7 @@ extension Scenario {
     /// Source: D. Ongaro, "bug in single-server membership changes", raft-dev, 2015.
     static let twoChanges = Scenario(
         "two-changes",
-        "two leaders committed different entries, after two members were removed at the same time"
+        "two leaders committed different entries after two members were removed concurrently"
     ) { seed in
         let habits = [ScriptedWorkload.Habit](repeating: .reading, count: 5)
         let stage = Stage(habits, seed: seed) { $0.faultPhase = 30 * Stage.second }

@@ -44,7 +44,7 @@ final class Stage {
             }
             self.run(for: Self.second / 10)
         }
-        self.world.fail(.election, "the scenario waits for a leader")
+        self.world.fail(.election, "the scenario timed out waiting for a leader")
         return 0
     }
 

@@ -15,51 +15,61 @@ extension SwarmOptions {
             ("pre-vote", "\(self.preVote)"),
             (
                 "snapshots",
-                "every \(self.snapshotCount), catch-up \(self.snapshotCatchUp),"
-                    + " kept \(self.snapshotsKept)"
+                "every \(self.snapshotCount) entries, \(self.snapshotCatchUp) catch-up entries,"
+                    + " \(self.snapshotsKept) retained"
             ),
-            ("segments", "\(self.segmentBytes) bytes"),
-            ("commits", "every \(self.commitTicks) ticks, \(Self.span(self.commitTime))"),
-            ("lease checkpoints", "\(self.leaseCheckpointTicks) ticks"),
+            ("WAL segments", "\(self.segmentBytes) bytes"),
+            (
+                "backend commits",
+                "interval \(Self.ticks(self.commitTicks)), latency \(Self.span(self.commitTime))"
+            ),
+            (
+                "lease checkpoints",
+                self.leaseCheckpointTicks == 0
+                    ? "off" : "interval \(Self.ticks(self.leaseCheckpointTicks))"
+            ),
             (
                 "workload",
                 "\(self.workload.kind.rawValue), \(self.workload.keys) keys,"
-                    + " values of \(self.workload.valueSize)"
+                    + " values of \(self.workload.valueSize) bytes"
             ),
             (
                 "clients",
-                "\(self.clients) at \(self.rate)/s, patient for \(Self.span(self.clientTimeout))"
+                "\(self.clients) at \(self.rate)/s, timeout \(Self.span(self.clientTimeout))"
             ),
             (
                 "watches",
-                "\(self.workload.watchers) a client, full at \(self.watchWindow), read in"
-                    + " \(Self.span(self.readTime)), progress every \(self.watchProgressTicks) ticks,"
-                    + " parts of \(self.watchFragmentBytes) bytes"
+                "\(self.workload.watchers) per client, buffer of \(self.watchWindow) messages,"
+                    + " read delay \(Self.span(self.readTime)),"
+                    + " progress interval \(Self.ticks(self.watchProgressTicks)),"
+                    + " fragments of \(self.watchFragmentBytes) bytes"
             ),
             (
                 "network",
-                "\(Self.span(self.latency)) + \(Self.span(self.jitter)), loss"
-                    + " \(self.loss), repetition \(self.repetition), reordering \(self.reordering),"
-                    + " cuts hold \(self.cutHolds)"
+                "latency \(Self.span(self.latency)), jitter \(Self.span(self.jitter)), loss"
+                    + " \(self.loss), duplication \(self.repetition), reordering \(self.reordering),"
+                    + " buffering on cut links \(self.cutHolds)"
             ),
-            ("turns", "within \(Self.span(self.turnDelay))"),
-            ("syncs", "\(Self.span(self.syncTime))"),
-            ("down", "up to \(Self.span(self.downTime))"),
+            ("event loop delay", "up to \(Self.span(self.turnDelay))"),
+            ("sync latency", "\(Self.span(self.syncTime))"),
+            ("downtime", "up to \(Self.span(self.downTime))"),
         ]
         if self.workload.kind == .users {
-            fields.append(("users", self.usesTokens ? "by tokens" : "by certificates"))
+            fields.append(("authentication", self.usesTokens ? "tokens" : "certificates"))
         }
-        fields.append(("hazards", Self.list(HazardKind.allCases.map(\.rawValue), self.hazards)))
-        fields.append(("ambushes", "\(self.ambush)"))
-        fields.append(("damages", self.damagesLearners ? "learners" : "anybody"))
-        fields.append(("wedges", "\(self.wedge)"))
-        fields.append(("regicide", "\(self.regicide)"))
-        fields.append(("exile", "\(self.exile)"))
+        let hazards = Self.list(HazardKind.allCases.map(\.rawValue), self.hazards)
+        fields.append(("unscheduled faults", hazards))
+        fields.append((SwarmPart.ambushes.name, "\(self.ambush)"))
+        fields.append(("data corruption", self.damagesLearners ? "learners only" : "any member"))
+        fields.append((SwarmPart.wedges.name, "\(self.wedge)"))
+        fields.append((SwarmPart.regicide.name, "\(self.regicide)"))
+        fields.append((SwarmPart.exile.name, "\(self.exile)"))
         fields.append(("upgrades", "\(self.upgrades)"))
-        fields.append(("messages", "up to \(self.appendBytesMax) bytes of entries"))
-        fields.append(("promotion", "\(self.promotion)"))
-        fields.append(("chores", Self.list(ChoreKind.allCases.map(\.rawValue), self.chores)))
-        fields.append(("nemesis", self.nemesisText))
+        fields.append(("append messages", "up to \(self.appendBytesMax) bytes of entries"))
+        fields.append(("learner promotion", "\(self.promotion)"))
+        let chores = Self.list(ChoreKind.allCases.map(\.rawValue), self.chores)
+        fields.append(("admin operations", chores))
+        fields.append(("scheduled faults", self.nemesisText))
         return fields
     }
 
@@ -67,13 +77,17 @@ extension SwarmOptions {
         guard let nemesis = self.nemesis else { return "none" }
         let choices = nemesis.choices.map { "\($0.kind.rawValue) \($0.weight)" }
         return choices.joined(separator: ", ")
-            + "; every \(Self.span(nemesis.interval.lowerBound)), for"
+            + "; interval \(Self.span(nemesis.interval.lowerBound)), duration"
             + " \(Self.span(nemesis.duration.lowerBound)), overlap \(nemesis.overlap)"
     }
 
     private static func list(_ names: [String], _ means: [Int64]) -> String {
         let parts = zip(names, means).filter { $0.1 > 0 }.map { "\($0.0) \(Self.span($0.1))" }
         return parts.isEmpty ? "none" : parts.joined(separator: ", ")
+    }
+
+    private static func ticks(_ count: UInt64) -> String {
+        count == 1 ? "1 tick" : "\(count) ticks"
     }
 
     private static func span(_ nanoseconds: Int64) -> String { SpanText.print(nanoseconds) }

@@ -35,18 +35,25 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
         case .fault(let kind): "fault-\(kind.rawValue)"
         case .chore(let kind): kind.rawValue
         case .loss: "loss"
-        case .repetition: "repetition"
+        case .repetition: "duplication"
         case .reordering: "reordering"
-        case .ambushes: "ambushes"
-        case .wedges: "wedges"
-        case .regicide: "regicide"
-        case .exile: "exile"
+        case .ambushes: "triggered-faults"
+        case .wedges: "partition-on-removal"
+        case .regicide: "kill-new-leader"
+        case .exile: "isolate-leader"
         case .upgrades: "upgrades"
         }
     }
 
+    /// Other accepted spellings, which scripts and stored seeds contain.
+    private static let aliases: [String: SwarmPart] = [
+        "repetition": .repetition, "ambushes": .ambushes, "wedges": .wedges,
+        "regicide": .regicide, "exile": .exile,
+    ]
+
     package init?(name: some StringProtocol) {
-        guard let part = Self.allCases.first(where: { $0.name == name }) else { return nil }
+        let named = Self.allCases.first { $0.name == name }
+        guard let part = named ?? Self.aliases[String(name)] else { return nil }
         self = part
     }
 }

@@ -65,11 +65,19 @@ extension World {
     /// What every member is now, a line each.
     var portrait: [String] {
         self.nodes.map { node in
-            let state = node.isPaused ? "paused" : "\(node.state)"
+            let state = node.isPaused ? "paused" : node.state.text
             guard let core = node.core else { return "\(node.name) is \(state)" }
-            return "\(node.name) is \(state): \(Self.role(of: core)) in term \(core.term)"
-                + " for n\(core.leader), applied \(core.appliedIndex) of \(core.stableIndex),"
-                + " knows \(core.configuration.confState)"
+            let members = core.configuration.confState
+            let leader = core.leader == 0 ? "none" : "n\(core.leader)"
+            var line = "\(node.name) is \(state): \(Self.role(of: core).rawValue)"
+            line += " in term \(core.term), leader \(leader), applied index \(core.appliedIndex),"
+            line += " durable index \(core.stableIndex), voters \(members.voters)"
+            let others = [
+                ("learners", members.learners), ("outgoing voters", members.votersOutgoing),
+                ("next learners", members.learnersNext),
+            ]
+            for (name, ids) in others where !ids.isEmpty { line += ", \(name) \(ids)" }
+            return line
         }
     }
 }

@@ -9,6 +9,7 @@ struct Trace {
 
     private enum What {
         case event(Event)
+        case phase(World.Phase)
         case message(MessageType, from: Int32, to: Int32, term: UInt64, index: UInt64, Int32)
         case note(StaticString, Int32, UInt64, UInt64)
     }
@@ -35,6 +36,10 @@ struct Trace {
         self.add(Record(time: time, what: .event(event)))
     }
 
+    mutating func began(_ phase: World.Phase, at time: Int64) {
+        self.add(Record(time: time, what: .phase(phase)))
+    }
+
     mutating func delivered(_ message: Message, from: Int32, to: Int32, at time: Int64) {
         self.add(
             Record(
@@ -51,6 +56,9 @@ struct Trace {
         )
     }
 
+    /// Records a line about a member.
+    ///
+    /// `$1` and `$2` in the text stand for `first` and `second`.
     mutating func note(
         _ text: StaticString,
         _ node: Int32,
@@ -71,13 +79,14 @@ struct Trace {
 
     private static func text(_ what: What) -> String {
         switch what {
-        case .event(let event): return "\(event)"
+        case .event(let event): return event.text
+        case .phase(let phase): return "phase: \(phase.text)"
         case .message(let type, let from, let to, let term, let index, let entries):
-            return "n\(from + 1) → n\(to + 1): message \(type.rawValue), term \(term),"
-                + " index \(index), \(entries) entries"
+            return "n\(from + 1) → n\(to + 1): \(type.etcdName), term \(term),"
+                + " index \(index), entries \(entries)"
         case .note(let text, let node, let first, let second):
-            let numbers = first == 0 && second == 0 ? "" : " \(first) \(second)"
-            return "n\(node + 1): \(text)\(numbers)"
+            return "n\(node + 1): \(text)".replacing("$1", with: "\(first)")
+                .replacing("$2", with: "\(second)")
         }
     }
 }

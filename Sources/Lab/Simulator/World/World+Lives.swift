@@ -22,7 +22,13 @@ extension World {
             return self.didNotStart(node, error)
         }
         guard let core = node.core else { return }
-        self.trace.note("started", Int32(place), core.term, core.commitIndex, at: self.now)
+        self.trace.note(
+            "started in term $1, commit index $2",
+            Int32(place),
+            core.term,
+            core.commitIndex,
+            at: self.now
+        )
         self.record(node, "ready")
         if let finding = self.logCheck.observe(place, core) { self.fail(finding) }
         node.lastTick = self.now
@@ -39,10 +45,10 @@ extension World {
             self.kill(node, cutsPower: node.fuseCutsPower)
         case .refused(let sentence):
             guard node.isDamaged else {
-                return self.fail(.start, "\(node.name) does not start: \(sentence)")
+                return self.fail(.start, "\(node.name) failed to start: \(sentence)")
             }
             // It counts as dead until the operator replaces it.
-            self.trace.note("refuses to start", Int32(node.place), at: self.now)
+            self.trace.note("refused to start", Int32(node.place), at: self.now)
             node.state = .dead
         }
     }
@@ -52,7 +58,8 @@ extension World {
         guard node.state == .up || node.state == .down else { return }
         let wasUp = node.state == .up
         self.trace.note(
-            cutsPower ? "loses its power" : "dies",
+            cutsPower
+                ? "lost power in term $1, applied index $2" : "exited in term $1, applied index $2",
             Int32(node.place),
             node.core?.term ?? 0,
             node.core?.appliedIndex ?? 0,
@@ -87,12 +94,12 @@ extension World {
         // Nobody else can lack what it acknowledged, or have what the cluster has not.
         if case .diverged(.lacksAcknowledged) = reason, node.forgotten != nil {
             self.kill(node, cutsPower: false, restarts: false)
-            self.trace.note("has to be replaced", Int32(node.place), at: self.now)
+            self.trace.note("must be replaced", Int32(node.place), at: self.now)
             node.state = .dead
             return
         }
         if let sentence = reason.sentence {
-            return self.fail(.running, "\(node.name) stops: \(sentence)")
+            return self.fail(.running, "\(node.name) exited: \(sentence)")
         }
         self.kill(node, cutsPower: false, restarts: false)
         node.state = .retired
@@ -133,7 +140,7 @@ extension World {
     func pause(_ node: Node, for time: Int64?) {
         guard node.isAwake else { return }
         node.isPaused = true
-        self.trace.note("stands still", Int32(node.place), at: self.now)
+        self.trace.note("paused", Int32(node.place), at: self.now)
         self.record(node, "paused")
         guard let time else { return }
         self.queue.push(.resume(Int32(node.place), life: node.life), at: self.now + time)
@@ -146,7 +153,7 @@ extension World {
         // The next tick may not have been due yet: a second one beside it would double the clock.
         let missed =
             node.isTickPlanned ? 0 : max(0, self.now - node.lastTick) / node.tickTime
-        self.trace.note("goes on after ticks", Int32(place), UInt64(missed), at: self.now)
+        self.trace.note("resumed, missed ticks: $1", Int32(place), UInt64(missed), at: self.now)
         self.record(node, "running")
         if missed > 0 {
             node.core?.tick(UInt64(missed))

@@ -133,7 +133,7 @@ extension World {
         guard let copy = try? Message(decoding: message.encode()), copy == message else {
             self.fail(
                 .messageCoding,
-                "a message of type \(message.type.rawValue) changes in its coding"
+                "a \(message.type.etcdName) changed when it was encoded and decoded"
             )
             return message
         }
@@ -185,7 +185,7 @@ extension World {
         } catch {
             return self.fail(.running, "n\(place + 1) cannot write \(file): \(error)")
         }
-        self.trace.note("received a database", Int32(place), index, at: self.now)
+        self.trace.note("received a snapshot at index $1", Int32(place), index, at: self.now)
         core.receive(flight.message)
         self.tellSnapshot(flight, true)
         self.planTurn(node)

@@ -26,7 +26,7 @@ extension World {
     private func enter(_ phase: Phase) {
         self.phase = phase
         self.phaseBegan = self.now
-        self.trace.note("a phase begins", -1, UInt64(phase.rawValue), at: self.now)
+        self.trace.began(phase, at: self.now)
     }
 
     private func lookAtFaults() {
@@ -101,7 +101,7 @@ extension World {
         let members = self.members.filter { !self.abandoned.contains($0.place) }
         guard let leader = self.leader, !self.abandoned.contains(leader) else {
             guard patience > self.options.recoveryTime else { return }
-            return self.fail(.election, "a healed quorum elects no leader within its time")
+            return self.fail(.election, "timed out waiting for a healed quorum to elect a leader")
         }
         let target = self.quorumTarget ?? self.nodes[leader].core?.commitIndex ?? 0
         self.quorumTarget = target
@@ -110,13 +110,13 @@ extension World {
             guard patience > 2 * self.options.recoveryTime else { return }
             return self.fail(
                 .convergence,
-                "\(isBehind.name) has applied entry \(isBehind.core?.appliedIndex ?? 0) and not"
-                    + " \(target), which was committed when a healed quorum had a leader"
+                "\(isBehind.name) has applied index \(isBehind.core?.appliedIndex ?? 0), but"
+                    + " the commit index was \(target) when the healed quorum had a leader"
             )
         }
         guard self.answeredCall > self.phaseBegan else {
             guard patience > 2 * self.options.recoveryTime else { return }
-            return self.fail(.progress, "a healed quorum answers nothing within its time")
+            return self.fail(.progress, "timed out waiting for a response from a healed quorum")
         }
         self.healAbandoned()
         self.enter(.healed)
@@ -156,7 +156,7 @@ extension World {
         let patience = self.now - self.phaseBegan
         if self.clients.contains(where: \.isOpen) {
             guard patience > self.options.recoveryTime else { return }
-            return self.fail(.answeredInTime, "a client still waits for an answer")
+            return self.fail(.answeredInTime, "a client is still waiting for a response")
         }
         if !self.hasReadAll {
             self.hasReadAll = true
@@ -168,11 +168,11 @@ extension World {
         }
         if self.finalReads > 0 {
             guard patience > 2 * self.options.recoveryTime else { return }
-            return self.fail(.progress, "a healed cluster does not answer a linearizable read")
+            return self.fail(.progress, "a healed cluster did not serve a linearizable read")
         }
         if self.oweProgress {
             guard patience > 2 * self.options.recoveryTime else { return }
-            return self.fail(.answeredInTime, "a watch does not say how far it has come")
+            return self.fail(.answeredInTime, "a watch did not respond to a progress request")
         }
         guard let difference = self.difference else { return self.enter(.over) }
         // Rows that differ after the same entries will not become equal.
@@ -220,12 +220,12 @@ extension World {
             else {
                 return (
                     .convergence,
-                    "\(node.name) has applied entry \(node.core?.appliedIndex ?? 0), and"
-                        + " \(first.name) has committed \(core.commitIndex)"
+                    "\(node.name) has applied index \(node.core?.appliedIndex ?? 0), but"
+                        + " \(first.name) has commit index \(core.commitIndex)"
                 )
             }
             if other.keyspace.isCompacting {
-                return (.convergence, "\(node.name) does not finish its compaction")
+                return (.convergence, "\(node.name) did not finish its compaction")
             }
         }
         return self.rowDifference(first, members) ?? self.boundDifference(members)
@@ -241,9 +241,10 @@ extension World {
             let oldest = members.compactMap({ ClusterVersion($0.release.rawValue) }).min(),
             leader.cluster.version != oldest.release
         else { return nil }
-        let version = leader.cluster.version.map { "\($0)" } ?? "no version"
+        let version = leader.cluster.version.map { "\($0)" } ?? "unset"
         return (
-            .convergence, "the cluster behaves as \(version), and its oldest member is \(oldest)"
+            .convergence,
+            "the cluster version is \(version), but the lowest member version is \(oldest)"
         )
     }
 
@@ -257,22 +258,22 @@ extension World {
             guard otherHash == hash else {
                 return (
                     .equalReplicas,
-                    "\(first.name) and \(node.name) have applied the same entries, and"
-                        + " their HashKV differ"
+                    "\(first.name) and \(node.name) have applied the same entries, but"
+                        + " their HashKV results differ"
                 )
             }
             guard other.configuration == core.configuration else {
                 return (
                     .equalReplicas,
-                    "\(first.name) and \(node.name) have applied the same entries, and"
-                        + " know of other voters and learners"
+                    "\(first.name) and \(node.name) have applied the same entries, but"
+                        + " their voters or learners differ"
                 )
             }
             guard other.keyspace.store.fullHash() == rows else {
                 return (
                     .equalReplicas,
-                    "\(first.name) and \(node.name) have applied the same entries, and"
-                        + " their databases differ"
+                    "\(first.name) and \(node.name) have applied the same entries, but"
+                        + " their backends differ"
                 )
             }
         }
@@ -294,13 +295,13 @@ extension World {
             if held > entries {
                 return (
                     .boundedLog,
-                    "\(node.name) keeps \(held) entries in memory, more than \(entries)"
+                    "\(node.name) keeps \(held) entries in memory; the limit is \(entries)"
                 )
             }
             if UInt64(node.disk.byteCount) > bytes {
                 return (
                     .boundedLog,
-                    "\(node.name) keeps \(node.disk.byteCount) bytes on its disk, more than"
+                    "\(node.name) keeps \(node.disk.byteCount) bytes on disk; the limit is"
                         + " \(bytes)"
                 )
             }

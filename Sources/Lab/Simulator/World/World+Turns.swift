@@ -155,7 +155,7 @@ extension World {
         if node.failsNextSync {
             if case .sync(let file) = step { node.disk.failSync(file) }
             self.count(.hazard(.failedSync), node)
-            self.trace.note("a sync failed", Int32(place), at: self.now)
+            self.trace.note("sync failed", Int32(place), at: self.now)
             return self.kill(node, cutsPower: false)
         }
         node.nextStep += 1
@@ -184,7 +184,7 @@ extension World {
             try node.disk.perform(step)
             return true
         } catch {
-            self.fail(.running, "\(node.name) asks for what its disk cannot do: \(error)")
+            self.fail(.running, "\(node.name) requested an invalid disk operation: \(error)")
             return false
         }
     }
@@ -215,7 +215,7 @@ extension World {
             for other in node.batch[node.nextStep...] where Self.file(of: other) == file {
                 return self.fail(
                     .separateThreads,
-                    "\(node.name) has \(file) changed by two threads at the same time"
+                    "two threads of \(node.name) modified \(file) concurrently"
                 )
             }
         }
@@ -245,9 +245,14 @@ extension World {
         do {
             try node.installDatabase()
         } catch {
-            return self.fail(.running, "n\(place + 1) cannot install a database: \(error)")
+            return self.fail(.running, "n\(place + 1) cannot install a snapshot: \(error)")
         }
-        self.trace.note("installed a database", Int32(place), core.appliedIndex, at: self.now)
+        self.trace.note(
+            "installed a snapshot at index $1",
+            Int32(place),
+            core.appliedIndex,
+            at: self.now
+        )
         if let finding = self.logCheck.observe(place, core) { self.fail(finding) }
         self.planTurn(node)
     }

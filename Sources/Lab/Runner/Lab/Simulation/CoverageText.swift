@@ -18,7 +18,9 @@ package struct CoverageText: Sendable {
 
     /// Two tables beside which nothing fits into 80 columns, and what was never reached.
     package var text: String {
-        var lines = ["strokes per thousand seeds, by the role and the phase of whom they struck:"]
+        var lines = [
+            "injected faults per thousand seeds, by role and phase of the affected member:"
+        ]
         for roles in [[Coverage.Role.leader, .follower], [.candidate, .learner]] {
             lines.append("")
             lines += self.table(roles)
@@ -36,7 +38,7 @@ package struct CoverageText: Sendable {
         var lines = [indent + first, indent + second.joined()]
         var group = ""
         for stroke in Stroke.allCases {
-            if stroke.group != group { lines.append(stroke.group) }
+            if stroke.group != group { lines.append(stroke.heading) }
             group = stroke.group
             var line = stroke.name
             line += String(repeating: " ", count: max(0, Self.nameWidth - line.count))
@@ -85,25 +87,23 @@ package struct CoverageText: Sendable {
             for phase in Coverage.Phase.allCases {
                 let names = missing.filter { $0.role == role && $0.phase == phase }.map(\.stroke)
                 guard !names.isEmpty else { continue }
-                lines += Self.wrapped("\(role.rawValue), \(phase.rawValue):", names)
+                let list = names.map(\.title).joined(separator: ", ")
+                lines += SimulationText.wrapped("  \(role.rawValue), \(phase.rawValue): \(list)")
             }
-        }
-        return lines
-    }
-
-    /// A list under its head, in lines of at most 80 columns.
-    private static func wrapped(_ head: String, _ strokes: [Stroke]) -> [String] {
-        var lines = ["  " + head]
-        for (place, stroke) in strokes.enumerated() {
-            let word = " \(stroke.title)" + (place < strokes.count - 1 ? "," : "")
-            if lines[lines.count - 1].count + word.count > 80 { lines.append("   ") }
-            lines[lines.count - 1] += word
         }
         return lines
     }
 }
 
 extension Stroke {
+    fileprivate var heading: String {
+        switch self {
+        case .hazard: "unscheduled faults"
+        case .fault: "scheduled faults"
+        case .change: "membership changes"
+        }
+    }
+
     /// The name with its sort.
     fileprivate var title: String {
         switch self {

@@ -18,7 +18,9 @@ package struct SimulationBatch: Sendable {
         package var undecided = 0
         /// What struck whom, and in which phase.
         package var coverage = Coverage()
-        /// The seeds with a broken property, and what was broken.
+        /// The failed seeds.
+        ///
+        /// A sentence is `PROPERTY: description`; `brokenProperty` relies on that.
         package var failures: [(seed: UInt64, sentence: String)] = []
 
         /// Simulated seconds for each second of one core.
@@ -83,7 +85,7 @@ package struct SimulationBatch: Sendable {
             let (text, exit) = try await self.process(next, end - next)
             next = summary.take(text, from: next)
             guard next < end else { break }
-            summary.failures.append((next, "process-end: the simulation ended with \(exit)"))
+            summary.failures.append((next, "process-end: the worker process ended with \(exit)"))
             next += 1
         }
         return summary

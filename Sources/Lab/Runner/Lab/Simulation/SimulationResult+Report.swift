@@ -28,7 +28,7 @@ extension SimulationResult {
         var writer = HistoryWriter()
         writer.write(self.record(arguments: arguments))
         try Files.writeAtomically(writer.buffer, to: directory.history)
-        let drawn = self.options.fields.map { "\($0.name): \($0.value)\n" }.joined()
+        let drawn = SimulationText.options(self.options) + "\n"
         try Files.writeAtomically(Array(drawn.utf8), to: directory.file(RunFiles.drawn))
         let report = try RunFiles(path: directory.path).report()
         try report.write(to: directory)
@@ -39,7 +39,6 @@ extension SimulationResult {
     /// run recorded its world (`SwarmOptions.recordsWorld`).
     package func record(arguments: [String] = []) -> History {
         var history = self.history
-        let words = ["tern", "sim", "--seed", "\(self.options.seed)"] + arguments
         history.header = [
             .init("run", "seed \(self.options.seed)"),
             .init("experiment", "simulation"),
@@ -47,7 +46,7 @@ extension SimulationResult {
             .init("cluster", "\(self.options.voters) members, simulated"),
             .init("store", "ternd's own cores"),
             .init("workload", self.options.workload.kind.rawValue),
-            .init("command", words.joined(separator: " ")),
+            .init("command", SimulationText.command(self.options.seed, arguments)),
             .init("lab", Release.text),
             self.expectations.field,
         ]

@@ -10,12 +10,11 @@ package enum SimulationText {
     /// - Parameters:
     ///   - result: The run.
     ///   - arguments: What its command line said besides the seed.
-    /// - Returns: One line, and why it does not tell where it does not; when a property is broken many,
-    ///   the first of which says so plainly.
+    /// - Returns: A summary, with the reasons if the run is undecided. A violation comes first.
     package static func report(_ result: SimulationResult, arguments: [String] = []) -> String {
         guard let violation = result.violation else {
             let doubts = result.judgement?.outcome.undecided ?? []
-            return ([self.line(result)] + doubts.map { "  \($0)" }).joined(separator: "\n")
+            return self.text(self.summary(result) + doubts.map { "  \($0)" })
         }
         let finding = result.judgement?.outcome.findings.first
         var lines = ["Violated: \(finding?.sentence ?? violation.property.breach)"]
@@ -27,34 +26,63 @@ package enum SimulationText {
         }
         var broken = violation.property.rawValue
         if let kind = finding?.kind, kind != broken { broken += " (\(kind))" }
-        lines.append("  broken: \(broken) at \(SimulatedTime.text(violation.time))")
+        lines.append("  property: \(broken) at \(SimulatedTime.text(violation.time))")
         lines.append("")
-        lines.append(self.line(result))
+        lines += self.summary(result)
         lines.append("")
-        lines.append("drawn:")
+        lines.append("options:")
         lines += result.options.fields.map { "  \($0.name): \($0.value)" }
         if !result.trace.isEmpty {
             lines.append("")
-            lines.append("what happened last:")
+            lines.append("last events and member states:")
             lines += result.trace.map { "  \($0)" }
         }
         lines.append("")
-        let words = ["--seed", "\(result.options.seed)"] + arguments
-        lines.append("replay: tern sim \(words.joined(separator: " "))")
-        return lines.joined(separator: "\n")
+        // The command is not wrapped, so that it can be copied.
+        return self.text(lines) + "\nreplay: " + self.command(result.options.seed, arguments)
     }
 
-    /// One line: what there was, and the digest.
-    package static func line(_ result: SimulationResult) -> String {
+    /// The command that replays a seed.
+    package static func command(_ seed: UInt64, _ arguments: [String]) -> String {
+        (["tern", "sim", "--seed", "\(seed)"] + arguments).joined(separator: " ")
+    }
+
+    package static func options(_ options: SwarmOptions) -> String {
+        self.text(options.fields.map { "\($0.name): \($0.value)" })
+    }
+
+    /// The verdict and the digest, then the size of the run.
+    private static func summary(_ result: SimulationResult) -> [String] {
         let operations = result.history.operations
         let ok = operations.count { $0.outcome == .ok }
         let info = operations.count { $0.outcome == .info }
         let held = result.isUndecided ? "undecided" : "holds"
-        let verdict = result.violation.map { "broken \($0.property.rawValue)" } ?? held
-        return
-            "seed \(result.options.seed): \(verdict); \(SimulatedTime.text(result.time)) simulated,"
-            + " \(result.events) events, \(operations.count) operations (\(ok) answered,"
-            + " \(info) unknown), digest \(self.hexadecimal(result.digest))"
+        let verdict = result.violation.map { "violated \($0.property.rawValue)" } ?? held
+        return [
+            "seed \(result.options.seed): \(verdict); digest \(self.hexadecimal(result.digest))",
+            "  \(SimulatedTime.text(result.time)) simulated, \(result.events) events,"
+                + " \(operations.count) operations (\(ok) ok, \(info) unknown)",
+        ]
+    }
+
+    private static func text(_ lines: [String]) -> String {
+        lines.flatMap(self.wrapped).joined(separator: "\n")
+    }
+
+    /// Breaks a line at spaces to fit 80 columns, and indents the continuation lines.
+    static func wrapped(_ line: String) -> [String] {
+        guard line.count > 80 else { return [line] }
+        let indent = String(line.prefix { $0 == " " })
+        let words = line.split(separator: " ")
+        var lines = [indent + (words.first ?? "")]
+        for word in words.dropFirst() {
+            if lines[lines.count - 1].count + 1 + word.count > 80 {
+                lines.append("\(indent)  \(word)")
+            } else {
+                lines[lines.count - 1] += " \(word)"
+            }
+        }
+        return lines
     }
 
     /// Sixteen digits.
@@ -65,12 +93,17 @@ package enum SimulationText {
 }
 
 extension SimulationBatch.Summary {
-    /// One line: how many seeds, how fast, how many failed.
-    package var text: String {
-        let seconds = self.simulated / 1_000_000_000
-        let rate = Int(self.rate.rounded())
-        return "\(self.seeds) seeds, \(seconds) simulated seconds, \(self.operations) operations,"
-            + " \(rate) simulated seconds for each second of a core, \(self.undecided) undecided,"
+    /// The counts so far, in one line.
+    ///
+    /// `scripts/simulate` matches its beginning.
+    package var progress: String {
+        "\(self.seeds) seeds, \(self.operations) operations, \(self.undecided) undecided,"
             + " \(self.failures.count) failed"
+    }
+
+    /// The counts, and the speed in a second line.
+    package var text: String {
+        "\(self.progress)\n\(self.simulated / 1_000_000_000) simulated seconds,"
+            + " \(Int(self.rate.rounded())) per second of CPU time"
     }
 }

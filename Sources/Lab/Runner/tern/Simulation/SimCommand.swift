@@ -9,34 +9,35 @@ import Verdicts
 struct SimCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "sim",
-        abstract: "Runs the store's own cores in simulated time, with everything going wrong.",
+        abstract: "Test the store in a deterministic simulation with injected faults.",
         discussion: """
-            One seed decides a whole run, and replays bit for bit. Ends with 0 when every property \
-            held, 1 when one was broken, 2 when the run of a single seed does not tell, 64 for a \
-            command line that makes no sense.
+            The seed determines the whole run, so a run can be replayed exactly. Options that \
+            you do not give are generated from the seed. Exit status: 0 if no property was \
+            violated, 1 if one was, 2 if the run of a single seed is undecided, 64 for a usage \
+            error.
             """,
         example: "tern sim --seeds 100 --jobs 2",
         subcommands: [SimShrinkCommand.self]
     )
 
-    @Option(help: "The one seed to run.")
+    @Option(help: "Seed of a single run. (default: random)")
     var seed: UInt64?
 
-    @Option(help: "How many seeds to run, each in its own cluster.")
+    @Option(help: "Number of consecutive seeds to run, each with its own cluster.")
     var seeds: UInt64?
 
-    @Option(help: "The first of them; drawn from the system's randomness unless given.")
+    @Option(help: "First seed for --seeds. (default: random)")
     var first: UInt64?
 
-    @Option(help: "How many processes run at the same time.")
+    @Option(help: "Number of parallel worker processes.")
     var jobs = 1
 
     @OptionGroup var fixed: SimShape
 
-    @Option(help: "The directory to tell the one seed's run in, as tern run does: new or empty.")
+    @Option(help: "New or empty directory for the history and report of a single run.")
     var trace: String?
 
-    @Flag(help: "Print what the seed drew, and run nothing.")
+    @Flag(help: "Print the options that the seed generates, and exit.")
     var options = false
 
     @OptionGroup var format: OutputOptions
@@ -46,20 +47,21 @@ struct SimCommand: AsyncParsableCommand {
 
     func validate() throws {
         if self.seed != nil, self.seeds != nil {
-            throw ValidationError("--seed runs one seed and --seeds many: choose one of them")
+            throw ValidationError("--seed and --seeds cannot be used together")
         }
         if let seeds, !(1...1_000_000_000).contains(seeds) {
             throw ValidationError("--seeds must be between 1 and 1000000000, not \(seeds)")
         }
         if let first, first > UInt64.max - (self.seeds ?? 0) {
-            throw ValidationError("--first \(first) leaves no room for so many seeds")
+            throw ValidationError(
+                "--first \(first) is too large: --first plus --seeds must be less than 2^64"
+            )
         }
         if self.jobs < 1 { throw ValidationError("--jobs must be at least 1, not \(self.jobs)") }
         if self.seeds != nil, self.trace != nil || self.options {
-            throw ValidationError("--trace and --options speak of one seed")
-        }
-        if self.seeds == nil, self.format.output == .json {
-            throw ValidationError("--output json speaks of many seeds: add --seeds N")
+            throw ValidationError(
+                "--trace and --options need a single seed: use --seed, not --seeds"
+            )
         }
     }
 
@@ -75,14 +77,23 @@ struct SimCommand: AsyncParsableCommand {
         let shape = self.fixed.shape
         var options = shape.options(seed)
         if self.options {
-            return print(options.fields.map { "\($0.name): \($0.value)" }.joined(separator: "\n"))
+            let fields = Dictionary(
+                uniqueKeysWithValues: options.fields.map { ($0.name, $0.value) }
+            )
+            return print(try self.format.show(fields, as: SimulationText.options(options)))
         }
         let directory = try self.trace.map { try RunDirectory.create(told: $0, name: "") }
         options.recordsWorld = directory != nil
         let result = Simulation.run(options)
         if let directory { try result.write(to: directory, arguments: shape.arguments) }
-        print(SimulationText.report(result, arguments: shape.arguments))
-        if let directory { print("report: \(directory.report)") }
+        var text = SimulationText.report(result, arguments: shape.arguments)
+        if let directory { text += "\nreport: \(directory.report)" }
+        let listing = SimulationRunListing(
+            result,
+            arguments: shape.arguments,
+            report: directory?.report
+        )
+        print(try self.format.show(listing, as: text))
         throw ExitCode(result.status.exitCode)
     }
 
@@ -95,7 +106,7 @@ struct SimCommand: AsyncParsableCommand {
     private func runBatch(_ first: UInt64, _ count: UInt64) async throws {
         Readers.endWhenGone()
         let isText = self.format.output == .text
-        if isText { print("\(count) seeds from \(first) on, \(self.jobs) at a time") }
+        if isText { print("running \(count) seeds from \(first), \(self.jobs) at a time") }
         let arguments = self.fixed.shape.arguments
         let batch = SimulationBatch(
             first: first,
@@ -105,10 +116,10 @@ struct SimCommand: AsyncParsableCommand {
         )
         let summary = try await batch.run { summary, piece in
             for (seed, sentence) in piece.failures { note("  seed \(seed): \(sentence)") }
-            note("  \(summary.text)")
+            note("  \(summary.progress)")
         }
         let listing = SimulationListing(summary, first: first) { seed in
-            (["tern", "sim", "--seed", "\(seed)"] + arguments).joined(separator: " ")
+            SimulationText.command(seed, isText ? arguments : self.fixed.argumentsAsGiven)
         }
         print(try self.format.show(listing, as: Self.text(summary, listing)))
         if !summary.failures.isEmpty { throw ExitCode(1) }
@@ -119,6 +130,7 @@ struct SimCommand: AsyncParsableCommand {
         _ listing: SimulationListing
     ) -> String {
         var lines = [CoverageText(summary.coverage, seeds: summary.seeds).text, "", summary.text]
+        // Not wrapped: `scripts/simulate` reads two lines per failure.
         for failure in listing.failures {
             lines.append("seed \(failure.seed): \(failure.sentence)")
             lines.append("  replay: \(failure.replay)")

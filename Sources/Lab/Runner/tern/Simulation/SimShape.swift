@@ -4,30 +4,29 @@ public import Workloads
 
 /// What may be fixed of a run whatever its seed says.
 struct SimShape: ParsableArguments {
-    @Option(help: "The members that a cluster is founded with, 1 to 7; drawn unless given.")
+    @Option(help: "Number of voters at bootstrap, 1 to 7.")
     var voters: Int?
 
-    @Option(help: "How many clients there are, at least 1.")
+    @Option(help: "Number of clients, 1 to 1000.")
     var clients: Int?
 
-    @Option(help: "What the clients do; drawn unless given.")
+    @Option(help: "Client workload.")
     var workload: WorkloadOptions.Kind?
 
-    @Option(help: "For how many simulated seconds faults happen.")
+    @Option(help: "Minimum duration of the fault phase, in simulated seconds.")
     var seconds: Int?
 
-    @Option(help: "How many operations there are to be before the faults end.")
+    @Option(help: "Number of operations to start before the fault phase ends.")
     var operations: Int?
 
-    @Option(help: "Which of the runs with the drawn options it is: others happen otherwise.")
+    @Option(help: "Run number. Each number gives a different run with the same options.")
     var run: Int?
 
     @Option(
-        help: """
-            What does not happen, with commas between: hazards, faults (as fault-pause) and chores by \
-            the names that --options shows; ambushes, wedges, regicide, exile, \
-            upgrades, loss, repetition, reordering.
-            """
+        help: ArgumentHelp(
+            "Comma-separated list of faults and operations to disable.",
+            discussion: Self.partNames
+        )
     )
     var without: String?
 
@@ -47,9 +46,33 @@ struct SimShape: ParsableArguments {
         if let run, run < 0 { throw ValidationError("--run must be at least 0, not \(run)") }
         for name in self.names where SwarmPart(name: name) == nil {
             throw ValidationError(
-                "--without knows no \(name): name what --options shows, and faults as fault-pause"
+                "--without has no fault or operation named '\(name)'"
             )
         }
+    }
+
+    /// The values of `--without`, a line per group.
+    private static var partNames: String {
+        let groups = Dictionary(grouping: SwarmPart.allCases) { part in
+            switch part {
+            case .fault: "Scheduled faults"
+            case .hazard: "Unscheduled faults"
+            case .chore: "Admin operations"
+            case .loss, .repetition, .reordering: "Message faults"
+            case .ambushes, .wedges, .regicide, .exile, .upgrades: "Targeted faults"
+            }
+        }
+        return groups.sorted { $0.key < $1.key }
+            .map { "\($0.key): \($0.value.map(\.name).joined(separator: ", "))." }
+            .joined(separator: "\n")
+    }
+
+    /// The arguments of `shape`, with the names after `--without` spelled as the user gave them.
+    var argumentsAsGiven: [String] {
+        var shape = self.shape
+        shape.without = []
+        let names = self.names.joined(separator: ",")
+        return shape.arguments + (names.isEmpty ? [] : ["--without", names])
     }
 
     private var names: [Substring] { self.without?.split(separator: ",") ?? [] }

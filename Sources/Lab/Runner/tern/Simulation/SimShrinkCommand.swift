@@ -5,11 +5,12 @@ import Simulator
 struct SimShrinkCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "shrink",
-        abstract: "Leaves out of a failing run what it fails without.",
+        abstract: "Minimize a failing seed.",
         usage: "tern sim shrink --seed <seed> [<options of tern sim>] [--runs <runs>]",
         discussion: """
-            Takes away seconds, operations, faults, chores, members and clients as long as the same \
-            property breaks. Ends with 0 when it did, 1 when the seed does not fail.
+            Reduces the duration, operations, faults, admin operations, members and clients of a \
+            run for as long as it violates the same property, then prints the command for the \
+            smallest failing run. Exit status: 0 on success, 1 if the seed does not fail.
             """,
         example: "tern sim shrink --seed 500998"
     )
@@ -17,11 +18,13 @@ struct SimShrinkCommand: AsyncParsableCommand {
     // The seed and what is fixed of its run are options of the command above, which reads them first.
     @ParentCommand var sim: SimCommand
 
-    @Option(help: "How many runs it may take.")
+    @Option(help: "Maximum number of runs to try.")
     var runs = 400
 
     func validate() throws {
-        if self.sim.seed == nil { throw ValidationError("name the seed that fails: --seed N") }
+        if self.sim.seed == nil {
+            throw ValidationError("a failing seed is required: add --seed N")
+        }
         if self.runs < 1 { throw ValidationError("--runs must be at least 1, not \(self.runs)") }
     }
 
@@ -33,12 +36,27 @@ struct SimShrinkCommand: AsyncParsableCommand {
             try await SimulationBatch.brokenProperty(of: seed, in: $0)
         }
         guard var shrinker else {
-            note("seed \(seed) breaks no property: there is nothing to make smaller")
+            note("seed \(seed) violates no property: nothing to minimize")
             throw ExitCode(1)
         }
-        note("\(shrinker.property) breaks")
-        try await shrinker.shrink { note("  still with \($0.arguments.joined(separator: " "))") }
-        let words = ["tern", "sim", "--seed", "\(seed)"] + shrinker.shape.arguments
-        print(words.joined(separator: " "))
+        note("seed \(seed) violates \(shrinker.property)")
+        try await shrinker.shrink {
+            note("  still fails with \($0.arguments.joined(separator: " "))")
+        }
+        let replay = SimulationText.command(seed, shrinker.shape.arguments)
+        let listing = Listing(
+            seed: seed,
+            property: shrinker.property,
+            runs: shrinker.runs,
+            replay: replay
+        )
+        print(try self.sim.format.show(listing, as: replay))
+    }
+
+    private struct Listing: Codable {
+        var seed: UInt64
+        var property: String
+        var runs: Int
+        var replay: String
     }
 }
