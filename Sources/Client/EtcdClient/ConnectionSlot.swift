@@ -50,7 +50,7 @@ final class ConnectionSlot: Sendable {
         let id = self.waiterIDs.add(1, ordering: .relaxed).newValue
         let loop = self.group.next()
         let timer = loop.scheduleTask(deadline: deadline) {
-            self.resume(id, throwing: .deadlineExceeded, "no connection before the deadline")
+            self.resume(id, throwing: .deadlineExceeded, "timed out waiting for a connection")
         }
         defer { timer.cancel() }
         let result = await withTaskCancellationHandler {
@@ -59,7 +59,7 @@ final class ConnectionSlot: Sendable {
             self.resume(
                 id,
                 throwing: .cancelled,
-                "the call was cancelled before a connection stood"
+                "the call was cancelled before a connection was established"
             )
         }
         return try result.get()
@@ -113,7 +113,11 @@ final class ConnectionSlot: Sendable {
             if Task.isCancelled {
                 self.resume(id, throwing: .cancelled, "the call was cancelled")
             } else if NIODeadline.now() >= deadline {
-                self.resume(id, throwing: .deadlineExceeded, "no time was left to connect")
+                self.resume(
+                    id,
+                    throwing: .deadlineExceeded,
+                    "the deadline passed before connecting"
+                )
             }
             if startsAttempt { Task { await self.attempt() } }
         }

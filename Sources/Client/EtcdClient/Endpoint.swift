@@ -1,30 +1,30 @@
 import Basics
 import Glibc
 
-/// Where a member listens for clients.
+/// The client address of a member.
 public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
     /// A name or an IP address; an IPv6 address without its brackets; empty for a Unix socket.
     public var host: String
     /// The TCP port; 0 for a Unix socket.
     public var port: Int
-    /// The file of a Unix socket; nil for a TCP port.
+    /// The path of a Unix socket; nil for a TCP port.
     public var path: String?
-    /// Whether it is known to speak TLS.
+    /// Whether the endpoint is known to use TLS.
     public var isSecure = false
 
-    /// Makes an endpoint of its parts.
+    /// Creates a TCP endpoint.
     public init(host: String, port: Int) {
         self.host = host
         self.port = port
     }
 
-    /// Reads an endpoint as etcd's Go client does: `host:port`, `http://host:port`, `unix:path` or
+    /// Parses an endpoint like etcd's Go client: `host:port`, `http://host:port`, `unix:path` or
     /// `unix://path`, or the same with `https` and `unixs`.
     ///
-    /// A URL's user, path and query are ignored. An empty host before a port is this machine. The port is
-    /// 2379 when there is none, and may be a name from `/etc/services`.
+    /// A URL's user, path and query are ignored. An empty host before a port means the local
+    /// machine. The port defaults to 2379, and may be a name from `/etc/services`.
     ///
-    /// - Throws: `EndpointError`, which says what is wrong with the text.
+    /// - Throws: `EndpointError` if the text is invalid.
     public init(parsing text: String) throws(EndpointError) {
         do throws(MemberURL.Flaw) {
             let url = try MemberURL(parsing: Self.url(of: text.trimmed), defaultPort: 2379)
@@ -72,20 +72,20 @@ public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
         return found == nil ? nil : UInt16(bigEndian: UInt16(truncatingIfNeeded: entry.s_port))
     }
 
-    /// As `init(parsing:)` reads it.
+    /// The endpoint in the syntax of `init(parsing:)`.
     public var description: String {
         self.path.map { "\(self.isSecure ? "unixs" : "unix")://\($0)" }
             ?? MemberURL(self.isSecure ? .https : .http, self.host, self.port).text
     }
 }
 
-/// Why a text names no endpoint.
+/// An error for an invalid endpoint.
 public struct EndpointError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// The text.
+    /// The invalid text.
     public var text: String
-    /// What is wrong with it.
+    /// The reason that it is invalid.
     public var problem: String
 
-    /// One sentence for the user.
+    /// A one-sentence description.
     public var description: String { "endpoint \"\(self.text)\": \(self.problem)" }
 }

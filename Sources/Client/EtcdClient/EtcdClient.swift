@@ -6,18 +6,18 @@ import Synchronization
 
 /// A client of etcd's v3 API.
 ///
-/// It keeps one connection to each endpoint it uses, opened by the first call that needs it and by
-/// the first call after it was lost. Calls may come from any task; cancelling the task cancels its
-/// call. In `lab` mode a call is one request or none; in `application` mode it may be several, under
-/// the rules of `RetryPolicy`. Every failure says where it happened, what was asked and whether it
-/// can have had an effect. With `credentials` in its options it logs in by itself.
+/// It keeps one connection per endpoint, opened on first use and reopened after a failure. Calls
+/// may come from any task; cancelling the task cancels its call. In `lab` mode a call sends at most
+/// one request; in `application` mode it is retried according to `RetryPolicy`. Every error reports
+/// the endpoint, the RPC and whether the request may have taken effect. With `credentials` in its
+/// options, the client authenticates automatically.
 public final class EtcdClient: Sendable {
-    /// How a client behaves.
+    /// The configuration of a client.
     public typealias Options = EtcdClientOptions
 
-    /// The members that the client may use.
+    /// The endpoints that the client may use.
     public let endpoints: [Endpoint]
-    /// How it behaves.
+    /// The client's configuration.
     public let options: Options
 
     let login: Login
@@ -29,12 +29,12 @@ public final class EtcdClient: Sendable {
     let random: Mutex<SeededRandom>
     let isShutDown = Atomic(false)
 
-    /// Makes a client; nothing is connected yet.
+    /// Creates a client; it connects on first use.
     ///
     /// - Parameters:
     ///   - endpoints: At least one; exactly one in lab mode.
-    ///   - group: Where the connections' event loops come from.
-    ///   - options: How the client behaves.
+    ///   - group: The event loops for the connections.
+    ///   - options: The client's configuration.
     public init(endpoints: [Endpoint], group: any EventLoopGroup, options: Options) {
         precondition(!endpoints.isEmpty, "a client needs an endpoint")
         self.endpoints = endpoints

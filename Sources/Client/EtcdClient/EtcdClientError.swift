@@ -1,42 +1,42 @@
 public import EtcdAPI
 public import GRPCTransport
 
-/// A call that ended without the answer asked for.
+/// The error of a failed call.
 public struct EtcdClientError: Error, Sendable, CustomStringConvertible {
-    /// The member that the last attempt went to.
+    /// The endpoint of the last attempt.
     public var endpoint: Endpoint
     /// The RPC, such as `KV.Put`.
     public var operation: String
     /// The gRPC status.
     public var code: GRPCStatusCode
-    /// The status message: etcd's exact words when they are the server's.
+    /// The status message; for a server error, etcd's exact text.
     public var message: String
-    /// Whether the member said so, or this side for lack of an answer.
+    /// Whether the error came from the server or from the client.
     public var origin: GRPCError.Origin
-    /// Whether the request can have changed anything.
+    /// Whether the request may have taken effect.
     public var outcome: OutcomeCertainty
-    /// Why the outcome is what it is: the reason given in the table of outcomes.
+    /// The explanation of `outcome`.
     public var reason: String
     /// Whether the same request may succeed later or at another member.
     public var isTransient: Bool
     /// Whether the client has given up its token for it, and logs in before the next call.
     package var wantsLogin = false
 
-    /// etcd's error, if the member answered with one.
+    /// The etcd error, if the member returned one.
     public var etcdError: EtcdError? {
         guard self.origin == .server else { return nil }
         return EtcdError(code: self.code.rawValue, message: self.message)
     }
 
-    /// Whether a write may have been done although it failed, or may still be done.
+    /// Whether a failed write may have taken effect, or may still do so.
     ///
-    /// Made again it could then count twice; a condition in a transaction prevents that.
+    /// Repeating such a write could apply it twice; a transaction with a condition prevents that.
     public var mayHaveHappened: Bool { self.outcome == .unknown }
 
-    /// Whether the revision that a read or a watch needs was compacted away.
+    /// Whether the revision that a read or a watch needs has been compacted.
     public var isCompacted: Bool { self.etcdError == .compacted }
 
-    /// One sentence: what, where, how it ended and what that means.
+    /// One sentence with the RPC, the endpoint, the status and the outcome.
     public var description: String {
         let outcome =
             switch self.outcome {

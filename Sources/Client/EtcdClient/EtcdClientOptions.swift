@@ -1,37 +1,37 @@
 public import NIOCore
 public import TLS
 
-/// How a client behaves.
+/// The configuration of a client.
 public struct EtcdClientOptions: Sendable {
-    /// Whom the client works for.
+    /// The retry behaviour of a client.
     public enum Mode: Sendable {
-        /// A measuring instrument: one endpoint, and one request on the wire for every call besides
-        /// a login, so that the caller knows what was asked when. Nothing is ever tried again.
+        /// For measurements: one endpoint, no retries, and exactly one request per call apart from
+        /// authentication, so that the caller knows when each request was sent.
         case lab
-        /// An application: failed calls are tried again where that is safe, at other endpoints too.
+        /// For applications: failed calls are retried when that is safe, with failover.
         case application(RetryPolicy)
     }
 
-    /// Whom the client works for.
+    /// The retry behaviour.
     public var mode: Mode
 
-    /// How long a call may take with everything it does, unless the call says otherwise.
+    /// The default time limit for a call, including retries.
     public var timeout: Duration
 
-    /// How long connecting may take; a call waits for it within its own time.
+    /// The time limit for connecting; the wait counts towards the call's timeout.
     public var connectTimeout: Duration
 
     /// The source IP address to connect from, such as "127.1.0.7"; nil lets the system choose.
     public var localAddress: String?
 
-    /// Whether members that see no leader shall refuse at once (etcd's `hasleader` metadata).
+    /// Whether a member without a leader rejects calls immediately (etcd's `hasleader` metadata).
     ///
-    /// Streams end too when their member has been without a leader for a while.
+    /// Streams also end when their member has had no leader for a while.
     public var requireLeader = false
 
-    /// The token of a user who has authenticated; nil for none.
+    /// The auth token of an authenticated user; nil for none.
     ///
-    /// With `credentials` it is only the first that the client uses.
+    /// With `credentials`, this is only the initial token.
     public var token: String? {
         get { self.hiddenToken?.text }
         set { self.hiddenToken = newValue.map(HiddenToken.init) }
@@ -39,44 +39,44 @@ public struct EtcdClientOptions: Sendable {
 
     private var hiddenToken: HiddenToken?
 
-    /// Whom the client logs in as; nil for a client that never does.
+    /// The user to authenticate as; nil disables authentication.
     ///
-    /// It logs in before its first call, and after a member has refused its token; calls that come
-    /// meanwhile share that login, and fail unsent when it fails. In application mode the refused
-    /// call is tried again if it surely had no effect, and streams are opened again. In lab mode it
-    /// fails, and the next call logs in. While authentication is not enabled calls go without a
-    /// token, until one is refused for that.
+    /// The client authenticates before its first call, and again after a member rejects its token.
+    /// Concurrent calls share that login, and fail without being sent if it fails. In application
+    /// mode the rejected call is retried if it certainly had no effect, and streams are reopened.
+    /// In lab mode it fails, and the next call authenticates. While authentication is disabled on
+    /// the cluster, calls carry no token until one is rejected for lacking it.
     public var credentials: EtcdCredentials?
 
-    /// How the client proves itself and whom it trusts; with it, every endpoint is spoken to by TLS.
+    /// The trusted CAs and the client certificate; if set, every endpoint uses TLS.
     ///
-    /// Without it only `https` and `unixs` endpoints are, with no certificate of the client's and the
-    /// system's authorities.
+    /// Otherwise only `https` and `unixs` endpoints use TLS, with the system CAs and no client
+    /// certificate.
     public var tls: TLSContext?
 
-    /// The largest response accepted, in bytes; nil for what the transport accepts.
+    /// The maximum response size, in bytes; nil for the transport's limit.
     public var maxReceiveBytes: Int?
 
-    /// The largest request sent, in bytes; nil for etcd's client's own limit of 2 MiB.
+    /// The maximum request size, in bytes; nil for 2 MiB, as in etcd's client.
     public var maxSendBytes: Int?
 
-    /// Silence after which a ping asks whether the member is there; nil for no pings.
+    /// The idle time before a keepalive ping; nil disables pings.
     ///
     /// Members close connections that ping more often than every 5 s.
     public var keepaliveInterval: TimeAmount?
 
-    /// How long the answer to a ping may take; nil for the transport's own limit.
+    /// The timeout for a keepalive ping; nil for the transport's default.
     public var keepaliveTimeout: TimeAmount?
 
-    /// What the lab uses: one endpoint, no retry, a second per call.
+    /// The lab's options: one endpoint, no retries, one second per call.
     public static let lab = EtcdClientOptions(mode: .lab, timeout: .seconds(1))
 
-    /// What an application uses: retries by `policy`, ten seconds per call.
+    /// Options for applications: retries according to `policy`, ten seconds per call.
     public static func application(_ policy: RetryPolicy) -> EtcdClientOptions {
         EtcdClientOptions(mode: .application(policy), timeout: .seconds(10))
     }
 
-    /// Makes options; what is not given here is set afterwards.
+    /// Creates options; set the other properties afterwards.
     public init(mode: Mode, timeout: Duration) {
         self.mode = mode
         self.timeout = timeout

@@ -1,13 +1,13 @@
-/// A user's name and password, with which a client logs in.
+/// A user name and password for authentication.
 ///
-/// Neither printing nor dumping shows them.
+/// They are redacted when printed or dumped.
 public struct EtcdCredentials: Hashable, Sendable {
     /// The user.
     public var name: String
     /// The user's password.
     public var password: String
 
-    /// Makes credentials of their parts.
+    /// Creates credentials.
     public init(name: String, password: String) {
         self.name = name
         self.password = password
@@ -15,7 +15,7 @@ public struct EtcdCredentials: Hashable, Sendable {
 }
 
 extension EtcdCredentials: CustomStringConvertible, CustomReflectable {
-    /// The same words for all credentials: a name is often a password in the wrong field.
+    /// A fixed placeholder; the name is redacted too, because it may be a misplaced password.
     public var description: String { "(credentials)" }
 
     /// A mirror that shows nothing.

@@ -3,10 +3,10 @@ import GRPCTransport
 import NIOCore
 import Synchronization
 
-/// A stream on which leases are renewed, one renewal at a time.
+/// A stream that renews leases, one renewal at a time.
 ///
-/// In lab mode a renewal that fails ends the stream. In application mode the stream moves to another
-/// endpoint: renewing twice does no harm, so a renewal whose outcome is unknown is repeated.
+/// In lab mode a failed renewal ends the stream. In application mode the stream fails over to
+/// another endpoint. Renewals are idempotent, so one with an unknown outcome is repeated.
 public final class LeaseKeepAliveStream: Sendable {
     private struct State {
         /// The call that the next renewal may take; nil when it has to open one.
@@ -27,10 +27,10 @@ public final class LeaseKeepAliveStream: Sendable {
     /// Renews a lease.
     ///
     /// - Parameters:
-    ///   - id: The lease.
-    ///   - timeout: How long the answer may take; nil for the client's own timeout.
-    /// - Returns: How long it lives now; a TTL of 0 means that there is no such lease.
-    /// - Throws: `EtcdClientError` when no answer came.
+    ///   - id: The lease ID.
+    ///   - timeout: The time limit for the response; nil for the client's default.
+    /// - Returns: The new TTL; 0 means that the lease does not exist.
+    /// - Throws: `EtcdClientError` if no response arrives.
     public func renew(
         _ id: Int64,
         timeout: Duration? = nil
@@ -103,11 +103,11 @@ public final class LeaseKeepAliveStream: Sendable {
 }
 
 extension EtcdClient {
-    /// Opens a stream on which leases are renewed.
+    /// Opens a stream that renews leases.
     ///
-    /// - Parameter timeout: How long it may take until the call stands.
+    /// - Parameter timeout: The time limit for opening the stream.
     /// - Returns: The stream.
-    /// - Throws: `EtcdClientError` when no member can be reached.
+    /// - Throws: `EtcdClientError` if no member is reachable.
     public func leaseKeepAliveStream(
         timeout: Duration? = nil
     ) async throws(EtcdClientError) -> LeaseKeepAliveStream {
@@ -119,13 +119,13 @@ extension EtcdClient {
         }
     }
 
-    /// Renews a lease once, on a stream of its own.
+    /// Renews a lease once, on a dedicated stream.
     ///
     /// - Parameters:
     ///   - request: The lease.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: How long it lives now; a TTL of 0 means that there is no such lease.
-    /// - Throws: `EtcdClientError` when no answer came.
+    ///   - timeout: The time limit for the call; nil for the client's default.
+    /// - Returns: The new TTL; 0 means that the lease does not exist.
+    /// - Throws: `EtcdClientError` if no response arrives.
     public func leaseKeepAlive(
         _ request: LeaseKeepAliveRequest,
         timeout: Duration? = nil
@@ -135,16 +135,17 @@ extension EtcdClient {
         return try await stream.renew(request.id, timeout: timeout)
     }
 
-    /// Renews a lease again and again, until the task is cancelled or the lease is gone.
+    /// Keeps a lease alive until the task is cancelled or the lease ends.
     ///
-    /// It renews every third of the time to live. In application mode it tries every endpoint within
-    /// the next third, and goes on for the policy's `resumeTimeout`. In lab mode the first failure
-    /// ends it.
+    /// It renews the lease every third of the TTL. In application mode it tries every endpoint
+    /// within the next third, and keeps retrying for the policy's `resumeTimeout`. In lab mode it
+    /// throws at the first failure.
     ///
     /// - Parameters:
-    ///   - id: The lease.
-    ///   - onRenewal: Told of every renewal.
-    /// - Throws: `EtcdClientError`: `leaseNotFound` once the lease is gone, else the last failure.
+    ///   - id: The lease ID.
+    ///   - onRenewal: Called after every renewal.
+    /// - Throws: `EtcdClientError`: `leaseNotFound` if the lease has ended, otherwise the last
+    ///   failure.
     public func keepAlive(
         _ id: Int64,
         onRenewal: @Sendable (LeaseKeepAliveResponse) -> Void = { _ in }

@@ -3,15 +3,16 @@ public import EtcdAPI
 import GRPCTransport
 import NIOCore
 
-/// The responses of a call with one request and many responses, for one reader.
+/// The responses of a server-streaming call, for a single consumer.
 ///
-/// It ends when the member ends the call, and throws when the call fails. In application mode a call that
-/// fails before its first response is made again at another endpoint, and `observe` does not end: it is
-/// resumed whenever its call fails or ends, and throws when that is refused or `resumeTimeout` has passed.
+/// It ends when the member ends the call, and throws when the call fails. In application mode a
+/// call that fails before its first response is retried at another endpoint. `observe` does not end
+/// in that mode: it resumes whenever its call fails or ends, and throws if resuming is rejected or
+/// `resumeTimeout` has passed.
 public struct ResponseStream<Response: WireMessage>: AsyncSequence, Sendable {
-    /// What it is made of.
+    /// The response type.
     public typealias Element = Response
-    /// How it fails.
+    /// The error type.
     public typealias Failure = EtcdClientError
 
     typealias Opening =
@@ -28,7 +29,7 @@ public struct ResponseStream<Response: WireMessage>: AsyncSequence, Sendable {
         Iterator(stream: self, call: self.call)
     }
 
-    /// Reads one response after the other.
+    /// An iterator over the responses.
     public struct Iterator: AsyncIteratorProtocol {
         let stream: ResponseStream
         var call: StreamCall
@@ -87,24 +88,24 @@ public struct ResponseStream<Response: WireMessage>: AsyncSequence, Sendable {
 }
 
 extension EtcdClient {
-    /// Reads the whole database file of a member, in pieces.
+    /// Streams a snapshot of a member's backend.
     ///
-    /// - Parameter timeout: How long it may take until the call stands.
-    /// - Returns: The pieces; the last 32 bytes are the SHA-256 of the others.
-    /// - Throws: `EtcdClientError` when no member can be reached.
+    /// - Parameter timeout: The time limit for opening the stream.
+    /// - Returns: The chunks; the last 32 bytes are the SHA-256 of the preceding bytes.
+    /// - Throws: `EtcdClientError` if no member is reachable.
     public func snapshot(
         timeout: Duration? = nil
     ) async throws(EtcdClientError) -> ResponseStream<SnapshotResponse> {
         try await self.open(.snapshot, SnapshotRequest(), timeout: timeout)
     }
 
-    /// Reads a range in pieces, which only `ternd` and etcd from 3.7 on can send.
+    /// Streams a range in chunks; requires `ternd`, or etcd 3.7 or later.
     ///
     /// - Parameters:
-    ///   - request: The range, in the order of its keys and without bounds on revisions.
-    ///   - timeout: How long it may take until the call stands.
-    /// - Returns: The keys of one revision; header, `more` and `count` stand in the last piece.
-    /// - Throws: `EtcdClientError` when no member can be reached.
+    ///   - request: The range, in key order and without revision filters.
+    ///   - timeout: The time limit for opening the stream.
+    /// - Returns: The keys at one revision; the last chunk has the header, `more` and `count`.
+    /// - Throws: `EtcdClientError` if no member is reachable.
     public func rangeStream(
         _ request: RangeRequest,
         timeout: Duration? = nil
@@ -112,15 +113,15 @@ extension EtcdClient {
         try await self.open(.rangeStream, request, timeout: timeout)
     }
 
-    /// Follows who leads an election.
+    /// Observes the leaders of an election.
     ///
-    /// In application mode it goes on at another endpoint, from the leader at that time.
+    /// In application mode it resumes at another endpoint, starting with the leader at that time.
     ///
     /// - Parameters:
     ///   - request: The election's name.
-    ///   - timeout: How long it may take until the call stands.
-    /// - Returns: The leader now, if there is one, and every later one.
-    /// - Throws: `EtcdClientError` when no member can be reached.
+    ///   - timeout: The time limit for opening the stream.
+    /// - Returns: The current leader, if any, and every later one.
+    /// - Throws: `EtcdClientError` if no member is reachable.
     public func observe(
         _ request: LeaderRequest,
         timeout: Duration? = nil

@@ -1,32 +1,32 @@
 public import Basics
 
-/// When an application's client tries a failed call again, and how long it waits before.
+/// The retry and backoff rules of a client in application mode.
 ///
-/// Only two kinds of failure are tried again: those that surely had no effect and may pass, and
-/// transient failures of reads. A write whose outcome is unknown is never repeated behind the
-/// caller's back: it may have happened, and would then happen twice. The exceptions, which are harmless to
-/// repeat, are lease renewals and the grant and the revocation of `withLease`.
-/// A membership change refused as "unhealthy cluster" is not retried.
+/// Only two kinds of failure are retried: transient failures that certainly had no effect, and
+/// transient failures of reads. A write with an unknown outcome is never repeated automatically,
+/// because it could be applied twice. The exceptions are harmless to repeat: lease renewals, and
+/// the grant and the revocation of `withLease`. A membership change rejected with "unhealthy
+/// cluster" is not retried.
 public struct RetryPolicy: Sendable {
-    /// How many times a call is tried in all, at least once.
+    /// The maximum number of attempts per call, at least 1.
     public var attemptsMax: Int
-    /// How long one attempt of a read may take; a member that hangs must not eat the whole call's
-    /// time.
+    /// The time limit for one attempt of a read, so that a hung member cannot use up the call's
+    /// timeout.
     ///
-    /// Where that is more than an endpoint's share of the call's time, the read is also sent to the next
-    /// endpoint after each share, and the first answer wins.
-    /// Writes have the whole time at once, since a write that timed out is not tried again.
+    /// If this exceeds an endpoint's share of the call's timeout, the read is hedged: it is also
+    /// sent to the next endpoint after each share, and the first response wins. A write gets the
+    /// whole timeout, because a write that timed out is not retried.
     public var attemptTimeout: Duration
-    /// How long a broken watch or keep-alive tries to go on before it gives up.
+    /// How long a broken watch or keep-alive tries to resume before it fails.
     public var resumeTimeout: Duration
-    /// The longest wait before the second attempt; it doubles with every further one.
+    /// The maximum backoff before the second attempt; it doubles with each further attempt.
     public var backoffFirst: Duration
-    /// The longest wait of all.
+    /// The upper limit of the backoff.
     public var backoffMax: Duration
-    /// Where the jitter comes from; the same seed gives the same waits.
+    /// The seed for the jitter; the same seed gives the same delays.
     public var seed: UInt64
 
-    /// Makes a policy.
+    /// Creates a policy.
     public init(
         attemptsMax: Int = 8,
         attemptTimeout: Duration = .seconds(2),
@@ -44,10 +44,10 @@ public struct RetryPolicy: Sendable {
         self.seed = seed
     }
 
-    /// How long to wait after the failure of attempt `attempt`, counted from 1.
+    /// Returns the delay after failed attempt `attempt`, counted from 1.
     ///
-    /// Between half and all of the limit that doubles each time: clients that failed together do
-    /// not come back together, and none comes back at once.
+    /// The delay is between half and all of a limit that doubles each time, so that clients that
+    /// failed together retry neither together nor immediately.
     public func backoff(after attempt: Int, using random: inout SeededRandom) -> Duration {
         let doublings = min(max(attempt - 1, 0), 30)
         let limit = min(self.backoffFirst * (1 << doublings), self.backoffMax)

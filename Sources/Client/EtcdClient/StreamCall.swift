@@ -81,9 +81,9 @@ final class StreamCall: Sendable {
             if let response: Response = try await self.next() { return response }
         } catch {
             guard isLate.flag.load(ordering: .acquiring) else { throw error }
-            throw self.failure(.deadlineExceeded, "no answer came on the stream in time")
+            throw self.failure(.deadlineExceeded, "timed out waiting for a response on the stream")
         }
-        throw self.failure(.unavailable, "the member ended the stream instead of answering")
+        throw self.failure(.unavailable, "the member ended the stream without a response")
     }
 
     /// An error made up here about this call.

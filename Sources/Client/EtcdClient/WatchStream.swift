@@ -3,26 +3,26 @@ import GRPCTransport
 import NIOCore
 import Synchronization
 
-/// One watcher and what it sees, for one reader.
+/// The responses of one watcher, for a single consumer.
 ///
-/// The sequence ends (with nil) after a response with `canceled`, which is delivered: it carries the
-/// compacted revision or the reason. In lab mode it throws when the stream is lost. In application
-/// mode it opens the watcher again, at another endpoint if need be, from the revision after the last
-/// one delivered, so that no event is lost or seen twice; only a compaction that went past that
-/// revision ends it, visibly.
+/// The sequence ends after delivering a response with `canceled`, which carries the compacted
+/// revision or the reason. In lab mode it throws when the stream is lost. In application mode it
+/// recreates the watcher, at another endpoint if necessary, from the revision after the last one
+/// delivered, so that no event is lost or duplicated. Only a compaction past that revision ends it,
+/// with such a response.
 public final class WatchStream: AsyncSequence, Sendable {
-    /// What it is made of.
+    /// The response type.
     public typealias Element = WatchResponse
-    /// How it fails.
+    /// The error type.
     public typealias Failure = EtcdClientError
 
-    /// What happens to a response that the member split.
+    /// The handling of fragmented responses.
     public enum Fragments: Sendable {
-        /// Its parts are put together again.
+        /// Fragments are reassembled into one response.
         case reassembled
-        /// Its parts are delivered as they come, all but the last with `fragment` set.
+        /// Fragments are delivered as they arrive, all but the last with `fragment` set.
         ///
-        /// If the stream is lost between two parts and opened again, all of them come anew.
+        /// If the stream is reopened between two fragments, all of them are delivered again.
         case passed
     }
 
@@ -37,7 +37,7 @@ public final class WatchStream: AsyncSequence, Sendable {
         var hasEnded = false
     }
 
-    /// The member's answer to the request for the watcher.
+    /// The response that confirmed the watcher's creation.
     public let created: WatchResponse
 
     private let client: EtcdClient
@@ -69,19 +69,19 @@ public final class WatchStream: AsyncSequence, Sendable {
     /// The first revision whose events have not been delivered; a resumed watcher starts there.
     public var nextRevision: Int64 { self.state.withLock { $0.nextRevision } }
 
-    /// The member that the watcher is at.
+    /// The endpoint that serves the watcher.
     public var endpoint: Endpoint { self.state.withLock { $0.call.slot.endpoint } }
 
-    /// Asks the member to say how far the watcher has come, as a response without events.
+    /// Requests a progress notification, which is a response without events.
     ///
-    /// etcd answers only when the watcher has caught up. Before 3.4.25 and 3.5.8 the answer may come
-    /// before events of earlier revisions (etcd #15220), so it does not move `nextRevision`.
+    /// etcd responds only when the watcher has caught up. Before 3.4.25 and 3.5.8 the response may
+    /// precede events of earlier revisions (etcd #15220), so it does not advance `nextRevision`.
     public func requestProgress() async throws(EtcdClientError) {
         let call = self.state.withLock { $0.call }
         try await call.send(WatchRequest(requestUnion: .progressRequest(WatchProgressRequest())))
     }
 
-    /// Asks the member to close the watcher; the sequence ends once it says so.
+    /// Cancels the watcher; the sequence ends when the member confirms the cancellation.
     public func cancel() async throws(EtcdClientError) {
         let (call, id) = self.state.withLock { state in
             state.isCancelled = true
@@ -96,7 +96,7 @@ public final class WatchStream: AsyncSequence, Sendable {
         Iterator(watch: self)
     }
 
-    /// Reads one response after the other.
+    /// An iterator over the responses.
     public struct Iterator: AsyncIteratorProtocol {
         let watch: WatchStream
 
@@ -207,7 +207,10 @@ public final class WatchStream: AsyncSequence, Sendable {
         try await call.send(WatchRequest(requestUnion: .createRequest(request)))
         let response = try await call.next(WatchResponse.self, deadline: deadline)
         guard response.created else {
-            throw call.failure(.internal, "the first response of a watch stream creates nothing")
+            throw call.failure(
+                .internal,
+                "the first response on the watch stream did not confirm the watch"
+            )
         }
         guard !response.canceled else {
             let reason = response.cancelReason
@@ -224,14 +227,15 @@ public final class WatchStream: AsyncSequence, Sendable {
 }
 
 extension EtcdClient {
-    /// Opens a watcher, on a stream of its own.
+    /// Creates a watcher on a dedicated stream.
     ///
     /// - Parameters:
-    ///   - request: What to watch, and from which revision.
-    ///   - fragments: What happens to responses that the member splits (if the request allows it).
-    ///   - timeout: How long it may take until the watcher stands.
+    ///   - request: The keys to watch and the start revision.
+    ///   - fragments: The handling of fragmented responses, if the request allows them.
+    ///   - timeout: The time limit for creating the watcher.
     /// - Returns: The watcher, confirmed by the member.
-    /// - Throws: `EtcdClientError` when no member confirms it, or one refuses it for a reason.
+    /// - Throws: `EtcdClientError` if no member confirms the watcher, or one rejects it with a
+    ///   reason.
     public func watch(
         _ request: WatchCreateRequest,
         fragments: WatchStream.Fragments = .reassembled,

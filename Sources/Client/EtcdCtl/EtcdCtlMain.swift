@@ -26,7 +26,10 @@ package enum EtcdCtlMain {
                 try API.choice(in: words) == nil
             {
                 Console.note(
-                    "\(invocation.program): \(invocation.name) uses API v2, whose keys and users are apart from v3's"
+                    """
+                    \(invocation.program): \(invocation.name) uses API v2, whose keys and \
+                    users are separate from those of v3
+                    """
                 )
             }
             try await run(invocation)

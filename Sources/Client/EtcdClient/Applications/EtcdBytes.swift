@@ -1,19 +1,19 @@
 import EtcdAPI
 import FoundationEssentials
 
-/// What can be a key or a value: a string, as UTF-8, bytes, or `EtcdJSON`.
+/// A key or a value: a string (stored as UTF-8), bytes, or `EtcdJSON`.
 public protocol EtcdBytes {
-    /// What is stored.
+    /// The bytes to store.
     var etcdBytes: [UInt8] { get }
 }
 
 extension String: EtcdBytes {
-    /// Its UTF-8.
+    /// The UTF-8 encoding of the string.
     public var etcdBytes: [UInt8] { Array(self.utf8) }
 }
 
 extension Substring: EtcdBytes {
-    /// Its UTF-8.
+    /// The UTF-8 encoding of the string.
     public var etcdBytes: [UInt8] { Array(self.utf8) }
 }
 
@@ -24,7 +24,8 @@ extension [UInt8]: EtcdBytes {
 
 /// An `Encodable` value as JSON; `EtcdEntry.decoded(as:)` reads it back.
 public struct EtcdJSON: EtcdBytes, Hashable, Sendable {
-    /// The JSON, with sorted keys: equal values are equal bytes, which a condition can compare.
+    /// The JSON, with sorted keys, so that equal values have equal bytes and can be compared in a
+    /// condition.
     public let etcdBytes: [UInt8]
 
     /// Encodes a value.
@@ -38,7 +39,7 @@ public struct EtcdJSON: EtcdBytes, Hashable, Sendable {
 }
 
 extension EtcdEntry {
-    /// Its value, read as JSON.
+    /// Decodes the value as JSON.
     ///
     /// - Throws: `DecodingError`.
     public func decoded<Value: Decodable>(as type: Value.Type = Value.self) throws -> Value {

@@ -5,35 +5,35 @@ import GRPCTransport
 public struct EtcdChange: Hashable, Sendable {
     /// The key's bytes.
     public let keyBytes: [UInt8]
-    /// What it is from then on; nil when it was deleted.
+    /// The new entry; nil if the key was deleted.
     public let entry: EtcdEntry?
-    /// The revision that changed it; the changes of one transaction share theirs.
+    /// The revision of the change; all changes of one transaction have the same revision.
     public let revision: Int64
 
-    /// The key as text; what is not UTF-8 becomes U+FFFD.
+    /// The key as text; invalid UTF-8 becomes U+FFFD.
     public var key: String { String(decoding: self.keyBytes, as: UTF8.self) }
 }
 
-/// The changes of some keys in their order, each once, for as long as they are read.
+/// A watch: the changes to a set of keys, in order and without gaps or duplicates.
 ///
-/// When its member is lost the watch goes on at another one, from where it was. It never ends in silence,
-/// but throws: with `isCompacted` when what it has yet to tell is gone, so that the keys have to be read
-/// anew; when its user may no longer read them; when no member could be had for a minute; and when its task
-/// is cancelled.
+/// If its member fails, the watch resumes at another from the same position. It never ends
+/// silently. It throws when undelivered changes were compacted (`isCompacted`; read the keys
+/// again), when the user loses read permission, when no member is reachable for a minute, and when
+/// its task is cancelled.
 public struct EtcdChanges: AsyncSequence, Sendable {
     let client: EtcdClient
     let request: WatchCreateRequest
 
-    /// Begins a watch, when its first change is asked for.
+    /// Creates an iterator; the watch starts when the first change is requested.
     public func makeAsyncIterator() -> Iterator { Iterator(changes: self) }
 
-    /// Reads one change after the other; dropping it ends the watch.
+    /// An iterator over the changes; releasing it cancels the watch.
     public struct Iterator: AsyncIteratorProtocol {
         let changes: EtcdChanges
         var watch: WatchStream?
         var rest: ArraySlice<EtcdChange> = []
 
-        /// Waits for the next change; nil only after it has thrown.
+        /// Waits for the next change; returns nil only after it has thrown.
         public mutating func next(
             isolation actor: isolated (any Actor)? = #isolation
         ) async throws -> EtcdChange? {
@@ -71,7 +71,10 @@ public struct EtcdChanges: AsyncSequence, Sendable {
                 origin: .server,
                 outcome: .definite,
                 reason: isCompacted
-                    ? "the changes before revision \(response.compactRevision) are gone"
+                    ? """
+                    the changes before revision \(response.compactRevision) have been \
+                    compacted
+                    """
                     : "the member has ended the watch",
                 isTransient: false
             )
@@ -80,19 +83,19 @@ public struct EtcdChanges: AsyncSequence, Sendable {
 }
 
 extension EtcdClient {
-    /// The changes of the keys that begin with a prefix.
+    /// Watches the keys with a prefix.
     ///
     /// - Parameters:
-    ///   - prefix: What they begin with; empty for all keys.
-    ///   - revision: The last revision that is known already, such as that of a page; 0 for all changes there
-    ///     ever were, nil for those after the sequence is first read.
-    /// - Returns: A sequence that asks nothing until it is read.
+    ///   - prefix: The key prefix; empty for all keys.
+    ///   - revision: The last revision already seen, such as that of a page; 0 for the whole
+    ///     history, nil for changes after iteration starts.
+    /// - Returns: A sequence that sends no request until it is iterated.
     public func changes(prefix: some EtcdBytes, since revision: Int64? = nil) -> EtcdChanges {
         let keys = Prefixed(prefix)
         return self.changes(keys.key, keys.end, since: revision)
     }
 
-    /// The changes of one key; see `changes(prefix:since:)`.
+    /// Watches one key; see `changes(prefix:since:)`.
     public func changes(of key: some EtcdBytes, since revision: Int64? = nil) -> EtcdChanges {
         self.changes(key.etcdBytes, [], since: revision)
     }

@@ -3,20 +3,20 @@ import NIOPosix
 public import TLS
 
 extension EtcdClient {
-    /// Makes a client for an application; nothing is connected yet.
+    /// Creates a client for an application; it connects on first use.
     ///
-    /// It goes on to the next endpoint when a member fails, is silent or has no leader, and tries calls
-    /// again where that is safe. One client serves any number of tasks, and closes its connections when it
-    /// is dropped.
+    /// The client fails over to the next endpoint when a member fails, stops responding or has no
+    /// leader, and retries calls when that is safe. It can be shared between tasks, and closes its
+    /// connections when it is released.
     ///
     /// - Parameters:
-    ///   - endpoints: The members' client URLs with commas between, as `etcdctl --endpoints` takes them.
-    ///   - tls: Whom the client trusts and how it proves itself; without it, `https` endpoints are held to
-    ///     the system's authorities.
-    ///   - credentials: Whom it logs in as.
-    ///   - timeout: How long a call may take with all its attempts; a read has a fifth of it at each
-    ///     member, and at least two seconds.
-    /// - Throws: `EndpointError` for an endpoint that is none, `TLSError` for a file that cannot be used.
+    ///   - endpoints: Comma-separated client URLs, as for `etcdctl --endpoints`.
+    ///   - tls: The trusted CAs and the client certificate; without it, `https` endpoints are
+    ///     verified against the system CAs.
+    ///   - credentials: The user to authenticate as.
+    ///   - timeout: The time limit for a call, including retries; each attempt of a read gets a
+    ///     fifth of it, and at least two seconds.
+    /// - Throws: `EndpointError` for an invalid endpoint, `TLSError` for an unusable file.
     public convenience init(
         _ endpoints: String,
         tls: TLSSettings? = nil,
@@ -24,7 +24,9 @@ extension EtcdClient {
         timeout: Duration = .seconds(10)
     ) throws {
         let words = endpoints.split { $0 == "," || $0.isWhitespace }
-        guard !words.isEmpty else { throw EndpointError(text: endpoints, problem: "there is none") }
+        guard !words.isEmpty else {
+            throw EndpointError(text: endpoints, problem: "no endpoint was given")
+        }
         // The timeout alone ends the attempts.
         var options = Options.application(
             RetryPolicy(
@@ -50,10 +52,11 @@ extension EtcdClient {
 }
 
 extension TLSSettings {
-    /// Trusts the authorities in a file, as `etcdctl --cacert`.
+    /// Trusts the CAs in a file, like `etcdctl --cacert`.
     public static func files(ca: String) -> TLSSettings { TLSSettings(authorities: ca) }
 
-    /// Shows a certificate too, as `etcdctl --cert --key`; without `ca` the system's authorities are trusted.
+    /// Also presents a client certificate, like `etcdctl --cert --key`; without `ca`, the system
+    /// CAs are trusted.
     public static func files(ca: String? = nil, cert: String, key: String) -> TLSSettings {
         TLSSettings(pair: Pair(certificate: cert, key: key), authorities: ca)
     }

@@ -10,14 +10,14 @@ public struct EtcdEntry: Hashable, Sendable {
     public let revision: Int64
     /// The revision that created the key.
     public let createRevision: Int64
-    /// How often the key was written since, from 1.
+    /// The number of writes to the key since its creation, starting at 1.
     public let version: Int64
-    /// The lease with which the key ends.
+    /// The lease that the key is attached to.
     public let lease: EtcdLease?
 
-    /// The key as text; what is not UTF-8 becomes U+FFFD.
+    /// The key as text; invalid UTF-8 becomes U+FFFD.
     public var key: String { String(decoding: self.keyBytes, as: UTF8.self) }
-    /// The value as text; what is not UTF-8 becomes U+FFFD.
+    /// The value as text; invalid UTF-8 becomes U+FFFD.
     public var text: String { String(decoding: self.bytes, as: UTF8.self) }
 
     init(_ pair: KeyValue) {
@@ -31,12 +31,12 @@ public struct EtcdEntry: Hashable, Sendable {
 }
 
 extension EtcdClient {
-    /// Reads a key, linearizably; nil when it is not there.
+    /// Reads a key linearizably.
     ///
     /// - Parameters:
     ///   - key: The key.
-    ///   - revision: The revision to read at; nil for the newest.
-    /// - Returns: The key with its value.
+    ///   - revision: The revision to read at; nil for the latest.
+    /// - Returns: The entry, or nil if the key does not exist.
     /// - Throws: `EtcdClientError`.
     public func get(
         _ key: some EtcdBytes,
@@ -50,10 +50,10 @@ extension EtcdClient {
     ///
     /// - Parameters:
     ///   - key: The key.
-    ///   - value: Its new value.
-    ///   - lease: The lease with which it is to end; without one it stays, whatever lease it had.
+    ///   - value: The new value.
+    ///   - lease: The lease to attach the key to; nil detaches it from any previous lease.
     /// - Returns: The revision of the write.
-    /// - Throws: `EtcdClientError`, which says whether the write `mayHaveHappened`.
+    /// - Throws: `EtcdClientError`; check `mayHaveHappened` before repeating the write.
     @discardableResult
     public func put(
         _ key: some EtcdBytes,
@@ -64,13 +64,13 @@ extension EtcdClient {
         return try await self.put(request).header?.revision ?? 0
     }
 
-    /// Deletes a key; false when it was not there.
+    /// Deletes a key; returns false if it did not exist.
     @discardableResult
     public func delete(_ key: some EtcdBytes) async throws(EtcdClientError) -> Bool {
         try await self.deleteRange(DeleteRangeRequest(key: key.etcdBytes)).deleted > 0
     }
 
-    /// Deletes all keys that begin with a prefix, at one revision, and says how many they were.
+    /// Atomically deletes all keys with a prefix, and returns their number.
     @discardableResult
     public func delete(prefix: some EtcdBytes) async throws(EtcdClientError) -> Int {
         let keys = Prefixed(prefix)

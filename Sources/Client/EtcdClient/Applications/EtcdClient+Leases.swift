@@ -2,23 +2,23 @@ import Basics
 import EtcdAPI
 import NIOCore
 
-/// A lease: the keys that are written with it are deleted when it ends.
+/// A lease: keys attached to it are deleted when it expires or is revoked.
 public struct EtcdLease: Hashable, Sendable {
-    /// Its number at the store.
+    /// The lease ID.
     public let id: Int64
 
-    /// Names a lease that was granted elsewhere.
+    /// Refers to an existing lease by its ID.
     public init(id: Int64) { self.id = id }
 }
 
-/// The lease of a scope has ended, or could not be renewed in time and may have.
+/// The lease of a closure has ended, or was not renewed in time and may have expired.
 public struct EtcdLeaseLost: Error, Sendable, CustomStringConvertible {
     /// The lease.
     public let lease: EtcdLease
-    /// Why the last renewal failed; nil when the store said that the lease is gone.
+    /// The error of the last renewal; nil if the store reported that the lease does not exist.
     public let cause: (any Error)?
 
-    /// One sentence.
+    /// A one-sentence description.
     public var description: String {
         let name = "lease \(String(self.lease.id, radix: 16))"
         return self.cause.map { "\(name) was not renewed in time: \($0)" }
@@ -29,29 +29,31 @@ public struct EtcdLeaseLost: Error, Sendable, CustomStringConvertible {
 extension EtcdClient {
     private typealias Moment = ContinuousClock.Instant
 
-    /// Grants a lease that nobody keeps alive: it ends after `ttl`, rounded up to whole seconds.
+    /// Grants a lease without keeping it alive: it expires after `ttl`, rounded up to whole
+    /// seconds.
     ///
-    /// The store lengthens what is shorter than about one and a half election timeouts.
+    /// The store enforces a minimum TTL of about one and a half election timeouts.
     public func grantLease(ttl: Duration) async throws(EtcdClientError) -> EtcdLease {
         EtcdLease(id: try await self.leaseGrant(Self.grant(ttl)).id)
     }
 
-    /// Ends a lease, and deletes its keys.
+    /// Revokes a lease and deletes its keys.
     public func revoke(_ lease: EtcdLease) async throws(EtcdClientError) {
         _ = try await self.leaseRevoke(LeaseRevokeRequest(id: lease.id))
     }
 
     /// Keeps a new lease alive while `body` runs, and revokes it afterwards.
     ///
-    /// When the lease is lost, or has gone unrenewed for its `ttl`, the body's task is cancelled. That
-    /// comes too late for a process that stood still: it goes on for a moment with a lease that is over.
+    /// If the lease is lost, or is not renewed within `ttl`, the body's task is cancelled. A paused
+    /// process can resume and run briefly with an expired lease before the cancellation.
     ///
     /// - Parameters:
-    ///   - ttl: How long its keys outlive a process that dies; it is renewed after a third of that.
-    ///   - body: What needs the lease.
-    /// - Returns: What the body returns.
-    /// - Throws: What the body throws, `EtcdClientError` when no lease could be had, or `EtcdLeaseLost`
-    ///   once the cancelled body has ended.
+    ///   - ttl: How long the lease's keys outlive a dead process; the lease is renewed every third
+    ///     of it.
+    ///   - body: The work that needs the lease.
+    /// - Returns: The result of `body`.
+    /// - Throws: The error of `body`, `EtcdClientError` if no lease could be granted, or
+    ///   `EtcdLeaseLost` after the cancelled body has returned.
     public func withLease<Value: Sendable>(
         ttl: Duration = .seconds(60),
         _ body: @escaping @Sendable (EtcdLease) async throws -> Value

@@ -1,31 +1,32 @@
 import EtcdAPI
 
-/// A lock that was won, or the lead of an election.
+/// The handle of an acquired lock or leadership.
 ///
-/// It ends with its lease, perhaps before its holder hears of that. Writes to the store are safe under the
-/// condition `.holds(_:)`; anything else has to be shown `fencingRevision`, and refuse lower ones than it
-/// has seen.
+/// Ownership ends with the lease, possibly before the holder notices. Protect writes to the store
+/// with the condition `.holds(_:)`. Pass `fencingRevision` to other systems, which must reject a
+/// value lower than one they have seen.
 public struct EtcdHold: Hashable, Sendable {
-    /// Higher than that of everybody who held it before.
+    /// A fencing token: greater than that of every previous holder.
     public let fencingRevision: Int64
-    /// The lease that it ends with; other keys may be written with it.
+    /// The lease of the lock; other keys can be attached to it.
     public let lease: EtcdLease
 
     package let key: [UInt8]
 }
 
 extension EtcdClient {
-    /// Waits for a lock, holds it while `body` runs, and releases it.
+    /// Acquires a lock, holds it while `body` runs, and releases it.
     ///
-    /// It is the lock of `etcdctl lock` and of etcd's Go client, given in the order in which it was asked for.
-    /// Cancel the task to stop waiting. A process that stands still can lose it unawares: see `EtcdHold`.
+    /// This is the same lock as that of `etcdctl lock` and etcd's Go client. Waiters acquire it in
+    /// request order. Cancel the task to stop waiting. A paused process can lose the lock without
+    /// noticing: see `EtcdHold`.
     ///
     /// - Parameters:
-    ///   - name: The lock; its keys lie below `name/`.
-    ///   - ttl: How long others wait for a holder that died.
-    ///   - body: What needs the lock; it is cancelled when the lock's lease is lost.
-    /// - Returns: What the body returns.
-    /// - Throws: As `withLease(ttl:_:)`.
+    ///   - name: The lock's name; its keys are stored under `name/`.
+    ///   - ttl: How long others wait after the holder dies.
+    ///   - body: The work that needs the lock; it is cancelled if the lease is lost.
+    /// - Returns: The result of `body`.
+    /// - Throws: The same errors as `withLease(ttl:_:)`.
     public func withLock<Value: Sendable>(
         _ name: some EtcdBytes,
         ttl: Duration = .seconds(60),
@@ -34,7 +35,7 @@ extension EtcdClient {
         try await self.withLeadership(of: name, as: "", ttl: ttl, body)
     }
 
-    /// The same for a body that does not fence what it does.
+    /// Acquires a lock for a body that does not use fencing.
     public func withLock<Value: Sendable>(
         _ name: some EtcdBytes,
         ttl: Duration = .seconds(60),
@@ -43,17 +44,17 @@ extension EtcdClient {
         try await self.withLock(name, ttl: ttl) { (_: EtcdHold) in try await body() }
     }
 
-    /// Stands in an election, leads while `body` runs, and resigns.
+    /// Campaigns in an election, leads while `body` runs, and resigns.
     ///
-    /// It is a lock whose holder has something to say, as with `etcdctl elect`.
+    /// An election is a lock whose holder publishes a value, as with `etcdctl elect`.
     ///
     /// - Parameters:
-    ///   - election: Its name.
-    ///   - value: What `leader(of:)` tells others, such as an address.
-    ///   - ttl: How long the others wait for a leader that died.
-    ///   - body: What the leader does; it is cancelled when the lease is lost.
-    /// - Returns: What the body returns.
-    /// - Throws: As `withLease(ttl:_:)`.
+    ///   - election: The election's name.
+    ///   - value: The value that `leader(of:)` returns to others, such as an address.
+    ///   - ttl: How long others wait after the leader dies.
+    ///   - body: The leader's work; it is cancelled if the lease is lost.
+    /// - Returns: The result of `body`.
+    /// - Throws: The same errors as `withLease(ttl:_:)`.
     public func withLeadership<Value: Sendable>(
         of election: some EtcdBytes,
         as value: some EtcdBytes,
@@ -69,7 +70,7 @@ extension EtcdClient {
         }
     }
 
-    /// Who leads an election, with the value that it stands as; nil when nobody does.
+    /// Returns the current leader of an election with its value; nil if there is no leader.
     public func leader(of election: some EtcdBytes) async throws(EtcdClientError) -> EtcdEntry? {
         try await self.range(Line(name: election.etcdBytes).first).kvs.first.map(EtcdEntry.init)
     }

@@ -1,6 +1,6 @@
 import EtcdAPI
 
-/// Something that must be so for a transaction to take its first branch.
+/// A condition that must hold for a transaction to take its first branch.
 public struct EtcdCondition: Sendable {
     let compare: Compare
 
@@ -13,37 +13,37 @@ public struct EtcdCondition: Sendable {
         self.compare = Compare(result: result, target: target, key: key, targetUnion: operand)
     }
 
-    /// The key is there.
+    /// The key exists.
     public static func exists(_ key: some EtcdBytes) -> EtcdCondition {
         Self(key.etcdBytes, .create, .greater, .createRevision(0))
     }
 
-    /// The key is not there.
+    /// The key does not exist.
     public static func absent(_ key: some EtcdBytes) -> EtcdCondition {
         Self(key.etcdBytes, .create, .equal, .createRevision(0))
     }
 
-    /// The key is there, with this value.
+    /// The key exists and has this value.
     public static func value(of key: some EtcdBytes, is value: some EtcdBytes) -> EtcdCondition {
         Self(key.etcdBytes, .value, .equal, .value(value.etcdBytes))
     }
 
-    /// Nobody has written or deleted the key since it was read.
+    /// The key has not been written or deleted since it was read.
     public static func unchanged(_ entry: EtcdEntry) -> EtcdCondition {
         Self(entry.keyBytes, .mod, .equal, .modRevision(entry.revision))
     }
 
-    /// The lock is still held, or the election still led, when the transaction is carried out.
+    /// The lock or leadership is still held when the transaction is applied.
     public static func holds(_ hold: EtcdHold) -> EtcdCondition {
         Self(hold.key, .create, .equal, .createRevision(hold.fencingRevision))
     }
 }
 
-/// Something that a branch of a transaction does; it may write a key once.
+/// An operation in a branch of a transaction; a branch may write each key only once.
 public struct EtcdStep: Sendable {
     let request: RequestOp.Request
 
-    /// Reads a key, as the steps before have left it.
+    /// Reads a key, including the effects of earlier steps.
     public static func get(_ key: some EtcdBytes) -> EtcdStep {
         Self(request: .requestRange(RangeRequest(key: key.etcdBytes)))
     }
@@ -81,25 +81,25 @@ public struct EtcdStep: Sendable {
     }
 }
 
-/// What a transaction did.
+/// The result of a transaction.
 public struct EtcdTransactionResult: Hashable, Sendable {
     /// Whether every condition held, and the first branch was taken.
     public let succeeded: Bool
-    /// The revision that it made, or the one it saw if it wrote nothing.
+    /// The revision of its writes, or the revision that it read if it wrote nothing.
     public let revision: Int64
-    /// What the steps of its branch read, in their order; keys that are not there are left out.
+    /// The entries that the branch read, in order; missing keys are omitted.
     public let entries: [EtcdEntry]
 }
 
 extension EtcdClient {
-    /// Does some steps if all conditions hold and others if not, all at one revision.
+    /// Atomically runs `steps` if all conditions hold, and `others` otherwise.
     ///
     /// - Parameters:
-    ///   - conditions: What must be so.
-    ///   - steps: What is done then.
-    ///   - others: What is done otherwise.
-    /// - Returns: Which branch was taken, and what it read.
-    /// - Throws: `EtcdClientError`, which says whether the transaction `mayHaveHappened`.
+    ///   - conditions: The conditions to check.
+    ///   - steps: The operations to run if all conditions hold.
+    ///   - others: The operations to run otherwise.
+    /// - Returns: The branch taken and the entries read.
+    /// - Throws: `EtcdClientError`; check `mayHaveHappened` before repeating the transaction.
     public func transaction(
         if conditions: [EtcdCondition] = [],
         then steps: [EtcdStep],

@@ -1,27 +1,27 @@
 import EtcdAPI
 
-/// Some keys of a prefix, in their order.
+/// One page of the keys with a prefix, in key order.
 public struct EtcdPage: Hashable, Sendable {
     /// The keys with their values.
     public let entries: [EtcdEntry]
-    /// The revision at which all pages are read; the changes since it are what they lack.
+    /// The revision at which all pages are read; watch from it to receive later changes.
     public let revision: Int64
 }
 
-/// The keys of a prefix as they were at one revision, a request for each page.
+/// The keys with a prefix at one revision, read with one request per page.
 ///
-/// There is always a first page, if only an empty one. When the revision is compacted before the last
-/// page is read, the error `isCompacted`.
+/// There is always a first page, which may be empty. If the revision is compacted before the last
+/// page is read, the sequence throws an error with `isCompacted`.
 public struct EtcdPages: AsyncSequence, Sendable {
     let client: EtcdClient
     let request: RangeRequest
 
-    /// Begins with the first page.
+    /// Creates an iterator that starts at the first page.
     public func makeAsyncIterator() -> Iterator {
         Iterator(client: self.client, request: self.request)
     }
 
-    /// Reads one page after the other.
+    /// An iterator over the pages.
     public struct Iterator: AsyncIteratorProtocol {
         let client: EtcdClient
         var request: RangeRequest?
@@ -46,14 +46,14 @@ public struct EtcdPages: AsyncSequence, Sendable {
     }
 }
 
-/// The same keys one by one.
+/// The keys with a prefix at one revision, as individual entries.
 public struct EtcdEntries: AsyncSequence, Sendable {
     let pages: EtcdPages
 
-    /// Begins with the first key.
+    /// Creates an iterator that starts at the first key.
     public func makeAsyncIterator() -> Iterator { Iterator(pages: self.pages.makeAsyncIterator()) }
 
-    /// Reads a page whenever the last one is used up.
+    /// An iterator that fetches pages as needed.
     public struct Iterator: AsyncIteratorProtocol {
         var pages: EtcdPages.Iterator
         var rest: ArraySlice<EtcdEntry> = []
@@ -71,13 +71,13 @@ public struct EtcdEntries: AsyncSequence, Sendable {
 }
 
 extension EtcdClient {
-    /// The keys that begin with a prefix, page by page.
+    /// Reads the keys with a prefix, page by page.
     ///
     /// - Parameters:
-    ///   - prefix: What they begin with; empty for all keys.
-    ///   - revision: The revision to read at; nil for the newest when the first page is read.
-    ///   - size: The most keys of a page, at least 1.
-    /// - Returns: A sequence that asks nothing until it is read.
+    ///   - prefix: The key prefix; empty for all keys.
+    ///   - revision: The revision to read at; nil for the latest when the first page is read.
+    ///   - size: The maximum number of keys per page, at least 1.
+    /// - Returns: A sequence that sends no request until it is iterated.
     public func pages(
         prefix: some EtcdBytes,
         at revision: Int64? = nil,
@@ -93,7 +93,7 @@ extension EtcdClient {
         return EtcdPages(client: self, request: request)
     }
 
-    /// The keys that begin with a prefix, one by one; they are read as `pages(prefix:at:size:)` does.
+    /// Reads the keys with a prefix one by one, fetching them like `pages(prefix:at:size:)`.
     public func entries(prefix: some EtcdBytes, at revision: Int64? = nil) -> EtcdEntries {
         EtcdEntries(pages: self.pages(prefix: prefix, at: revision))
     }

@@ -8,7 +8,7 @@ enum API: String {
     static let option = Option(
         "api-version",
         .text("N"),
-        "The API to speak, as ETCDCTL_API does.",
+        "API version; overrides ETCDCTL_API.",
         choices: ["2", "3"]
     )
 

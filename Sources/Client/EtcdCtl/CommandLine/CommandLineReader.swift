@@ -182,7 +182,7 @@ struct CommandLineReader {
         return Failure(
             unknown: .option,
             "unknown shorthand flag: '\(name.prefix(1))' in -\(name)"
-                + (hint.isEmpty ? "; a key or value with a dash goes behind --" : hint)
+                + (hint.isEmpty ? "; put -- before a key or value that starts with a dash" : hint)
         )
     }
 

@@ -3,7 +3,7 @@ enum Completion {
     private static let typed = Option(
         "offer",
         .boolean,
-        "Print what may follow the words behind --, as the scripts ask."
+        "Print completions for the words after -- (used by the scripts)."
     )
 
     static func command(example: String) -> Command {

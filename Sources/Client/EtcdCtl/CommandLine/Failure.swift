@@ -89,9 +89,9 @@ extension EtcdClientError {
     /// For what a port says that is not the one meant.
     private var hint: String {
         if self.message.contains("SETTINGS expected") {
-            return "; it may be a member's peer port, or no member's"
+            return "; this may be a peer port, or not an etcd endpoint"
         }
         let isPlain = !self.endpoint.isSecure && self.message.hasSuffix("closed the connection")
-        return isPlain ? "; if it speaks TLS, name it with https://" : ""
+        return isPlain ? "; if it uses TLS, use https://" : ""
     }
 }

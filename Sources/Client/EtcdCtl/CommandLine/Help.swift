@@ -22,7 +22,7 @@ struct Help {
             ["Usage:"] + Self.wrapped(rest, behind: "  \(call) "),
             Self.list("Commands:", command.commands.map { ($0.name, $0.summary) }),
             Self.list("Options:", (options + [.help]).map(Self.row)),
-            isRoot ? [] : ["The options of all commands: \(program) --help"],
+            isRoot ? [] : ["Global options: \(program) --help"],
             ["Example:", "  \(program) \(self.example)"],
         ]
         return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }

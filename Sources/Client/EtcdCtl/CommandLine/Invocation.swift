@@ -25,7 +25,7 @@ struct Invocation: Sendable {
     mutating func set(_ option: Option, to value: [UInt8], by source: String) throws(Failure) {
         if let wanted = option.refusal(of: value.text) {
             throw Failure(
-                "invalid argument \(GoValue.quoted(value)) for \(source): it has to be \(wanted)"
+                "invalid argument \(GoValue.quoted(value)) for \(source): expected \(wanted)"
             )
         }
         self.values[option.name, default: []].append(value)

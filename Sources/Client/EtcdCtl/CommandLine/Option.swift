@@ -44,11 +44,12 @@ struct Option: Sendable {
         switch self.kind {
         case .boolean: GoValue.boolean(value) == nil ? "true or false" : nil
         case .integer: GoValue.integer(value, as: Int64.self) == nil ? "a whole number" : nil
-        case .duration: GoValue.nanoseconds(value) == nil ? "a time with its unit, such as 5s" : nil
+        case .duration:
+            GoValue.nanoseconds(value) == nil ? "a duration with a unit, such as 5s" : nil
         case .text, .list: nil
         }
     }
 
     static let version = Option("version", .boolean, "Print the version.", others: ["v"])
-    static let help = Option("help", .boolean, "Show this text.", others: ["h"])
+    static let help = Option("help", .boolean, "Show this help.", others: ["h"])
 }

@@ -34,11 +34,16 @@ enum Program: String, Sendable {
                 let instead =
                     api == .v3 && words.contains { ["-o", "--output"].contains($0.text) }
                     ? "use -w, or " : ""
-                throw Failure("\(error); API \(other) knows it: \(instead)\(other.setting)")
+                throw Failure(
+                    "\(error); it is available in API \(other): \(instead)\(other.setting)"
+                )
             }
             guard let choice else { return try rival.read(words) }
             throw Failure(
-                "\(name) is a command of API \(other), and \(choice.source) chooses \(api): \(other.setting)"
+                """
+                \(name) is a command of API \(other), but \(choice.source) selects \(api): \
+                \(other.setting)
+                """
             )
         }
     }

@@ -9,7 +9,7 @@ struct Asked<Value: Sendable>: Sendable {
 }
 
 extension Connection {
-    static let cluster = Option("cluster", .boolean, "All members, not only the endpoints.")
+    static let cluster = Option("cluster", .boolean, "Use all members of the cluster as endpoints.")
 
     /// The endpoints, or with `--cluster` those of all members.
     func targets(of invocation: Invocation) async throws -> [String] {

@@ -113,7 +113,7 @@ struct Connection: Sendable {
         guard !domain.isEmpty else {
             let endpoints = invocation.list(.endpoints)
             guard !endpoints.isEmpty else {
-                throw Failure("--endpoints names no member", .badConnection)
+                throw Failure("--endpoints is empty", .badConnection)
             }
             return endpoints
         }
@@ -129,7 +129,7 @@ struct Connection: Sendable {
                 Console.note("ignoring discovered insecure endpoint \"\(url)\"")
             }
         }
-        guard !urls.isEmpty else { throw Failure("the SRV records of \(domain) name no endpoint") }
+        guard !urls.isEmpty else { throw Failure("the SRV records of \(domain) list no endpoint") }
         return urls.map(\.text)
     }
 
@@ -143,7 +143,9 @@ struct Connection: Sendable {
             return invocation.text(option)
         }
         guard (files[1] == nil) == (files[2] == nil) else {
-            throw Failure.usage("--\(identity.cert.name) and --\(identity.key.name) go together")
+            throw Failure.usage(
+                "--\(identity.cert.name) and --\(identity.key.name) must be used together"
+            )
         }
         var settings = TLSSettings(authorities: files[0])
         settings.pair = files[1].map { TLSSettings.Pair(certificate: $0, key: files[2] ?? "") }

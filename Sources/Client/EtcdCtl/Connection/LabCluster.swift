@@ -16,8 +16,8 @@ enum LabCluster {
         else { return }
         guard names.count == 1 else {
             throw Failure(
-                "the lab has \(names.joined(separator: ", ")) up; choose by tern exec --cluster NAME -- ternctl …,"
-                    + " or name --endpoints"
+                "several lab clusters are running (\(names.joined(separator: ", "))); "
+                    + "select one with tern exec --cluster NAME -- ternctl …, or set --endpoints"
             )
         }
         let own = try Executables.current()
@@ -25,12 +25,12 @@ enum LabCluster {
             let lab = Executables.find(Files.parent(of: own) + "/tern") ?? Executables.find("tern")
         else {
             throw Failure(
-                "the lab has \(names[0]) up, and tern is not on PATH to tell how it is"
-                    + " reached; put it there, or name --endpoints"
+                "lab cluster \(names[0]) is running, but tern is not on PATH to provide "
+                    + "its endpoints; add it to PATH, or set --endpoints"
             )
         }
         if Terminal.isErrorOutput {
-            Console.note("ternctl: at the lab's cluster \(names[0])")
+            Console.note("ternctl: using lab cluster \(names[0])")
         }
         let words = [lab, "exec", "--", own].map { Array($0.utf8) }
         throw OwnArguments.become(words + OwnArguments.all.dropFirst())

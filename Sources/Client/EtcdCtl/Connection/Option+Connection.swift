@@ -9,89 +9,93 @@ extension Option {
     static let endpoints = Option(
         "endpoints",
         .list("URLS"),
-        "The members' client URLs, with commas between.",
+        "Comma-separated client URLs of the members.",
         standard: "127.0.0.1:2379",
         others: ["endpoint", "peers", "C"]
     )
     static let cacert = Option(
         "cacert",
         .text("FILE"),
-        "The authorities to trust.",
+        "CA file for verifying servers.",
         others: ["ca-file"]
     )
     static let cert = Option(
         "cert",
         .text("FILE"),
-        "The certificate to show.",
+        "Client certificate file.",
         others: ["cert-file"]
     )
-    static let key = Option("key", .text("FILE"), "The certificate's key.", others: ["key-file"])
+    static let key = Option("key", .text("FILE"), "Client key file.", others: ["key-file"])
     static let user = Option(
         "user",
         .text("NAME[:PASSWORD]"),
-        "Whom to log in as; a missing password is asked for.",
+        "User to authenticate as; prompts if no password is given.",
         others: ["username", "u"]
     )
-    static let password = Option("password", .text("PASSWORD"), "The user's password.")
+    static let password = Option("password", .text("PASSWORD"), "Password for authentication.")
     static let commandTimeout = Option(
         "command-timeout",
         .duration,
-        "How long a request may take with all its attempts.",
+        "Timeout for a request, including retries.",
         standard: "5s",
         others: ["total-timeout"]
     )
     static let dialTimeout = Option(
         "dial-timeout",
         .duration,
-        "How long connecting may take.",
+        "Timeout for connecting.",
         standard: "2s",
         others: ["timeout"]
     )
     static let keepaliveTime = Option(
         "keepalive-time",
         .duration,
-        "Idle time before a member is pinged; raised to at least 10s.",
+        "Idle time before a keepalive ping; at least 10s.",
         standard: "2s"
     )
     static let keepaliveTimeout = Option(
         "keepalive-timeout",
         .duration,
-        "How long a ping's answer may take.",
+        "Timeout for a keepalive ping.",
         standard: "6s"
     )
     static let requestBytesMax = Option(
         "max-request-bytes",
         .integer,
-        "The largest request; 0 for 2 MiB."
+        "Maximum request size; 0 for 2 MiB."
     )
     static let receivedBytesMax = Option(
         "max-recv-bytes",
         .integer,
-        "The largest answer; 0 for 2 GiB."
+        "Maximum response size; 0 for 2 GiB."
     )
     static let insecureTransport = Option(
         "insecure-transport",
         .boolean,
-        "With =false, speak TLS to endpoints without a scheme.",
+        "Set to false to use TLS for endpoints without a scheme.",
         standard: "true"
     )
     static let skipVerify = Option(
         "insecure-skip-tls-verify",
         .boolean,
-        "Trust any certificate; anybody can then pose as a member."
+        "Skip server certificate verification (insecure: allows impersonation)."
     )
     static let discovery = Option(
         "discovery-srv",
         .text("DOMAIN"),
-        "Take the endpoints from this domain's SRV records.",
+        "Discover endpoints from this domain's SRV records.",
         others: ["d", "D"]
     )
-    static let discoveryName = Option("discovery-srv-name", .text("NAME"), "The records' suffix.")
+    static let discoveryName = Option(
+        "discovery-srv-name",
+        .text("NAME"),
+        "Suffix of the SRV service name."
+    )
     static let insecureDiscovery = Option(
         "insecure-discovery",
         .boolean,
-        "With =false, take only the records for TLS.",
+        "Set to false to accept only SRV records for TLS.",
         standard: "true"
     )
-    static let debug = Option("debug", .boolean, "Say on the error output what is used.")
+    static let debug = Option("debug", .boolean, "Print the settings in use to standard error.")
 }

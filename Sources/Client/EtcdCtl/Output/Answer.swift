@@ -52,7 +52,7 @@ struct Printer: Sendable {
         let (word, all) = (invocation.text(.writeOut), Option.writeOut.choices)
         guard let form = Form(rawValue: word) else {
             let known = all.joined(separator: ", ")
-            throw Failure("unsupported output format: \(word) is none of \(known)", .badFeature)
+            throw Failure("unsupported output format: \(word) is not one of \(known)", .badFeature)
         }
         (self.form, self.isHex) = (form, invocation.isOn(.hex))
     }
@@ -84,10 +84,10 @@ extension Option {
     static let writeOut = Option(
         "write-out",
         .text("FORM"),
-        "How answers are printed.",
+        "Output format.",
         standard: "simple",
         others: ["w"],
         choices: Printer.Form.allCases.map(\.rawValue)
     )
-    static let hex = Option("hex", .boolean, "Print keys, values and ids in hexadecimal.")
+    static let hex = Option("hex", .boolean, "Print keys, values and IDs in hexadecimal.")
 }

@@ -6,10 +6,10 @@ extension Command {
         Command(
             name: "status",
             operands: "FILE",
-            summary: "Check a snapshot, and print what is in it",
+            summary: "Verify a snapshot and print its status",
             details: """
-                Hash, revision, the number of all rows, and size. FILE may also be member/snap/db \
-                of a member that does not run.
+                Prints the hash, revision, total number of backend records, and size. FILE \
+                may also be member/snap/db of a stopped member.
                 """,
             example: "\(group) status backup.db -w table",
             isOffline: true
@@ -43,10 +43,10 @@ extension Command {
     static let fileHash = Command(
         name: "hashkv",
         operands: "FILE",
-        summary: "Print the hash of the keys' history in a file",
+        summary: "Print the key-value history hash of a file",
         details: """
-            It is what endpoint hashkv says of a member with these data. FILE is a snapshot, or \
-            member/snap/db of a member that does not run.
+            The hash equals that of endpoint hashkv for a member with the same data. FILE is \
+            a snapshot, or member/snap/db of a stopped member.
             """,
         example: "util hashkv backup.db --rev 1000",
         options: [.hashedRevision]
@@ -81,6 +81,6 @@ extension Option {
     fileprivate static let hashedRevision = Option(
         "rev",
         .integer,
-        "The last revision that is hashed; the newest unless given."
+        "Last revision to hash; the latest by default."
     )
 }

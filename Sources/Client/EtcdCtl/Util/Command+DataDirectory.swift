@@ -7,7 +7,7 @@ import StoreBasics
 extension Command {
     static let defragOffline = Command(
         name: "defrag",
-        summary: "Give back the free space of a stopped member",
+        summary: "Defragment the backend of a stopped member",
         example: "util defrag --data-dir /var/lib/tern/default",
         options: [.dataDirectory]
     ) { try Self.defragment(directory: $0.required(.dataDirectory)) }
@@ -25,11 +25,11 @@ extension Command {
 
     static let migrate = Command(
         name: "migrate",
-        summary: "Make a data directory another store's or version's",
+        summary: "Convert a data directory to another store or version",
         details: """
-            --to ternd does ahead of time what ternd does when it starts on a directory of etcd, and \
-            --to etcd is the way back. --target-version alone changes the storage version of a \
-            directory of etcd.
+            --to ternd converts an etcd data directory, as ternd does at startup. --to etcd \
+            converts it back. --target-version alone changes the storage version of an etcd \
+            data directory.
             """,
         example: "util migrate --data-dir n1.etcd --to etcd",
         options: [
@@ -48,7 +48,7 @@ extension Command {
         let dropsV2 = invocation.isOn(.dropV2)
         let leavesTernd = keeper == .ternd || migration.isMoveToEtcdUnfinished
         guard !dropsV2 || store == .etcd && leavesTernd else {
-            throw Failure.usage("--drop-v2 goes only with --to etcd, on a directory of ternd")
+            throw Failure.usage("--drop-v2 requires --to etcd and a ternd data directory")
         }
         guard store != .ternd else {
             if keeper == .etcd { try migration.toTernd() }
@@ -56,7 +56,10 @@ extension Command {
         }
         guard store != nil || keeper == .etcd else {
             throw Failure(
-                "\(directory) is for ternd, which keeps no storage version; add --to etcd to leave it"
+                """
+                \(directory) is for ternd, which has no storage version; add --to etcd to \
+                convert it
+                """
             )
         }
         let isForced = invocation.isOn(.forceVersion)
@@ -69,7 +72,7 @@ extension Invocation {
     func required(_ option: Option) throws(Failure) -> String {
         // etcdutl ignores operands.
         guard self.operands.isEmpty || self.program != .ternctl && self.isGiven(option) else {
-            throw .usage("\(self.name) takes no arguments; name the directory by --data-dir")
+            throw .usage("\(self.name) takes no arguments; specify the directory with --data-dir")
         }
         guard self.text(option).isEmpty else { return self.text(option) }
         throw Failure("required flag(s) \"\(option.name)\" not set")
@@ -89,7 +92,9 @@ extension Invocation {
 
     fileprivate func targetVersion(for store: Keeper?) throws(Failure) -> ClusterVersion? {
         guard store == nil || self.isGiven(.targetVersion) else { return nil }
-        guard store != .ternd else { throw .usage("--target-version does not go with --to ternd") }
+        guard store != .ternd else {
+            throw .usage("--target-version cannot be used with --to ternd")
+        }
         let text = try self.required(.targetVersion)
         guard let version = ClusterVersion("\(text).0"), "\(version)" == "\(text).0" else {
             throw .usage(
@@ -108,27 +113,27 @@ extension Option {
     static let dataDirectory = Option(
         "data-dir",
         .text("DIR"),
-        "The data directory of a member that does not run."
+        "Data directory of a stopped member."
     )
     fileprivate static let targetStore = Option(
         "to",
         .text("STORE"),
-        "Which store is to start there.",
+        "Store to convert the directory for.",
         choices: ["ternd", "etcd"]
     )
     fileprivate static let targetVersion = Option(
         "target-version",
         .text("X.Y"),
-        "The version of etcd that is to start there; one that the cluster has left behind is refused."
+        "etcd version to convert for; a version below the cluster version is rejected."
     )
     fileprivate static let dropV2 = Option(
         "drop-v2",
         .boolean,
-        "Give up the keys, users and roles of API v2, with which etcd 3.6 does not start."
+        "Discard the v2 keys, users and roles, which prevent etcd 3.6 from starting."
     )
     fileprivate static let forceVersion = Option(
         "force",
         .boolean,
-        "Write that version even so. Not recommended."
+        "Write the target version despite failed checks. Not recommended."
     )
 }

@@ -6,10 +6,11 @@ extension Command {
         Command(
             name: "restore",
             operands: "FILE",
-            summary: "Make a member of a new cluster from a snapshot",
+            summary: "Restore a member of a new cluster from a snapshot",
             details: """
-                Run it for every member with the same file, --initial-cluster and token. Both ternd \
-                and etcd start on the directory. One that is not empty is never written to.
+                Run it for every member with the same file, --initial-cluster and token. \
+                Both ternd and etcd can start on the result. A non-empty directory is never \
+                modified.
                 """,
             example: "\(group) restore backup.db --data-dir n1.etcd",
             options: [
@@ -63,55 +64,55 @@ extension Option {
     static let walDirectory = Option(
         "wal-dir",
         .text("DIR"),
-        "Where the log is, if not in the data directory."
+        "Dedicated WAL directory."
     )
     fileprivate static let restoredDirectory = Option(
         "data-dir",
         .text("DIR"),
-        "The data directory to make; NAME.etcd unless given."
+        "Data directory to create; NAME.etcd by default."
     )
     fileprivate static let memberName = Option(
         "name",
         .text("NAME"),
-        "Which member of the initial cluster this is.",
+        "Name of this member in --initial-cluster.",
         standard: Restore().name
     )
     fileprivate static let initialCluster = Option(
         "initial-cluster",
         .text("LIST"),
-        "The members of the new cluster, as NAME=URL with commas between.",
+        "Members of the new cluster, as comma-separated NAME=URL pairs.",
         standard: Restore().initialCluster
     )
     fileprivate static let clusterToken = Option(
         "initial-cluster-token",
         .text("TEXT"),
-        "Goes into the new ids; one of its own keeps old members out.",
+        "Token from which the new IDs are derived; a unique one keeps old members out.",
         standard: Restore().clusterToken
     )
     fileprivate static let advertisedPeerURLs = Option(
         "initial-advertise-peer-urls",
         .text("URLS"),
-        "Where the other members reach this one.",
+        "Comma-separated peer URLs of this member.",
         standard: Restore().peerURLs
     )
     fileprivate static let skipHashCheck = Option(
         "skip-hash-check",
         .boolean,
-        "Take a file without a hash, such as a copy of member/snap/db."
+        "Accept a file without a hash, such as a copy of member/snap/db."
     )
     fileprivate static let bumpRevision = Option(
         "bump-revision",
         .integer,
-        "Raise the revision by so much, beyond what clients have seen."
+        "Increase the revision by this amount, past any that clients have seen."
     )
     fileprivate static let markCompacted = Option(
         "mark-compacted",
         .boolean,
-        "Call the raised revision compacted, which ends old watches. Goes with --bump-revision."
+        "Mark the new revision as compacted, which cancels old watches. Requires --bump-revision."
     )
     fileprivate static let memoryMapSize = Option(
         "initial-memory-map-size",
         .integer,
-        "Has no effect: no file is mapped."
+        "Ignored: no file is memory-mapped."
     )
 }

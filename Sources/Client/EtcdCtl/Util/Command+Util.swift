@@ -2,7 +2,7 @@ extension Command {
     /// etcdutl: what is done to files while no member runs on them.
     static let util = Command(
         name: "util",
-        summary: "Work on data directories and snapshots, as etcdutl",
+        summary: "Manage data directories and snapshots, like etcdutl",
         example: "util version",
         options: [.writeOut],
         commands: [
@@ -10,7 +10,7 @@ extension Command {
             .defragOffline, .fileHash, .migrate,
             Command(
                 name: "snapshot",
-                summary: "Look at and restore backups",
+                summary: "Inspect and restore snapshots",
                 example: "util snapshot status backup.db",
                 commands: [
                     .snapshotRestore(in: "util snapshot"), .snapshotStatus(in: "util snapshot"),

@@ -3,7 +3,8 @@ extension Command {
     static let v2 = Command(
         name: API.v2.rawValue,
         summary: "A command line client for API v2 of ternd and etcd",
-        details: "Each option below is also read from a variable, such as ETCDCTL_ENDPOINTS.",
+        details:
+            "Each option can also be set by an environment variable, such as ETCDCTL_ENDPOINTS.",
         example: "set /greeting hello",
         options: Option.connection + [
             V2Printer.form, V2Client.noSync, .version, API.option,

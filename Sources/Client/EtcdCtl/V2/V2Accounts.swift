@@ -6,12 +6,12 @@ enum V2Accounts {
     static let commands = [
         group(
             "auth",
-            "Switch logins on and off",
+            "Enable or disable authentication",
             [logins("enable", "PUT"), logins("disable", "DELETE")]
         ),
         group(
             "user",
-            "Add, change and remove users",
+            "Manage users",
             [
                 addUser, getUser, changeRoles("grant"), list("user"), changePassword,
                 remove("user"), changeRoles("revoke"),
@@ -19,7 +19,7 @@ enum V2Accounts {
         ),
         group(
             "role",
-            "Add, change and remove roles",
+            "Manage roles",
             [
                 addRole, getRole, changePaths("grant"), list("role"), remove("role"),
                 changePaths("revoke"),
@@ -27,8 +27,8 @@ enum V2Accounts {
         ),
     ]
 
-    private static let roles = Option("roles", .list("ROLES"), "The roles, with commas between.")
-    private static let path = Option("path", .text("PATH"), "A key, or with * at its end a prefix.")
+    private static let roles = Option("roles", .list("ROLES"), "Comma-separated roles.")
+    private static let path = Option("path", .text("PATH"), "A key, or a prefix followed by *.")
     private static let read = Option("read", .boolean, "Reading.")
     private static let write = Option("write", .boolean, "Writing.")
     private static let both = Option("readwrite", .boolean, "Both.", others: ["rw"])
@@ -36,7 +36,7 @@ enum V2Accounts {
     private static let addUser = named(
         "user",
         "add",
-        "Add a user; NAME:PASSWORD saves the question"
+        "Add a user; NAME:PASSWORD skips the password prompt"
     ) { word, client, _ in
         var user = EtcdCredentials(joined: word) ?? EtcdCredentials(name: word, password: "")
         if !word.contains(":") { user.password = try Console.readPassword("New password: ") }
@@ -76,7 +76,7 @@ enum V2Accounts {
         Console.print("Role \(name) created")
     }
 
-    private static let getRole = named("role", "get", "Print what a role allows") {
+    private static let getRole = named("role", "get", "Print a role's permissions") {
         name,
         client,
         _ in
@@ -89,7 +89,7 @@ enum V2Accounts {
     }
 
     private static func changeRoles(_ deed: String) -> Command {
-        let summary = deed == "grant" ? "Give a user roles" : "Take roles from a user"
+        let summary = deed == "grant" ? "Grant roles to a user" : "Revoke roles from a user"
         return self.named("user", deed, summary, " --roles readers", [self.roles]) {
             name,
             client,
@@ -104,7 +104,8 @@ enum V2Accounts {
     }
 
     private static func changePaths(_ deed: String) -> Command {
-        let summary = deed == "grant" ? "Allow a role a path" : "Take a path from a role"
+        let summary =
+            deed == "grant" ? "Grant a role access to a path" : "Revoke a role's access to a path"
         let options = [self.path, self.read, self.write, self.both]
         return self.named("role", deed, summary, " --path '/config/*' --read", options) {
             name,
@@ -155,7 +156,9 @@ enum V2Accounts {
     private static func logins(_ name: String, _ method: String) -> Command {
         let isOn = method == "PUT"
         let summary =
-            isOn ? "Demand a login for what the role guest may not" : "Let everybody do everything"
+            isOn
+            ? "Enable authentication; anonymous requests use the guest role"
+            : "Disable authentication"
         return Command(name: name, summary: summary, example: "--api-version 2 auth \(name)") {
             try $0.expect(0, bare: "No arguments accepted")
             try await V2Client($0).resource(method, "auth", "enable")

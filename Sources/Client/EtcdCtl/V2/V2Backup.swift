@@ -1,23 +1,23 @@
 import DataDirectories
 
 enum V2Backup {
-    private static let target = Option("backup-dir", .text("DIRECTORY"), "Where the copy is made.")
+    private static let target = Option("backup-dir", .text("DIRECTORY"), "Destination directory.")
     private static let targetLog = Option(
         "backup-wal-dir",
         .text("DIRECTORY"),
-        "Where its log goes, if apart."
+        "Dedicated WAL directory for the copy."
     )
     private static let withV3 = Option(
         "with-v3",
         .boolean,
-        "Changes nothing: v3's keys are always copied."
+        "Ignored: v3 keys are always copied."
     )
 
     /// `group` precedes its name in the example.
     static func command(in group: String = "") -> Command {
         Command(
             name: "backup",
-            summary: "Copy the data directory of a member, running or not",
+            summary: "Copy the data directory of a running or stopped member",
             details: "Start a member on the copy with --force-new-cluster.",
             example: group + "backup --data-dir default.etcd --backup-dir copy.etcd",
             options: [.dataDirectory, .walDirectory, target, targetLog, withV3],

@@ -9,7 +9,7 @@ struct V2Client: Sendable {
     static let noSync = Option(
         "no-sync",
         .boolean,
-        "Changes nothing: only the endpoints are ever asked."
+        "Ignored: only the given endpoints are used."
     )
 
     /// A name of a query or a form, and its value; left out when that is nil.
@@ -142,8 +142,8 @@ struct V2Client: Sendable {
             let said = response.body.prefix(200).map(\.self).text.trimmed
             throw Failure(
                 v2: response.status == 404
-                    ? "\(endpoint) does not serve API v2; a member does with --enable-v2"
-                    : "\(endpoint) answers \(response.status) \(GoValue.quoted(said))",
+                    ? "\(endpoint) does not serve API v2; start the member with --enable-v2"
+                    : "\(endpoint) returned \(response.status) \(GoValue.quoted(said))",
                 .refused
             )
         }

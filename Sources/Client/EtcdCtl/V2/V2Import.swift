@@ -4,16 +4,16 @@ import Platform
 
 /// `import`, which older versions of etcdctl had: the keys of a store's JSON dump, written one by one.
 enum V2Import {
-    private static let file = Option("snap", .text("FILE"), "The dump, as etcd 0.4 wrote it.")
+    private static let file = Option("snap", .text("FILE"), "JSON dump in the format of etcd 0.4.")
     private static let hidden = Option(
         "hidden",
         .list("KEYS"),
-        "Hidden keys and directories to take too."
+        "Hidden keys and directories to include."
     )
     private static let clients = Option(
         "c",
         .integer,
-        "How many are written at once.",
+        "Number of concurrent writes.",
         standard: "10"
     )
 
@@ -28,8 +28,8 @@ enum V2Import {
 
     static let command = Command(
         name: "import",
-        summary: "Write the keys of a store's JSON dump",
-        details: "Keys that expire have at least five minutes; empty directories are left out.",
+        summary: "Import keys from a JSON dump of a v2 store",
+        details: "Keys with a TTL get at least five minutes. Empty directories are skipped.",
         example: "import --snap store.json",
         options: [file, hidden, clients]
     ) { invocation in
@@ -38,7 +38,10 @@ enum V2Import {
         let text = try SavedText.decode(Files.read(path, bytesMax: 1 << 30))
         guard let root = JSONText(reading: Array(text.utf8))?["Root"], !root.isNull else {
             throw Failure(
-                bare: "\(path) is no JSON dump of a v2 store; `snapshot restore` takes a database"
+                bare: """
+                    \(path) is not a JSON dump of a v2 store; for a database, use `snapshot \
+                    restore`
+                    """
             )
         }
         let wanted = invocation.list(hidden).map { V2Client.canonical(Array($0.utf8)) }

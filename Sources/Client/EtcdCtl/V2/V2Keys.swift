@@ -10,24 +10,24 @@ enum V2Keys {
     static let recursive = Option(
         "recursive",
         .boolean,
-        "With all that is below it.",
+        "Include all keys under the directory.",
         others: ["r"]
     )
-    private static let ttl = Option("ttl", .integer, "Seconds until it expires.")
-    private static let sort = Option("sort", .boolean, "In the order of the keys.")
+    private static let ttl = Option("ttl", .integer, "Time to live, in seconds.")
+    private static let sort = Option("sort", .boolean, "Sort by key.")
     private static let quorum = Option(
         "quorum",
         .boolean,
-        "Ask the cluster, not one member.",
+        "Read through the quorum (linearizable).",
         others: ["q"]
     )
-    private static let slash = Option("p", .boolean, "End the names of directories with a slash.")
+    private static let slash = Option("p", .boolean, "Append a slash to directory names.")
     private static let inOrder = Option(
         "in-order",
         .boolean,
-        "Under a rising number in the directory KEY."
+        "Create an in-order key in the directory KEY."
     )
-    private static let directory = Option("dir", .boolean, "Also if it is an empty directory.")
+    private static let directory = Option("dir", .boolean, "Also remove an empty directory.")
     private static let (swapValue, swapIndex) = conditions("swap-with")
     private static let (withValue, withIndex) = conditions("with")
 
@@ -76,20 +76,20 @@ enum V2Keys {
     )
     private static let make = writing(
         "mk",
-        "Write a key that is not there yet",
+        "Create a key that does not exist",
         exists: false,
         more: [inOrder]
     )
-    private static let update = writing("update", "Write a key that is there", exists: true)
-    private static let makeDirectory = writing("mkdir", "Make a directory", exists: false)
+    private static let update = writing("update", "Update an existing key", exists: true)
+    private static let makeDirectory = writing("mkdir", "Create a directory", exists: false)
     private static let setDirectory = writing(
         "setdir",
-        "Make a directory, also in place of a key",
+        "Create a directory, replacing a key of that name",
         exists: nil
     )
     private static let updateDirectory = writing(
         "updatedir",
-        "Change when a directory expires",
+        "Update a directory's TTL",
         exists: true
     )
 
@@ -133,7 +133,7 @@ enum V2Keys {
             name: name,
             operands: isDirectory ? "KEY" : "KEY [VALUE]",
             summary: summary,
-            details: isDirectory ? "" : "Without VALUE it is read from the input.",
+            details: isDirectory ? "" : "Without VALUE, the value is read from standard input.",
             example: "\(name) \(isDirectory ? "/config" : "/greeting hello") --ttl 60",
             options: [self.ttl] + more
         ) { invocation in
@@ -177,8 +177,8 @@ enum V2Keys {
 
     private static func conditions(_ name: String) -> (Option, Option) {
         (
-            Option("\(name)-value", .text("VALUE"), "Only if it has this value."),
-            Option("\(name)-index", .integer, "Only if it was last changed at this index.")
+            Option("\(name)-value", .text("VALUE"), "Require this current value."),
+            Option("\(name)-index", .integer, "Require this modification index.")
         )
     }
 }

@@ -6,7 +6,7 @@ import HTTP
 enum V2Members {
     static let command = Command(
         name: "member",
-        summary: "List, add, change and remove members",
+        summary: "Manage cluster members",
         example: "--api-version 2 member list",
         commands: [add, list, remove, update]
     )
@@ -14,13 +14,13 @@ enum V2Members {
     private static let forever = Option(
         "forever",
         .boolean,
-        "Again every ten seconds.",
+        "Repeat every ten seconds.",
         others: ["f"]
     )
 
     static let health = Command(
         name: "cluster-health",
-        summary: "Say whether each member is healthy",
+        summary: "Check the health of each member",
         example: "cluster-health",
         options: [forever]
     ) { invocation in
@@ -72,7 +72,7 @@ enum V2Members {
     private static let add = Command(
         name: "add",
         operands: "NAME PEER_URL",
-        summary: "Announce a member, and print what it is started with",
+        summary: "Add a member and print its startup settings",
         example: "--api-version 2 member add m4 http://10.0.0.4:2380"
     ) {
         let words = try $0.expect(2, bare: "Provide a name and a single member peerURL")

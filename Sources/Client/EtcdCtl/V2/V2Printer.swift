@@ -5,7 +5,7 @@ struct V2Printer {
     static let form = Option(
         "output",
         .text("FORM"),
-        "How answers are printed.",
+        "Output format.",
         standard: "simple",
         others: ["o"],
         choices: ["simple", "extended", "json"]
@@ -18,7 +18,10 @@ struct V2Printer {
         self.form = invocation.text(Self.form)
         guard Self.form.choices.contains(self.form) else {
             let known = Self.form.choices.joined(separator: ", ")
-            throw Failure(v2: "unsupported output format: \(self.form) is none of \(known)", .usage)
+            throw Failure(
+                v2: "unsupported output format: \(self.form) is not one of \(known)",
+                .usage
+            )
         }
     }
 

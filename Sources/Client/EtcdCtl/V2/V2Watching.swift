@@ -8,12 +8,12 @@ enum V2Watching {
     private static let after = Option(
         "after-index",
         .integer,
-        "Begin with the change after this index."
+        "Watch for changes after this index."
     )
     private static let forever = Option(
         "forever",
         .boolean,
-        "Go on after the first change.",
+        "Keep watching after the first change.",
         others: ["f"]
     )
 
@@ -41,8 +41,8 @@ enum V2Watching {
         operands: "KEY -- COMMAND...",
         summary: "Run a command for each change of a key",
         details: """
-            COMMAND finds ETCD_WATCH_ACTION, ETCD_WATCH_MODIFIED_INDEX, ETCD_WATCH_KEY and \
-            ETCD_WATCH_VALUE. The next change waits until it has ended.
+            COMMAND runs with ETCD_WATCH_ACTION, ETCD_WATCH_MODIFIED_INDEX, ETCD_WATCH_KEY \
+            and ETCD_WATCH_VALUE set. The next change is handled after it exits.
             """,
         example: "exec-watch /config -- systemctl reload app",
         options: [after, V2Keys.recursive]

@@ -4,9 +4,10 @@ extension Command {
         name: API.v3.rawValue,
         summary: "A command line client for ternd and etcd",
         details: """
-            Each option below is also read from a variable, such as ETCDCTL_ENDPOINTS. Without \
-            endpoints, ternctl talks to the cluster of tern up if one is running. \
-            The commands of API v2 (set, ls, mkdir, rm ...) work too; --api-version 2 --help lists them.
+            Each option can also be set by an environment variable, such as \
+            ETCDCTL_ENDPOINTS. Without endpoints, ternctl connects to the cluster started by \
+            tern up, if one is running. API v2 commands (set, ls, mkdir, rm ...) also work; \
+            --api-version 2 --help lists them.
             """,
         example: "put greeting hello",
         options: Option.connection + [.writeOut, .hex, .version, API.option],

@@ -3,7 +3,7 @@ import HTTP
 extension Command {
     static let check = Command(
         name: "check",
-        summary: "Put a load on the cluster, and judge how it bears it",
+        summary: "Check the cluster's performance under load",
         example: "check perf",
         commands: [Check.dataScale, Check.performance]
     )
@@ -13,7 +13,7 @@ private enum Check {
     static let load = Option(
         "load",
         .text("SIZE"),
-        "How much.",
+        "Workload size.",
         standard: "s",
         choices: ["s", "m", "l", "xl"]
     )
@@ -24,7 +24,7 @@ private enum Check {
 
     static let performance = command(
         "perf",
-        "Write at a steady rate for a minute",
+        "Check write throughput and latency for one minute",
         details: "The loads are 150, 1,000, 8,000 and 15,000 puts a second, of 1 KiB each."
     ) { load, size in
         let rate = [150, 1_000, 8_000, 15_000][size]
@@ -57,7 +57,7 @@ private enum Check {
 
     static let dataScale = command(
         "datascale",
-        "Say how much memory keys take at the first endpoint",
+        "Measure the memory usage of keys at the first endpoint",
         details: "The loads are 10,000, 100,000, a million and three million keys, of 1 KiB each."
     ) { load, size in
         let count = [10_000, 100_000, 1_000_000, 3_000_000][size]
@@ -84,7 +84,7 @@ private enum Check {
         let prefix = Option(
             "prefix",
             .text("PREFIX"),
-            "Where its keys go; they are deleted afterwards.",
+            "Prefix for the test keys, which are deleted afterwards.",
             standard: "/etcdctl-check-\(name)/"
         )
         return Command(

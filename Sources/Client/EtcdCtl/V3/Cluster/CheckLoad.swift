@@ -37,7 +37,10 @@ struct CheckLoad: Sendable {
         let request = RangeRequest(key: keys.key, rangeEnd: keys.end, limit: 1)
         guard try await connection.client().range(request).kvs.isEmpty else {
             throw Failure(
-                "prefix \(GoValue.quoted(prefix)) has keys; delete them first, or name another --prefix",
+                """
+                prefix \(GoValue.quoted(prefix)) has keys; delete them first, or use another \
+                --prefix
+                """,
                 .invalidInput
             )
         }

@@ -4,8 +4,8 @@ import EtcdClient
 extension Command {
     static let defrag = Command(
         name: "defrag",
-        summary: "Have members give back the room that compaction freed",
-        details: "One member after the other, since each stands still meanwhile.",
+        summary: "Defragment members to reclaim disk space after compaction",
+        details: "Members are defragmented one at a time, because each blocks requests meanwhile.",
         example: "defrag --cluster",
         options: [Connection.cluster, .dataDirectory]
     ) { invocation in

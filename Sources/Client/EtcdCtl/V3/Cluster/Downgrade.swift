@@ -4,12 +4,12 @@ import EtcdClient
 extension Command {
     static let downgrade = Command(
         name: "downgrade",
-        summary: "Take the cluster back to an older version",
+        summary: "Downgrade the cluster to an older version",
         example: "downgrade validate 3.5",
         commands: [
-            step("cancel", .cancel, "Call a downgrade off"),
-            step("enable", .enable, "Let the members be replaced by ones of that version"),
-            step("validate", .validate, "Say whether the cluster can go back to a version"),
+            step("cancel", .cancel, "Cancel a downgrade"),
+            step("enable", .enable, "Start a downgrade, so that members of that version can join"),
+            step("validate", .validate, "Check whether the cluster can be downgraded to a version"),
         ]
     )
 

@@ -4,7 +4,7 @@ import EtcdClient
 extension Command {
     static let endpoint = Command(
         name: "endpoint",
-        summary: "Ask each member for its health, status or hash",
+        summary: "Query the health, status or hash of endpoints",
         example: "endpoint status --cluster --write-out table",
         options: [Connection.cluster],
         commands: [Endpoints.hash, Endpoints.health, Endpoints.status]
@@ -16,7 +16,7 @@ private enum Endpoints {
 
     static let health = Command(
         name: "health",
-        summary: "Say whether each can read, and has no alarm",
+        summary: "Check that each endpoint serves reads and has no alarm",
         example: "endpoint health --cluster"
     ) { invocation in
         let (printer, connection) = (try Printer(invocation), try Connection(invocation))
@@ -63,10 +63,11 @@ private enum Endpoints {
 
     static let status = Command(
         name: "status",
-        summary: "Print each one's version, size, role and place in the log",
+        summary: "Print each endpoint's version, size, role and Raft index",
         details: """
-            The table of ternctl ends with the name of the leader that each sees, and with its lag: how \
-            many entries it has yet to apply of those that any of them knows to be committed.
+            ternctl's table adds two columns: the leader that each member sees, and its lag. \
+            The lag is the number of entries between its applied index and the highest \
+            commit index of all endpoints.
             """,
         example: "endpoint status --cluster --write-out table"
     ) { invocation in
@@ -84,7 +85,7 @@ private enum Endpoints {
 
     static let hash = Command(
         name: "hashkv",
-        summary: "Print the hash of each one's keys and their history",
+        summary: "Print each endpoint's key-value history hash",
         example: "endpoint hashkv --cluster",
         options: [revision]
     ) { invocation in

@@ -6,7 +6,7 @@ import StoreBasics
 extension Command {
     static let member = Command(
         name: "member",
-        summary: "List, add, change and remove members",
+        summary: "Manage cluster members",
         example: "member list --write-out table",
         commands: [Members.add, Members.list, Members.promote, Members.remove, Members.update]
     )
@@ -14,8 +14,8 @@ extension Command {
     static let moveLeader = Command(
         name: "move-leader",
         operands: "MEMBER_ID",
-        summary: "Have the leader hand over to a member",
-        details: "The leader has to be among the endpoints.",
+        summary: "Transfer leadership to another member",
+        details: "The endpoints must include the leader.",
         example: "move-leader 8e9e05c52164694d"
     ) { invocation in
         let word = try invocation.one("move-leader command needs 1 argument")
@@ -40,14 +40,18 @@ enum Members {
     private static let peers = Option(
         "peer-urls",
         .list("URLS"),
-        "Where the other members reach it."
+        "Comma-separated peer URLs of the member."
     )
-    private static let learner = Option("learner", .boolean, "It has no vote until it is promoted.")
+    private static let learner = Option(
+        "learner",
+        .boolean,
+        "Add the member as a non-voting learner."
+    )
 
     fileprivate static let add = Command(
         name: "add",
         operands: "NAME",
-        summary: "Announce a member, and print what it is started with",
+        summary: "Add a member and print its startup settings",
         example: "member add m4 --peer-urls http://10.0.0.4:2380 --learner",
         options: [peers, learner]
     ) { invocation in
@@ -102,7 +106,7 @@ enum Members {
     fileprivate static let promote = Command(
         name: "promote",
         operands: "MEMBER_ID",
-        summary: "Give a learner its vote",
+        summary: "Promote a learner to a voting member",
         example: "member promote 8e9e05c52164694d"
     ) { invocation in
         let id = try id(invocation)

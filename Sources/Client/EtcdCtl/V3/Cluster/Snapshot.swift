@@ -6,7 +6,7 @@ import StorePlatform
 extension Command {
     static let snapshot = Command(
         name: "snapshot",
-        summary: "Save, look at and restore backups",
+        summary: "Save, inspect and restore snapshots",
         example: "snapshot save backup.db",
         commands: [
             .snapshotRestore(in: "snapshot"), SnapshotSaving.command,
@@ -20,10 +20,10 @@ private enum SnapshotSaving {
         name: "save",
         abbreviation: "s",
         operands: "FILE",
-        summary: "Write a member's database to a file",
+        summary: "Save a snapshot of a member's backend to a file",
         details: """
-            The file gets its name once it is whole, checked and on the disk. There is no limit of time \
-            unless --command-timeout is given.
+            The file is renamed into place after it is complete, verified and synced. There \
+            is no timeout unless --command-timeout is set.
             """,
         example: "snapshot save backup.db"
     ) { invocation in
@@ -49,7 +49,10 @@ private enum SnapshotSaving {
         if !version.isEmpty { Console.print("Server version \(version)") }
         if await V2Glance(invocation, connection).hasKeys {
             Console.note(
-                "Warning: the keys of API v2 are in no snapshot; `\(invocation.program) backup` copies them"
+                """
+                Warning: snapshots do not include v2 keys; `\(invocation.program) backup` \
+                copies them
+                """
             )
         }
     }
@@ -76,7 +79,10 @@ private enum SnapshotSaving {
             tail = tail.suffix(self.hashBytes)
         }
         guard tail == digest.finish() else {
-            throw Failure("the \(size) bytes that came do not end with their SHA-256", .interrupted)
+            throw Failure(
+                "the \(size) bytes received do not end with their SHA-256 checksum",
+                .interrupted
+            )
         }
         try file.commit()
         return version

@@ -5,13 +5,13 @@ extension Command {
     private static let physical = Option(
         "physical",
         .boolean,
-        "Wait until the history is off the disk."
+        "Wait until the old revisions are physically removed."
     )
 
     static let compaction = Command(
         name: "compaction",
         operands: "REVISION",
-        summary: "Forget the history before a revision",
+        summary: "Discard the key history before a revision",
         example: "compaction 1000",
         options: [physical]
     ) { invocation in

@@ -25,14 +25,14 @@ extension Command {
         let response = try await connection.client().deleteRange(request)
         try printer.show(Delete.answer(response))
         if response.deleted == 0, request.rangeEnd.isEmpty {
-            let notice = "API v2 has a key of that name, which rm removes"
+            let notice = "API v2 has a key of that name; use rm to remove it"
             await V2Glance(invocation, connection).value(of: request.key, notice: notice)
         }
     }
 }
 
 enum Delete {
-    static let range = Option("range", .boolean, "Delete up to RANGE_END without a wait.")
+    static let range = Option("range", .boolean, "Delete up to RANGE_END without the delay.")
 
     static func request(_ invocation: Invocation) throws(Failure) -> DeleteRangeRequest {
         try invocation.expect(

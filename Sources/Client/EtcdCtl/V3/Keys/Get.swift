@@ -18,28 +18,40 @@ extension Command {
 }
 
 enum Get {
-    static let limit = Option("limit", .integer, "At most so many keys.")
-    static let revision = Option("rev", .integer, "As they were at this revision.")
+    static let limit = Option("limit", .integer, "Maximum number of keys.")
+    static let revision = Option("rev", .integer, "Read at this revision.")
     static let order = Option(
         "order",
         .text("ORDER"),
-        "The direction.",
+        "Sort order.",
         choices: ["ASCEND", "DESCEND"]
     )
     static let sortBy = Option(
         "sort-by",
         .text("TARGET"),
-        "What orders the keys.",
+        "Field to sort by.",
         // In the order of their numbers on the wire.
         choices: ["KEY", "VERSION", "CREATE", "MODIFY", "VALUE"]
     )
-    static let keysOnly = Option("keys-only", .boolean, "Leave the values out.")
-    static let valuesOnly = Option("print-value-only", .boolean, "Leave the keys out.")
-    static let countOnly = Option("count-only", .boolean, "Only count, with --write-out fields.")
-    static let bounds = [("create", "created"), ("mod", "last changed")].map { name, deed in
+    static let keysOnly = Option("keys-only", .boolean, "Print only the keys.")
+    static let valuesOnly = Option("print-value-only", .boolean, "Print only the values.")
+    static let countOnly = Option(
+        "count-only",
+        .boolean,
+        "Print only the count; requires --write-out fields."
+    )
+    static let bounds = [("create", "created"), ("mod", "last modified")].map { name, deed in
         (
-            min: Option("min-\(name)-rev", .integer, "Only keys \(deed) from this revision on."),
-            max: Option("max-\(name)-rev", .integer, "Only keys \(deed) up to this revision.")
+            min: Option(
+                "min-\(name)-rev",
+                .integer,
+                "Only keys \(deed) at or after this revision."
+            ),
+            max: Option(
+                "max-\(name)-rev",
+                .integer,
+                "Only keys \(deed) at or before this revision."
+            )
         )
     }
 
@@ -57,7 +69,7 @@ enum Get {
         if found.kvs.isEmpty, printer.form == .simple, request == RangeRequest(key: request.key),
             let value = await V2Glance(invocation, connection).value(
                 of: request.key,
-                notice: "API v3 has no such key; this is the one of API v2"
+                notice: "API v3 has no such key; showing the API v2 key"
             )
         {
             found.kvs = [KeyValue(key: request.key, value: value)]
@@ -156,7 +168,10 @@ enum Get {
             max(0, invocation.integer(options.min)), max(0, invocation.integer(options.max))
         )
         guard high == 0 || low <= high else {
-            throw Failure("--\(options.min.name) is above --\(options.max.name)", .badFeature)
+            throw Failure(
+                "--\(options.min.name) is greater than --\(options.max.name)",
+                .badFeature
+            )
         }
         return (low, high)
     }
@@ -166,7 +181,7 @@ extension Option {
     static let consistency = Option(
         "consistency",
         .text("LETTER"),
-        "Linearizable, or serializable: from one member, perhaps stale.",
+        "Linearizable (l), or serializable (s), which may be stale.",
         standard: "l",
         choices: ["l", "s"]
     )

@@ -5,8 +5,12 @@ struct KeySpan {
     var key: [UInt8]
     var end: [UInt8] = []
 
-    static let prefix = Option("prefix", .boolean, "All keys that begin with KEY.")
-    static let fromKey = Option("from-key", .boolean, "All keys from KEY on.")
+    static let prefix = Option("prefix", .boolean, "Select all keys with the prefix KEY.")
+    static let fromKey = Option(
+        "from-key",
+        .boolean,
+        "Select all keys greater than or equal to KEY."
+    )
 
     /// `operands` are the key and perhaps the end of the range.
     init(_ operands: some Collection<[UInt8]>, _ invocation: Invocation) throws(Failure) {

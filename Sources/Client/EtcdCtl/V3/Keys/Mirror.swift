@@ -6,9 +6,9 @@ extension Command {
     static let makeMirror = Command(
         name: "make-mirror",
         operands: "DESTINATION",
-        summary: "Copy keys to another cluster, and keep them current",
+        summary: "Mirror keys continuously to another cluster",
         details:
-            "Every 30 seconds it prints how many changes it has copied. Leases are not copied.",
+            "Prints the number of copied changes every 30 seconds. Leases are not copied.",
         example: "make-mirror --prefix config/ backup.example.com:2379",
         options: Mirror.options
     ) { invocation in
@@ -21,10 +21,18 @@ private final class Mirror: Sendable {
     private static let prefix = Option(
         "prefix",
         .text("PREFIX"),
-        "Only the keys that begin with it."
+        "Prefix of the keys to mirror."
     )
-    private static let other = Option("dest-prefix", .text("PREFIX"), "What replaces the prefix.")
-    private static let none = Option("no-dest-prefix", .boolean, "Drop the prefix.")
+    private static let other = Option(
+        "dest-prefix",
+        .text("PREFIX"),
+        "Replacement prefix at the destination."
+    )
+    private static let none = Option(
+        "no-dest-prefix",
+        .boolean,
+        "Remove the prefix at the destination."
+    )
     private static let revision = Option(
         "rev",
         .integer,
@@ -33,7 +41,7 @@ private final class Mirror: Sendable {
     private static let stepsMax = Option(
         "max-txn-ops",
         .integer,
-        "The most changes in one transaction.",
+        "Maximum number of operations in a transaction.",
         standard: "128"
     )
     private static let identity = Connection.Identity(
@@ -51,7 +59,7 @@ private final class Mirror: Sendable {
     ]
 
     private static func own(_ option: Option) -> Option {
-        let summary = "As --\(option.name), for the destination."
+        let summary = "Like --\(option.name), for the destination."
         return Option("dest-\(option.name)", option.kind, summary, standard: option.standard)
     }
 

@@ -6,7 +6,10 @@ extension Command {
         name: "put",
         operands: "KEY [VALUE]",
         summary: "Write a key",
-        details: "Without VALUE it is read from the input. What begins with a dash goes behind --.",
+        details: """
+            Without VALUE, the value is read from standard input. Put -- before an argument \
+            that starts with a dash.
+            """,
         example: "put greeting hello",
         options: [Put.lease, .previous, Put.keepsValue, Put.keepsLease]
     ) { invocation in
@@ -20,11 +23,11 @@ enum Put {
     static let lease = Option(
         "lease",
         .text("ID"),
-        "The lease that the key ends with.",
+        "ID of the lease to attach the key to.",
         standard: "0"
     )
-    static let keepsValue = Option("ignore-value", .boolean, "Keep the value that the key has.")
-    static let keepsLease = Option("ignore-lease", .boolean, "Keep the lease that the key has.")
+    static let keepsValue = Option("ignore-value", .boolean, "Keep the key's current value.")
+    static let keepsLease = Option("ignore-lease", .boolean, "Keep the key's current lease.")
 
     /// `input` is asked for a value that is no operand.
     static func request(
@@ -64,5 +67,5 @@ enum Put {
 }
 
 extension Option {
-    static let previous = Option("prev-kv", .boolean, "Also print what was there before.")
+    static let previous = Option("prev-kv", .boolean, "Also print the previous key-value pair.")
 }

@@ -6,11 +6,12 @@ import StoreBasics
 extension Command {
     static let txn = Command(
         name: "txn",
-        summary: "Do requests from the input as one transaction",
+        summary: "Run requests from standard input as one transaction",
         details: """
-            The input has three parts, each ended by an empty line: conditions such as \
-            mod("key") > "0", the requests (get, put, del) for when all hold, and those for when one \
-            does not. A condition is about value, version, create, mod or lease, with =, !=, < or >.
+            The input has three parts, each ended by an empty line: comparisons such as \
+            mod("key") > "0", the requests (get, put, del) to run if all succeed, and the \
+            requests to run otherwise. A comparison tests value, version, create, mod or \
+            lease with =, !=, < or >.
             """,
         example: #"txn <<< $'version("k") = "0"\n\nput k first\n\nget k\n'"#,
         options: [.interactive]
@@ -69,13 +70,13 @@ private enum Txn {
         let key = GoValue.unquoted(from: &rest)
         let relation = take(upTo: "\"`")
         guard let key, relation.first == ")", let value = GoValue.unquoted(from: &rest) else {
-            throw malformed(#"one looks like mod("key") > "0""#)
+            throw malformed(#"expected a comparison like mod("key") > "0""#)
         }
         let relations: [String: Compare.CompareResult] = [
             "=": .equal, "!=": .notEqual, "<": .less, ">": .greater,
         ]
         guard let result = relations[String(relation.dropFirst()).trimmed] else {
-            throw malformed("the relation is one of =, !=, < and >")
+            throw malformed("the operator must be =, !=, < or >")
         }
         func number(radix: Int = 10) throws(Failure) -> Int64 {
             try Spelling.number(value.text, radix: radix) { _ in
@@ -105,10 +106,10 @@ private enum Txn {
         } catch {
             throw invalid(
                 error.unknown == .command
-                    ? "one is get, put or del" : "\(error)"
+                    ? "expected get, put or del" : "\(error)"
             )
         }
-        guard !invocation.operands.isEmpty else { throw invalid("it names no key") }
+        guard !invocation.operands.isEmpty else { throw invalid("the key is missing") }
         switch invocation.name {
         case Command.get.name: return RequestOp(request: .requestRange(try Get.request(invocation)))
         case Command.put.name:
@@ -141,5 +142,5 @@ private enum Txn {
 }
 
 extension Option {
-    static let interactive = Option("interactive", .boolean, "Talk on the terminal.", others: ["i"])
+    static let interactive = Option("interactive", .boolean, "Use interactive mode.", others: ["i"])
 }

@@ -21,7 +21,7 @@ enum TypedLine {
             }
             guard let word else {
                 throw Failure(
-                    "a quote is not closed, or an escape is none: \(line.text)",
+                    "unclosed quote or invalid escape: \(line.text)",
                     .invalidInput
                 )
             }

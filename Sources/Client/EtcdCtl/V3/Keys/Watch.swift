@@ -9,12 +9,13 @@ extension Command {
     static let watch = Command(
         name: "watch",
         operands: "[KEY [RANGE_END]] [-- COMMAND...]",
-        summary: "Print the changes of keys as they happen",
+        summary: "Watch keys and print their changes",
         details: """
-            COMMAND is run for each change, with ETCD_WATCH_REVISION, ETCD_WATCH_EVENT_TYPE, \
-            ETCD_WATCH_KEY and ETCD_WATCH_VALUE. The keys may also stand in ETCDCTL_WATCH_KEY and \
-            ETCDCTL_WATCH_RANGE_END. With -i, each line of the input is another watch, or the word \
-            progress. A watch whose member is lost goes on at another.
+            COMMAND runs for each change, with ETCD_WATCH_REVISION, ETCD_WATCH_EVENT_TYPE, \
+            ETCD_WATCH_KEY and ETCD_WATCH_VALUE set. The keys can also be given in \
+            ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END. With -i, each input line is \
+            another watch, or the word progress. If its member fails, a watch resumes at \
+            another.
             """,
         example: "watch --prefix config/ -- systemctl reload app",
         options: [KeySpan.prefix, Watch.revision, .previous, Watch.progress, .interactive]
@@ -29,7 +30,7 @@ extension Command {
             return try await Watch.converse(client, printer, invocation.program)
         }
         if let stream = try await single.open(at: client) {
-            let notice = "this watches API v3; for v2's key of that name, set ETCDCTL_API=2"
+            let notice = "watching API v3; to watch the v2 key of that name, set ETCDCTL_API=2"
             await V2Glance(invocation, connection).value(of: single.request.key, notice: notice)
             try await single.follow(stream, printer)
         }
@@ -38,8 +39,12 @@ extension Command {
 }
 
 private struct Watch: Sendable {
-    static let revision = Option("rev", .integer, "Begin at this revision.")
-    static let progress = Option("progress-notify", .boolean, "Say now and then how far it is.")
+    static let revision = Option("rev", .integer, "Start at this revision.")
+    static let progress = Option(
+        "progress-notify",
+        .boolean,
+        "Request periodic progress notifications."
+    )
 
     let request: WatchCreateRequest
     /// What is run for each change; empty for nothing.
@@ -81,7 +86,7 @@ private struct Watch: Sendable {
             try self.init(TypedLine.read(line, as: [.watch], in: program))
         } catch {
             Console.note(
-                "Invalid command \(line.text) (watch KEY and progress are known; \(error))"
+                "Invalid command \(line.text) (expected watch KEY or progress; \(error))"
             )
             return nil
         }

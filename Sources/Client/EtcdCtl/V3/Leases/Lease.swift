@@ -5,15 +5,15 @@ import EtcdClient
 extension Command {
     static let lease = Command(
         name: "lease",
-        summary: "Grant, renew, look at and revoke leases",
+        summary: "Grant, renew, inspect and revoke leases",
         example: "lease grant 60",
         commands: [Lease.grant, Lease.keepAlive, Lease.list, Lease.revoke, Lease.timeToLive]
     )
 }
 
 private enum Lease {
-    static let once = Option("once", .boolean, "Renew it once, and end.")
-    static let keys = Option("keys", .boolean, "Also print its keys.")
+    static let once = Option("once", .boolean, "Renew the lease once and exit.")
+    static let keys = Option("keys", .boolean, "Also print the attached keys.")
 
     static let grant = Command(
         name: "grant",
@@ -38,7 +38,7 @@ private enum Lease {
     static let revoke = Command(
         name: "revoke",
         operands: "ID",
-        summary: "End a lease, and delete its keys",
+        summary: "Revoke a lease and delete its keys",
         example: "lease revoke 694d77aa9e38260f"
     ) { invocation in
         let id = try id(invocation, "lease revoke command needs 1 argument")
@@ -60,7 +60,7 @@ private enum Lease {
     static let keepAlive = Command(
         name: "keep-alive",
         operands: "ID",
-        summary: "Renew a lease until this is interrupted",
+        summary: "Keep a lease alive until interrupted",
         example: "lease keep-alive 694d77aa9e38260f",
         options: [once]
     ) { invocation in
@@ -93,7 +93,7 @@ private enum Lease {
     static let timeToLive = Command(
         name: "timetolive",
         operands: "ID",
-        summary: "Say how long a lease has left",
+        summary: "Print a lease's remaining TTL",
         example: "lease timetolive 694d77aa9e38260f --keys",
         options: [keys]
     ) { invocation in

@@ -6,25 +6,26 @@ extension Command {
     private static let ttl = Option(
         "ttl",
         .integer,
-        "Seconds that others wait for a holder that died.",
+        "Session TTL in seconds: how long others wait after the holder dies.",
         standard: "10"
     )
     private static let listens = Option(
         "listen",
         .boolean,
-        "Print each leader instead.",
+        "Observe the election and print each leader.",
         others: ["l"]
     )
 
     static let lock = Command(
         name: "lock",
         operands: "NAME [-- COMMAND...]",
-        summary: "Wait for a lock, and hold it",
+        summary: "Acquire a named lock",
         details: """
-            It is held until COMMAND ends, whose status is passed on, or until this is interrupted. \
-            COMMAND finds ETCD_LOCK_KEY and ETCD_LOCK_REV, and is sent SIGTERM when the lock is lost. \
-            A lock can be lost while its holder stands \
-            still: what it guards should refuse a lower revision than it has seen.
+            The lock is held until COMMAND exits, whose exit status is returned, or until \
+            interrupted. COMMAND runs with ETCD_LOCK_KEY and ETCD_LOCK_REV set, and receives \
+            SIGTERM if the lock is lost. A paused holder can lose the lock, so use the \
+            revision as a fencing token: the protected resource should reject a revision \
+            lower than one it has seen.
             """,
         example: "lock nightly -- ./backup.sh",
         options: [ttl]
@@ -54,8 +55,8 @@ extension Command {
     static let elect = Command(
         name: "elect",
         operands: "NAME [PROPOSAL]",
-        summary: "Stand in an election, or follow it",
-        details: "Once elected it prints its key and PROPOSAL, and leads until it is interrupted.",
+        summary: "Campaign in an election, or observe it",
+        details: "Once elected, prints its key and PROPOSAL, and remains leader until interrupted.",
         example: "elect scheduler host-a",
         options: [listens]
     ) { invocation in

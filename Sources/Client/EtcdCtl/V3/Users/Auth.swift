@@ -4,12 +4,12 @@ import EtcdClient
 extension Command {
     static let auth = Command(
         name: "auth",
-        summary: "Switch logins on and off",
+        summary: "Enable or disable authentication",
         example: "auth status",
         commands: [
             Command(
                 name: "disable",
-                summary: "Let everybody do everything",
+                summary: "Disable authentication",
                 example: "auth disable --user root"
             ) {
                 _ = try await connect($0).client.authDisable()
@@ -17,8 +17,8 @@ extension Command {
             },
             Command(
                 name: "enable",
-                summary: "Demand a login",
-                details: "The user root has to be there; it is given the role root if it lacks it.",
+                summary: "Enable authentication",
+                details: "The user root must exist. It is granted the role root if necessary.",
                 example: "auth enable"
             ) {
                 let client = try await connect($0).client
@@ -37,7 +37,7 @@ extension Command {
             },
             Command(
                 name: "status",
-                summary: "Say whether logins are demanded",
+                summary: "Print whether authentication is enabled",
                 example: "auth status"
             ) {
                 let (client, printer) = try await connect($0)

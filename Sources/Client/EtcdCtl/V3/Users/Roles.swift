@@ -6,7 +6,7 @@ import StoreBasics
 extension Command {
     static let role = Command(
         name: "role",
-        summary: "Add, change and delete roles",
+        summary: "Manage roles",
         example: "role grant-permission readers read config/ --prefix",
         commands: [Roles.add, Roles.delete, Roles.get, Roles.grant, Roles.list, Roles.revoke]
     )
@@ -49,7 +49,7 @@ enum Roles {
     fileprivate static let get = Command(
         name: "get",
         operands: "ROLE",
-        summary: "Print what a role allows",
+        summary: "Print a role's permissions",
         example: "role get readers"
     ) {
         let name = try name($0)
@@ -77,7 +77,7 @@ enum Roles {
     fileprivate static let grant = Command(
         name: "grant-permission",
         operands: "ROLE read|write|readwrite KEY [RANGE_END]",
-        summary: "Allow a role a key, or a range of keys",
+        summary: "Grant a role a permission on a key or range",
         example: "role grant-permission readers read config/ --prefix",
         options: [KeySpan.prefix, KeySpan.fromKey]
     ) { invocation in
@@ -112,7 +112,7 @@ enum Roles {
     fileprivate static let revoke = Command(
         name: "revoke-permission",
         operands: "ROLE KEY [RANGE_END]",
-        summary: "Take back what was allowed with these very keys",
+        summary: "Revoke a role's permission on exactly this key or range",
         example: "role revoke-permission readers config/ --prefix",
         options: [KeySpan.prefix, KeySpan.fromKey]
     ) { invocation in

@@ -6,7 +6,7 @@ extension Command {
     static let user = Command(
         name: "user",
         abbreviation: "u",
-        summary: "Add, change and delete users",
+        summary: "Manage users",
         example: "user add alice",
         commands: [
             Users.add, Users.delete, Users.get, Users.grant, Users.list, Users.changePassword,
@@ -19,17 +19,29 @@ private enum Users {
     static let asks = Option(
         "interactive",
         .boolean,
-        "With =false, read the password once from the input.",
+        "Set to false to read the password once from standard input.",
         standard: "true"
     )
-    static let password = Option("new-user-password", .text("PASSWORD"), "Its password.")
-    static let none = Option("no-password", .boolean, "It logs in by a certificate alone.")
-    static let detail = Option("detail", .boolean, "Print what its roles allow.")
+    static let password = Option(
+        "new-user-password",
+        .text("PASSWORD"),
+        "Password of the new user."
+    )
+    static let none = Option(
+        "no-password",
+        .boolean,
+        "Create a user that authenticates by certificate only."
+    )
+    static let detail = Option(
+        "detail",
+        .boolean,
+        "Also print the permissions of the user's roles."
+    )
 
     static let add = Command(
         name: "add",
         operands: "NAME[:PASSWORD]",
-        summary: "Add a user; a missing password is asked for",
+        summary: "Add a user; prompts if no password is given",
         example: "user add alice",
         options: [asks, password, none]
     ) { invocation in
@@ -123,7 +135,7 @@ private enum Users {
     static let grant = Command(
         name: "grant-role",
         operands: "NAME ROLE",
-        summary: "Give a user a role",
+        summary: "Grant a role to a user",
         example: "user grant-role alice readers"
     ) {
         let words = try $0.expect(
@@ -143,7 +155,7 @@ private enum Users {
     static let revoke = Command(
         name: "revoke-role",
         operands: "NAME ROLE",
-        summary: "Take a role from a user",
+        summary: "Revoke a role from a user",
         example: "user revoke-role alice readers"
     ) {
         let words = try $0.expect(
