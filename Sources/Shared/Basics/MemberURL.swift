@@ -13,7 +13,7 @@ package struct MemberURL: Hashable, Sendable, CustomStringConvertible {
         case noPort = "it must name a port, as in http://127.0.0.1:2379"
         case port = "its port must be a number from 1 to 65535"
         case brackets = "an IPv6 address belongs in brackets"
-        case noIPv6 = "its host is no IPv6 address"
+        case noIPv6 = "its host is not a valid IPv6 address"
         case more = "it must be a scheme, a host and a port, nothing more"
         /// The limit is SwiftNIO's, four bytes short of Linux's.
         case socketFile = "the path of a Unix socket must have 1 to 103 bytes"

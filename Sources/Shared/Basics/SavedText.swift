@@ -45,7 +45,7 @@ package enum SavedText {
             throw UndecodableText(
                 line: index + 1,
                 column: start.unicodeScalars.count + 1,
-                reason: "the byte 0x\(digits) is no UTF-8; save the file as UTF-8"
+                reason: "the byte 0x\(digits) is not valid UTF-8; save the file as UTF-8"
             )
         }
         preconditionFailure("a text is no UTF-8 although each of its lines is")

@@ -27,7 +27,7 @@ public struct SeededRandom: RandomNumberGenerator, Sendable {
     /// The standard library does not promise which numbers `Int.random(in:using:)` draws from a
     /// generator; a recorded seed must give the same run under the next toolchain, so this does.
     public mutating func below(_ bound: Int) -> Int {
-        precondition(bound > 0, "a bound of \(bound) leaves nothing to draw")
+        precondition(bound > 0, "the bound must be positive, not \(bound)")
         let (high, _) = self.next().multipliedFullWidth(by: UInt64(bound))
         return Int(high)
     }

@@ -12,7 +12,7 @@ enum SystemErrorText {
             }
             return Self.describe(first.error)
         case ChannelError.connectTimeout:
-            return "no answer in time"
+            return "timed out"
         case ChannelError.eof, ChannelError.ioOnClosedChannel, ChannelError.alreadyClosed:
             return "connection closed"
         case let error as GRPCError:

@@ -84,7 +84,7 @@ package enum HTTPClient {
         _ ask: @escaping @Sendable (MemberURL) -> EventLoopFuture<HTTPResponse>
     ) -> EventLoopFuture<HTTPResponse> {
         guard let url = urls.first else {
-            let error = HTTPError(operation: "asking a peer", reason: "no URL is known")
+            let error = HTTPError(operation: "querying a peer", reason: "no URL is known")
             return loop.makeFailedFuture(error)
         }
         let answer = ask(url).hop(to: loop)

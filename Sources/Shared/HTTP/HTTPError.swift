@@ -34,7 +34,7 @@ package enum FailureText {
             }
             return Self.describe(first.error)
         case ChannelError.connectTimeout:
-            return "no answer in time"
+            return "timed out"
         case ChannelError.eof, ChannelError.ioOnClosedChannel, ChannelError.alreadyClosed,
             ChannelError.inputClosed, ChannelError.outputClosed:
             return "connection closed"

@@ -81,7 +81,7 @@ package final class HTTPExchange: ChannelInboundHandler {
         self.timer?.cancel()
         self.timer = context.eventLoop.scheduleTask(in: timeout) {
             bound.value.isLate = true
-            bound.value.fail("no answer in time")
+            bound.value.fail("timed out")
         }
     }
 
@@ -103,7 +103,7 @@ package final class HTTPExchange: ChannelInboundHandler {
         case .body(let bytes):
             let count = (self.response?.body.count ?? 0) + bytes.readableBytes
             guard count <= self.bodyBytesMax else {
-                return self.fail("the answer is longer than \(self.bodyBytesMax) bytes")
+                return self.fail("the response is longer than \(self.bodyBytesMax) bytes")
             }
             self.response?.body.append(contentsOf: bytes.readableBytesView)
         case .end:

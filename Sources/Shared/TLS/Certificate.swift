@@ -42,7 +42,10 @@ final class Certificate: @unchecked Sendable {
         let (start, end) = (X509_get0_notBefore(self.pointer), X509_get0_notAfter(self.pointer))
         if X509_cmp_current_time(end) < 0 { return "expired at \(Self.text(end))" }
         guard X509_cmp_current_time(start) > 0 else { return nil }
-        return "is not yet valid: it begins at \(Self.text(start)), by this clock in the future"
+        return """
+            is not yet valid: its validity starts at \(Self.text(start)), which is in the \
+            future by the local clock
+            """
     }
 
     /// The rule that it breaks by standing for a client, or for a server.
@@ -87,7 +90,7 @@ final class Certificate: @unchecked Sendable {
     /// The rule that it breaks by standing for none of these hosts.
     func mismatch(_ wanted: String) -> String {
         let all = self.hosts.names + self.hosts.addresses
-        guard !all.isEmpty else { return "is missing a SAN for \(wanted): it has none at all" }
+        guard !all.isEmpty else { return "is missing a SAN for \(wanted): it has no SANs" }
         let listed = all.prefix(8).map(Self.quoted).joined(separator: ", ")
         return "has a name mismatch: it is for \(listed)\(all.count > 8 ? " and more" : ""),"
             + " not for \(wanted)"

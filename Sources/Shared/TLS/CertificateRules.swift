@@ -31,7 +31,7 @@ struct CertificateRules {
         defer { withExtendedLifetime(sent) {} }
         for (depth, link) in try self.chain(leaf, shown).enumerated() {
             func breach(_ rule: String, _ code: Int32) -> Breach {
-                Breach(leaf, depth == 0 ? rule : "comes from \(link.title), which \(rule)", code)
+                Breach(leaf, depth == 0 ? rule : "was issued by \(link.title), which \(rule)", code)
             }
             if let rule = link.misuse(asClient: server == nil) {
                 throw breach(rule, X509_V_ERR_INVALID_PURPOSE)
@@ -80,7 +80,7 @@ struct CertificateRules {
         let search = X509_STORE_CTX_new()
         defer { X509_STORE_CTX_free(search) }
         guard X509_STORE_CTX_init(search, store, leaf.pointer, shown) == 1 else {
-            throw Breach(leaf, "cannot be judged for want of memory", X509_V_ERR_OUT_OF_MEM)
+            throw Breach(leaf, "cannot be verified: out of memory", X509_V_ERR_OUT_OF_MEM)
         }
         // Whatever is in the file is trusted, a root or not; MD5 and SHA-1 sign nothing.
         X509_STORE_CTX_set_flags(search, UInt(X509_V_FLAG_PARTIAL_CHAIN))
@@ -107,7 +107,7 @@ struct CertificateRules {
             let isLeaf = X509_STORE_CTX_get_error_depth(search) == 0
             throw Breach(
                 leaf,
-                isLeaf ? rule : "comes from \(culprit.title), which \(rule)",
+                isLeaf ? rule : "was issued by \(culprit.title), which \(rule)",
                 code == X509_V_OK ? X509_V_ERR_UNSPECIFIED : code
             )
         }

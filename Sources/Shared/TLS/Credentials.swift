@@ -19,7 +19,7 @@ final class Identity: @unchecked Sendable {
         }
         ERR_clear_error()
         guard let key else {
-            throw TLSError("\(pair.key) holds no private key in PEM that is without a password")
+            throw TLSError("\(pair.key) contains no unencrypted PEM private key")
         }
         (self.certificate, self.chain, self.key) = (all[0], Array(all.dropFirst()), key)
         guard X509_check_private_key(all[0].pointer, key) == 1 else {
@@ -54,7 +54,7 @@ final class Authorities: @unchecked Sendable {
     let origin: String
 
     private init() {
-        (self.certificates, self.origin) = ([], "the system's authorities")
+        (self.certificates, self.origin) = ([], "the system CAs")
         X509_STORE_set_default_paths(self.store)
         ERR_clear_error()
     }
@@ -91,7 +91,9 @@ final class Revocations: @unchecked Sendable {
         }
         let (lists, isWhole) = PEM.all(content) { PEM_read_bio_X509_CRL($0, nil, nil, nil) }
         self.lists = lists
-        guard isWhole else { throw TLSError("\(path) holds no whole list of revoked certificates") }
+        guard isWhole else {
+            throw TLSError("\(path) contains no valid certificate revocation list")
+        }
     }
 
     deinit {
@@ -135,7 +137,7 @@ package enum PEM {
     static func certificates(_ content: [UInt8], _ path: String) throws(TLSError) -> [Certificate] {
         let (found, isWhole) = Self.all(content) { PEM_read_bio_X509($0, nil, nil, nil) }
         let certificates = found.map(Certificate.init(owning:))
-        guard isWhole else { throw TLSError("\(path) holds no whole certificate in PEM") }
+        guard isWhole else { throw TLSError("\(path) contains no valid PEM certificate") }
         return certificates
     }
 }

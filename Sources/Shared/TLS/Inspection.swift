@@ -39,7 +39,7 @@ package enum Inspection {
             }.connect(host: host, port: port).get()
             defer { channel.close(promise: nil) }
             let timer = loop.scheduleTask(in: .seconds(10)) {
-                answered.fail(TLSError("the server took the connection and says nothing"))
+                answered.fail(TLSError("the server accepted the connection but did not respond"))
             }
             defer { timer.cancel() }
             let request = ByteBuffer(string: "GET /version HTTP/1.1\r\nHost: \(host)\r\n\r\n")
@@ -48,7 +48,7 @@ package enum Inspection {
         } catch {
             answered.fail(error)
             throw error as? TLSError
-                ?? TLSError("no connection comes about: nobody listens, or the way is barred")
+                ?? TLSError("cannot connect: nothing is listening, or the connection is blocked")
         }
     }
 }
@@ -58,8 +58,8 @@ private final class FirstAnswer: ChannelInboundHandler {
 
     private let answered: EventLoopPromise<Void>
     private static let closed = TLSError(
-        "the server closed the connection without a reason, as a peer port does for a certificate that"
-            + " does not name the client's address; its log knows"
+        "the server closed the connection without a reason, as a peer port does if the "
+            + "certificate does not list the client's address; see the server's log"
     )
 
     init(_ answered: EventLoopPromise<Void>) {

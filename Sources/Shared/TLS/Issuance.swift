@@ -75,14 +75,14 @@ package struct Issuance: Sendable {
     }
 
     private static func failure() -> TLSError {
-        TLSError("no certificate can be made: \(LibraryFailure.take().words)")
+        TLSError("cannot create a certificate: \(LibraryFailure.take().words)")
     }
 
     private static func alternativeName(_ host: String) throws(TLSError) -> String {
         if (try? SocketAddress(ipAddress: host, port: 0)) != nil { return "IP:\(host)" }
         guard !host.isEmpty,
             host.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "*.-_".contains($0)) })
-        else { throw TLSError("\(Certificate.quoted(host)) is no host's name or address") }
+        else { throw TLSError("\(Certificate.quoted(host)) is not a valid host name or address") }
         return "DNS:\(host)"
     }
 
@@ -119,7 +119,7 @@ package struct Authority {
         self.identity = try Identity(pair, contents, for: TLSContext.anonymous.library.pointer)
         self.path = pair.certificate
         guard X509_check_ca(self.identity.certificate.pointer) != 0 else {
-            throw TLSError("\(self.path) is no authority's certificate")
+            throw TLSError("\(self.path) is not a CA certificate")
         }
         if let rule = self.identity.certificate.untimeliness {
             throw TLSError("\(self.path) \(rule)")
@@ -134,7 +134,9 @@ package struct Authority {
         guard X509_verify(all[0].pointer, self.identity.key) == 1 else {
             throw TLSError("\(path) was not issued by \(self.path)")
         }
-        guard all.count == 1 else { throw TLSError("\(path) holds a chain, which is left alone") }
+        guard all.count == 1 else {
+            throw TLSError("\(path) contains a certificate chain and is left unchanged")
+        }
         let copy = X509_dup(all[0].pointer)
         defer { X509_free(copy) }
         return try Issuance.sign(copy, with: self.identity.key, days: days)

@@ -101,10 +101,10 @@ final class LibraryContext: @unchecked Sendable {
         let suites = try CipherSuites.list(settings.cipherSuites)
         let least = suites.isEmpty ? .v13 : settings.versionMin
         guard least.rawValue <= settings.versionMax.rawValue else {
-            throw TLSError("the versions and cipher suites leave no version of TLS to speak")
+            throw TLSError("no TLS version is usable with these versions and cipher suites")
         }
         guard let pointer = SSL_CTX_new(TLS_method()) else {
-            throw TLSError("OpenSSL cannot start: \(LibraryFailure.take().words)")
+            throw TLSError("cannot initialize OpenSSL: \(LibraryFailure.take().words)")
         }
         self.pointer = pointer
         SSL_CTX_set_options(pointer, TERN_SSL_OPTIONS)
@@ -117,7 +117,9 @@ final class LibraryContext: @unchecked Sendable {
             SSL_CTX_set_ciphersuites(pointer, suites13) == 1,
             suites.isEmpty || SSL_CTX_set_cipher_list(pointer, suites) == 1
         else {
-            throw TLSError("OpenSSL refuses the versions or suites: \(LibraryFailure.take().words)")
+            throw TLSError(
+                "OpenSSL rejects the TLS versions or cipher suites: \(LibraryFailure.take().words)"
+            )
         }
         TLSSession.installCallbacks(in: pointer)
     }

@@ -87,8 +87,11 @@ package final class TLSHandler: ChannelDuplexHandler {
         self.timer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.patience) {
             let words =
                 self.state == .resolving
-                ? "the resolver did not say in time whether the client's names stand for its address"
-                : "the client's handshake was not complete in time"
+                ? """
+                timed out resolving the names in the client's certificate to check its \
+                address
+                """
+                : "the client's TLS handshake timed out"
             self.fail(TLSError(words), context)
         }
     }
@@ -120,7 +123,7 @@ package final class TLSHandler: ChannelDuplexHandler {
         if hosts.names.isEmpty && hosts.addresses.isEmpty || certificate.isValid(for: address) {
             return self.open(context)
         }
-        let rule = certificate.mismatch("\(address), where it comes from")
+        let rule = certificate.mismatch("its source address \(address)")
         let refusal = TLSError("the client's certificate \(certificate.title) \(rule)")
         guard !hosts.names.isEmpty else { return self.fail(refusal, context) }
         self.state = .resolving

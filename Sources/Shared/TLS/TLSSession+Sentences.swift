@@ -10,13 +10,13 @@ extension TLSSession {
         if let alert = failure.alert { return TLSError(self.explain(alert: alert, failure.words)) }
         let words =
             switch failure.reason {
-            case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE: "gave no certificate, and one is demanded"
+            case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE: "sent no certificate, but one is required"
             case SSL_R_HTTP_REQUEST, SSL_R_HTTPS_PROXY_REQUEST, SSL_R_WRONG_VERSION_NUMBER:
-                "does not speak TLS: one end has http where the other has https"
+                "does not use TLS: one side uses http and the other https"
             case SSL_R_UNSUPPORTED_PROTOCOL, SSL_R_VERSION_TOO_LOW:
-                "speaks no version of TLS that is allowed here"
-            case SSL_R_NO_SHARED_CIPHER: "has no cipher suite that is allowed here"
-            default: "broke the rules of TLS: \(failure.words)"
+                "supports none of the allowed TLS versions"
+            case SSL_R_NO_SHARED_CIPHER: "supports none of the allowed cipher suites"
+            default: "violated the TLS protocol: \(failure.words)"
             }
         return TLSError("the \(self.other) \(words)")
     }
@@ -27,23 +27,23 @@ extension TLSSession {
         let rule: String?
         switch alert {
         case SSL_AD_PROTOCOL_VERSION:
-            return "the \(self.other) allows no version of TLS that is spoken here"
+            return "the \(self.other) accepts none of the offered TLS versions"
         case SSL_AD_HANDSHAKE_FAILURE:
             return "the \(self.other) refused the handshake: no cipher suite is shared"
-                + (certificate == nil ? ", or it demands a certificate and none was given" : "")
+                + (certificate == nil ? ", or it requires a certificate and none was sent" : "")
         case SSL_AD_UNKNOWN_CA:
             rule = certificate.map { "is from the wrong CA: \($0.issuer) is not trusted there" }
         case SSL_AD_CERTIFICATE_REVOKED: rule = "is revoked"
         case SSL_AD_CERTIFICATE_EXPIRED:
-            rule = certificate?.untimeliness ?? "expired by the clock there, or its CA did"
+            rule = certificate?.untimeliness ?? "has expired by the remote clock, or its CA has"
         case SSL_AD_BAD_CERTIFICATE, SSL_AD_UNSUPPORTED_CERTIFICATE, SSL_AD_CERTIFICATE_UNKNOWN,
             SSL_AD_CERTIFICATE_REQUIRED:
             rule = certificate?.untimeliness ?? certificate?.misuse(asClient: self.server != nil)
-        default: return "the \(self.other) gave up: \(words)"
+        default: return "the \(self.other) aborted the TLS connection: \(words)"
         }
-        guard let certificate else { return "the server demands a certificate, and none was given" }
+        guard let certificate else { return "the server requires a certificate, and none was sent" }
         return
             "the \(self.other) refused the \(self.own)'s certificate \(certificate.title), which "
-            + (rule ?? "may have a name or a CA that is not wanted there; that end knows")
+            + (rule ?? "may have a name or a CA that is not allowed; see the remote log")
     }
 }

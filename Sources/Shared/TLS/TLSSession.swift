@@ -23,7 +23,7 @@ final class TLSSession {
 
     init(_ context: TLSContext, server: String?, protocols: [String]) throws(TLSError) {
         guard let pointer = SSL_new(context.library.pointer), let wire = BIO_new(Self.wire) else {
-            throw TLSError("TLS cannot begin: \(LibraryFailure.take().words)")
+            throw TLSError("cannot start a TLS session: \(LibraryFailure.take().words)")
         }
         (self.pointer, self.server) = (pointer, server)
         self.identity = context.currentIdentity(isDialling: server != nil)
@@ -35,7 +35,7 @@ final class TLSSession {
         SSL_set_bio(pointer, wire, wire)
         SSL_set_ex_data(pointer, 0, own)
         guard self.identity?.give(to: pointer) ?? true else {
-            throw TLSError("TLS cannot begin: \(LibraryFailure.take().words)")
+            throw TLSError("cannot start a TLS session: \(LibraryFailure.take().words)")
         }
         let demand = SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT
         SSL_set_verify(pointer, self.rules == nil ? SSL_VERIFY_NONE : demand, nil)

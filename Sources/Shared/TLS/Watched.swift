@@ -48,7 +48,7 @@ final class Watched<Value: Sendable>: Sendable {
         var status = stat()
         guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
             status.st_size <= 64 << 20
-        else { throw TLSError("\(path) is no regular file of at most 64 MiB") }
+        else { throw TLSError("\(path) is not a regular file of at most 64 MiB") }
         var bytes = [UInt8](repeating: 0, count: status.st_size)
         let count = Glibc.read(descriptor, &bytes, status.st_size)
         guard count >= 0 else { throw failure() }

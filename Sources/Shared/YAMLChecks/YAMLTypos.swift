@@ -32,7 +32,7 @@ package struct YAMLTypos {
             return Typo(
                 line: place.line,
                 column: place.column,
-                sentence: "\(character.name) stands here\(others): type \(character.meant)"
+                sentence: "found \(character.name)\(others): type \(character.meant)"
             )
         }
         self.tabs = scanner.tabs.map { place in
@@ -89,8 +89,8 @@ private struct Lookalike {
     /// The marks around code in Markdown, which are copied with it.
     static let fence = Lookalike(
         role: .blank,
-        name: "a code fence of Markdown (```)",
-        meant: "only what is inside",
+        name: "a Markdown code fence (```)",
+        meant: "only its contents",
         replacement: nil
     )
 

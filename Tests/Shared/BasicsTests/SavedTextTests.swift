@@ -38,7 +38,7 @@ import YAMLChecks
         let latin: [UInt8] = Array("a: 1\nname: caf".utf8) + [0xE9]
         let error = #expect(throws: UndecodableText.self) { try SavedText.decode(latin) }
         #expect(error?.line == 2 && error?.column == 10)
-        #expect(error?.description == "the byte 0xE9 is no UTF-8; save the file as UTF-8")
+        #expect(error?.description == "the byte 0xE9 is not valid UTF-8; save the file as UTF-8")
     }
 
     @Test(arguments: [[0xFF, 0xFE, 0x61], [0xFF, 0xFE, 0x00, 0xD8]] as [[UInt8]])
@@ -51,38 +51,37 @@ import YAMLChecks
     static let typos: [(String, String, String)] = [
         (
             "a: 1\nb:\u{A0}2",
-            "2:3: a no-break space (U+00A0) stands here: type an ordinary space",
+            "2:3: found a no-break space (U+00A0): type an ordinary space",
             "a: 1\nb: 2"
         ),
         (
             "a:\u{A0}1\nb:\u{A0}2",
-            "1:3: a no-break space (U+00A0) stands here (2 times in the file): type an ordinary space",
+            "1:3: found a no-break space (U+00A0) (2 times in the file): type an ordinary space",
             "a: 1\nb: 2"
         ),
         (
             "x: [“a b”, c]",
-            "1:5: a typographic quotation mark (U+201C) stands here: type a plain \"",
+            "1:5: found a typographic quotation mark (U+201C): type a plain \"",
             "x: [\"a b\", c]"
         ),
         (
             "– a",
-            "1:1: a typographic dash (U+2013) stands here: type a plain -",
+            "1:1: found a typographic dash (U+2013): type a plain -",
             "- a"
         ),
         (
             "x: |\n  a\u{A0}b\ny:\u{3000}1",
-            "3:3: a typographic space (U+3000) stands here: type an ordinary space",
+            "3:3: found a typographic space (U+3000): type an ordinary space",
             "x: |\n  a\u{A0}b\ny: 1"
         ),
         (
             "na\u{200B}me: x",
-            "1:3: an invisible character (U+200B) stands here: type the line again without it",
+            "1:3: found an invisible character (U+200B): type the line again without it",
             "name: x"
         ),
         (
             "```yaml\na: 1\n```",
-            "1:1: a code fence of Markdown (```) stands here (2 times in the file): type only what is"
-                + " inside",
+            "1:1: found a Markdown code fence (```) (2 times in the file): type only its contents",
             "\na: 1\n"
         ),
     ]

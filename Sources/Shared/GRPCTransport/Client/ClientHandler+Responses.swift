@@ -127,14 +127,14 @@ extension ClientHandler {
                 call,
                 failure: GRPCError(
                     code: .unknown,
-                    message: "\(self.endpoint): the server's trailers hold no grpc-status"
+                    message: "\(self.endpoint): the server's trailers have no grpc-status"
                 )
             )
             return
         }
         let code = GRPCStatusCode(rawValue: number) ?? .unknown
         if code == .ok, call.deframer.isInsideMessage {
-            self.finish(call, failure: self.internalError("the last message was cut short"))
+            self.finish(call, failure: self.internalError("the last message was truncated"))
         } else if code == .ok, call.hasLongHeaders {
             self.finish(call, failure: .receivedLongHeaders(call.headerBytes))
         } else if code == .ok {
@@ -143,7 +143,7 @@ extension ClientHandler {
             let isCut = call.hasLongHeaders && call.statusMessage.isEmpty
             let error = GRPCError(
                 code: code,
-                message: isCut ? "(the server's words are too long)" : call.statusMessage,
+                message: isCut ? "(the server's message is too long)" : call.statusMessage,
                 origin: .server,
                 // Some are missing then, and nobody knows which.
                 trailers: call.hasLongHeaders ? [] : call.trailers

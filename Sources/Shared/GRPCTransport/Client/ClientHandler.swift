@@ -178,7 +178,7 @@ final class ClientHandler: HTTP2Handler {
     private func notSubmitted(_ call: ClientCall, code: Int32) {
         let words = String(cString: nghttp2_strerror(code))
         let isExhausted = code == NGHTTP2_ERR_STREAM_ID_NOT_AVAILABLE.rawValue
-        if isExhausted { self.refuseNewCalls("the connection has used up its stream ids") }
+        if isExhausted { self.refuseNewCalls("the connection has exhausted its stream IDs") }
         self.finish(call, failure: self.unavailable(words, mayHaveLeft: false))
         self.free(call)
     }
@@ -283,7 +283,7 @@ final class ClientHandler: HTTP2Handler {
     }
 
     func giveUpConnecting() {
-        if self.ready != nil { self.fail("connected, but no HTTP/2 SETTINGS came in time") }
+        if self.ready != nil { self.fail("connected, but timed out waiting for HTTP/2 SETTINGS") }
     }
 
     override func goAwayReceived(lastStreamID: Int32, errorCode: UInt32, debug: String) {

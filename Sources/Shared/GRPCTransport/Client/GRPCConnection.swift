@@ -211,7 +211,7 @@ public final class GRPCConnection: Sendable {
         guard self.isActive else {
             throw GRPCError(
                 code: .unavailable,
-                message: "\(self.endpoint): the connection takes no more calls",
+                message: "\(self.endpoint): the connection accepts no more calls",
                 requestMayHaveLeft: false
             )
         }

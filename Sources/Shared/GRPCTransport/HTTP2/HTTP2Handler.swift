@@ -254,7 +254,7 @@ class HTTP2Handler: ChannelInboundHandler {
                     self.session,
                     NGHTTP2_ENHANCE_YOUR_CALM.rawValue
                 )
-                self.fail("HTTP/2 protocol error: header fields without end")
+                self.fail("HTTP/2 protocol error: unterminated header block")
                 return 0
             }
             if used < 0 { return used }

@@ -193,11 +193,11 @@ extension ServerHandler {
         let wasCut = !call.isAnswered || !call.outbound.isEmpty
         let failure =
             wasCut
-            ? GRPCError(code: .cancelled, message: "the client cancelled the call or is gone")
+            ? GRPCError(code: .cancelled, message: "the client cancelled the call or disconnected")
             : call.failure
         if wasCut, !call.isAnswered { call.onCancel?() }
         if let bridge = call.bridge {
-            let words = GRPCError(code: .cancelled, message: "the call is over")
+            let words = GRPCError(code: .cancelled, message: "the call has ended")
             bridge.refuseSending(failure ?? words)
             bridge.end(failure ?? words, discarding: true)
             call.task?.cancel()

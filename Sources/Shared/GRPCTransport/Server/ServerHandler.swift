@@ -86,7 +86,7 @@ final class ServerHandler: HTTP2Handler {
         self.handshakeTimer = self.loop.assumeIsolated().scheduleTask(
             in: self.options.handshakeTimeout
         ) {
-            self.fail("no HTTP/2 preface came in time")
+            self.fail("timed out waiting for the HTTP/2 preface")
         }
     }
 

@@ -42,12 +42,14 @@ public enum StopReason: Equatable, Sendable {
         case .removed: nil
         case .entryNotUnderstood(let sentence), .databaseMismatch(let sentence): sentence
         case .diverged(.lacksAcknowledged(let index)):
-            "the log lacks entry \(index), which this member had acknowledged to the leader: its data"
-                + " directory was lost in part or is an older copy; \(Self.replacement)"
+            "the WAL lacks entry \(index), which this member had acknowledged to the "
+                + "leader: its data directory was partly lost or is an older copy; "
+                + "\(Self.replacement)"
         case .diverged(.contradictsCommitted(let index)):
-            "entry \(index) is committed here, and the cluster does not have it: the others went on"
-                + " without it from older copies of their data; keep a copy of this directory, which may"
-                + " be the only one with some writes, then \(Self.replacement)"
+            "entry \(index) is committed on this member but missing from the cluster: the "
+                + "other members were restarted from older copies of their data; keep a copy of "
+                + "this directory, which may be the only one with some writes, then "
+                + "\(Self.replacement)"
         }
     }
 

@@ -56,8 +56,8 @@ extension ReplicaCore {
         let isKnown = listed.contains { member in logged.contains { $0.id == member.id } }
         guard isKnown || listed.isEmpty || logged.isEmpty else {
             return .databaseMismatch(
-                "the database lists none of the members that the log tells of: it is another cluster's;"
-                    + " put the right one back, or \(StopReason.replacement)"
+                "the database lists none of the members in the WAL: it belongs to another "
+                    + "cluster; restore the correct database, or \(StopReason.replacement)"
             )
         }
         // The log lost that one and got another in its place; etcd's older databases do not tell.

@@ -54,15 +54,15 @@ extension ReplicaCore {
         guard !self.isStopped else { return }
         guard let (snapshot, isTold) = self.snapshots.installing, isTold, !self.log.durable.isEmpty
         else {
-            preconditionFailure("a database was installed that nobody asked for")
+            preconditionFailure("a database was installed without a request")
         }
         self.wantsTurn = true
         let index = MemberRows.consistentIndex(store)
         guard index >= snapshot.metadata.index else {
             return self.stop(
                 .databaseMismatch(
-                    "the database received with snapshot \(snapshot.metadata.index) has applied"
-                        + " entry \(index) only"
+                    "the database received with snapshot \(snapshot.metadata.index) has "
+                        + "only applied entry \(index)"
                 )
             )
         }
@@ -70,7 +70,7 @@ extension ReplicaCore {
         do throws(RowFault) {
             self.snapshots.restoring = try self.keyspace.image(of: store)
         } catch {
-            self.stop(.databaseMismatch("the database received is damaged: \(error)"))
+            self.stop(.databaseMismatch("the received database is damaged: \(error)"))
         }
     }
 

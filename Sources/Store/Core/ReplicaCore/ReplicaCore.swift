@@ -109,9 +109,9 @@ public final class ReplicaCore<Store: Backend> {
         let term = MemberRows.term(store, beside: metadata)
         guard index >= metadata.index else {
             throw ReplicaStartError(
-                "the database has applied entry \(index), and the log begins behind"
-                    + " entry \(metadata.index): put the newer database back, or"
-                    + " \(StopReason.replacement)"
+                "the database has applied entry \(index), but the WAL starts after entry "
+                    + "\(metadata.index): restore the newer database, or "
+                    + "\(StopReason.replacement)"
             )
         }
         self.options = options
@@ -135,9 +135,9 @@ public final class ReplicaCore<Store: Backend> {
         let hasOthers = self.cluster.members.contains { $0.id != options.memberID && !$0.isLearner }
         guard index <= last || metadata.index > 0 && hasOthers else {
             throw ReplicaStartError(
-                "the database has applied entry \(index), and the log ends at entry"
-                    + " \(last): it was lost in part, or is another member's; put the right one back, or"
-                    + " \(StopReason.replacement)"
+                "the database has applied entry \(index), but the WAL ends at entry "
+                    + "\(last): it was partly lost, or belongs to another member; restore the "
+                    + "correct WAL, or \(StopReason.replacement)"
             )
         }
         self.cluster.learnersMax = options.learnersMax

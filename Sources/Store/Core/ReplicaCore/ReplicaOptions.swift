@@ -109,7 +109,7 @@ public struct ReplicaOptions: Sendable {
         if self.snapshotCount < 1 { return "a snapshot every \(self.snapshotCount) entries" }
         if self.snapshotsKept < 1 { return "\(self.snapshotsKept) snapshots to keep" }
         if self.sliceRows < 1 || self.sliceBytes < 1 {
-            return "turns that look at \(self.sliceRows) rows and \(self.sliceBytes) bytes"
+            return "turns that examine \(self.sliceRows) records and \(self.sliceBytes) bytes"
         }
         if self.dumpBytes < 1 { return "turns that dump \(self.dumpBytes) bytes" }
         if self.commitChanges < 1 { return "a commit every \(self.commitChanges) changes" }

@@ -72,7 +72,10 @@ struct LogReplay: WALRecordSink {
             let last = self.start.index + UInt64(self.entries.count)
             throw WALFault(
                 offset: offset,
-                reason: "entry \(entry.index) follows entry \(last): what is between is missing"
+                reason: """
+                    entry \(entry.index) follows entry \(last): the entries between them are \
+                    missing
+                    """
             )
         }
         let place = Int(entry.index - self.start.index - 1)
@@ -96,8 +99,8 @@ struct LogReplay: WALRecordSink {
             guard mark.term == self.start.term else {
                 throw WALFault(
                     offset: offset,
-                    reason: "snapshot \(mark.index) is of term \(mark.term) and its file of term"
-                        + " \(self.start.term)"
+                    reason: "snapshot \(mark.index) has term \(mark.term) in the WAL but term "
+                        + "\(self.start.term) in its file"
                 )
             }
             self.foundStart = true

@@ -24,13 +24,13 @@ struct MemberFiles {
         self.scraps.sort { $0.description < $1.description }
         // Writing goes on with the numbers behind these.
         if let last = self.segments.last, last.sequence == .max || last.index == .max {
-            throw .inconsistent("\(last.file) leaves no number for what follows it")
+            throw .inconsistent("\(last.file) has the highest possible sequence number")
         }
         for (left, right) in zip(self.segments, self.segments.dropFirst())
         where left.sequence == right.sequence {
             throw .inconsistent(
-                "\(left.file) and \(right.file) claim the same place in the log:"
-                    + " one of them does not belong here"
+                "\(left.file) and \(right.file) have the same position in the WAL: one of "
+                    + "them does not belong here"
             )
         }
     }

@@ -46,7 +46,7 @@ public enum Recovery {
         let files = try MemberFiles(disk)
         guard let segments = files.unbrokenRun else {
             guard files.snapshots.isEmpty else {
-                throw .inconsistent("snap/ holds snapshots and wal/ no log: the log was lost")
+                throw .inconsistent("snap/ contains snapshots but wal/ is empty: the WAL was lost")
             }
             return nil
         }
@@ -91,8 +91,8 @@ public enum Recovery {
         guard let first = segments.lastIndex(where: { $0.index <= index }) else {
             let found = segments.first?.file.description ?? "nothing"
             throw .inconsistent(
-                "the log begins with \(found), but snapshot \(index) needs a segment before it:"
-                    + " a segment or a newer snapshot file is missing"
+                "the WAL begins with \(found), but snapshot \(index) needs an earlier "
+                    + "segment: a segment or a newer snapshot file is missing"
             )
         }
         return segments[first...]
@@ -100,13 +100,13 @@ public enum Recovery {
 
     private static func check(_ replay: LogReplay, _ marks: LogMarks) throws(StorageError) {
         guard replay.foundStart else {
-            throw .inconsistent("the log holds no mark of snapshot \(replay.start.index)")
+            throw .inconsistent("the WAL has no record of snapshot \(replay.start.index)")
         }
         let last = replay.start.index + UInt64(replay.entries.count)
         guard marks.state.commit <= last else {
             throw .inconsistent(
-                "entry \(marks.state.commit) was committed, but the log ends at entry \(last):"
-                    + " entries or a snapshot file are missing"
+                "entry \(marks.state.commit) was committed, but the WAL ends at entry "
+                    + "\(last): entries or a snapshot file are missing"
             )
         }
     }
@@ -114,10 +114,10 @@ public enum Recovery {
     private static func metadata(_ end: WALEnd) throws(StorageError) -> WALMetadata {
         let metadata: WALMetadata
         do { metadata = try WALMetadata(decoding: end.metadata) } catch {
-            throw .inconsistent("the log's metadata names no member: \(error)")
+            throw .inconsistent("the WAL metadata has no member ID: \(error)")
         }
         guard metadata.nodeID != 0 else {
-            throw .inconsistent("the log's metadata names no member")
+            throw .inconsistent("the WAL metadata has no member ID")
         }
         return metadata
     }

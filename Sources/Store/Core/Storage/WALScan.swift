@@ -71,8 +71,8 @@ struct WALScan<Sink: WALRecordSink> {
         }
         guard segment.index == self.lastEntry + 1 || segment.index == self.lastIndex + 1 else {
             throw .inconsistent(
-                "\(segment.file) does not continue the log, which ends at index \(self.lastIndex)"
-                    + " before it: a segment was lost or does not belong here"
+                "\(segment.file) does not continue the WAL, which ends at index "
+                    + "\(self.lastIndex) before it: a segment was lost or does not belong here"
             )
         }
     }
@@ -97,7 +97,10 @@ struct WALScan<Sink: WALRecordSink> {
             fault = error
         }
         guard hasHead else {
-            throw damaged(segment, fault ?? WALFault(offset: 0, reason: "the segment has no head"))
+            throw damaged(
+                segment,
+                fault ?? WALFault(offset: 0, reason: "the segment has no header")
+            )
         }
         if let fault, !isLast { throw damaged(segment, fault) }
         // The next segment's check tells whether zeros cut off records of one that is not last.
@@ -121,7 +124,10 @@ struct WALScan<Sink: WALRecordSink> {
         case .metadata:
             let data = reader.data(of: record)
             guard self.metadata == nil || self.metadata == data else {
-                throw WALFault(offset: record.offset, reason: "the segment is another member's")
+                throw WALFault(
+                    offset: record.offset,
+                    reason: "the segment belongs to another member"
+                )
             }
             self.metadata = data
         case .entry:
@@ -146,7 +152,7 @@ extension WALRecord {
     /// Refuses a term or an index that no cluster reaches: the member counts on from both.
     func checkReach(of number: UInt64) throws(WALFault) {
         guard number >= Message.numberMax else { return }
-        throw WALFault(offset: self.offset, reason: "no cluster reaches term or index \(number)")
+        throw WALFault(offset: self.offset, reason: "term or index \(number) is out of range")
     }
 
     func decode<Message: WireMessage>(

@@ -31,7 +31,7 @@ extension WALSegmentReader {
         return .damaged(
             WALFault(
                 offset: self.position,
-                reason: "no record, while one that was durable later stands at byte \(later)"
+                reason: "invalid record, followed by a later synced record at byte \(later)"
             )
         )
     }

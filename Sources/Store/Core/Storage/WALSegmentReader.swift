@@ -42,7 +42,7 @@ public struct WALSegmentReader: Sendable {
             guard self.restoreFrame() else { return nil }
         }
         guard let size = self.recordSize(at: self.position) else {
-            throw self.fault("a record's frame is not one")
+            throw self.fault("invalid record frame")
         }
         let start = self.position + 8
         guard size + paddingSize(size) <= self.bytes.count - start else {
@@ -78,7 +78,7 @@ public struct WALSegmentReader: Sendable {
             expected = self.crc ?? record.crc
         } else {
             guard let before = self.crc else {
-                throw self.fault("the segment does not begin with its running check")
+                throw self.fault("the segment does not begin with a CRC record")
             }
             expected = CRC32C.update(before, self.bytes, record.data)
         }
@@ -86,7 +86,7 @@ public struct WALSegmentReader: Sendable {
         if PlantedBug.tornTailAccepted.isAlive { return record.crc }
         #endif
         guard expected == record.crc else {
-            throw self.fault("the check of a record is \(record.crc) and should be \(expected)")
+            throw self.fault("a record has CRC \(record.crc), expected \(expected)")
         }
         return expected
     }

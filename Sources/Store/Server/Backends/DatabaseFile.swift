@@ -51,15 +51,18 @@ struct DatabaseFile {
                 throw LMDBError(
                     .foreignDatabase,
                     operation,
-                    "the file is etcd's own database; `ternctl util migrate --to ternd` converts it"
+                    """
+                    the file is an etcd (bbolt) database; `ternctl util migrate --to ternd` \
+                    converts it
+                    """
                 )
             }
         }
         throw LMDBError(
             .notADatabase,
             operation,
-            "the file is no database: name another data directory if it belongs to something else, and"
-                + " replace this member if it is damaged"
+            "the file is not a database: use another data directory if it belongs to "
+                + "another program, or replace this member if it is damaged"
         )
     }
 
@@ -74,7 +77,7 @@ struct DatabaseFile {
             return
         } catch {
             switch error {
-            case .lostEnd: reason = "the file lost its end"
+            case .lostEnd: reason = "the file is truncated"
             case .damaged(let page): reason = "page \(page) of the file is damaged"
             case .unreadable(let code): throw LMDBError("reading \(self.path)", code: code)
             }
@@ -117,7 +120,7 @@ struct DatabaseFile {
     /// The lock file goes along: the environment that is open on this file keeps its readers there,
     /// and one that is opened later under the new name must not find another's.
     func rename(to target: DatabaseFile) throws(LMDBError) {
-        let operation = "putting \(self.path) in place of \(target.path)"
+        let operation = "replacing \(target.path) with \(self.path)"
         guard Glibc.rename(self.path, target.path) == 0 else {
             throw LMDBError(operation, code: errno)
         }

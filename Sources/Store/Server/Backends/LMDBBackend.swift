@@ -141,7 +141,7 @@ public final class LMDBBackend: Backend {
     private static func check(_ key: Span<UInt8>) {
         precondition(
             1...RowKey.countMax ~= key.count,
-            "a row's key has 1 to \(RowKey.countMax) bytes, not \(key.count)"
+            "a record's key has 1 to \(RowKey.countMax) bytes, not \(key.count)"
         )
     }
 }

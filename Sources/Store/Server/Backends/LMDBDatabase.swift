@@ -94,8 +94,8 @@ public final class LMDBDatabase: Sendable {
             throw LMDBError(
                 .newerFormat,
                 operation,
-                "its rows are laid out as \"\(String(decoding: format, as: UTF8.self))\", which"
-                    + " this release does not know; start the release that wrote it"
+                "its format is \"\(String(decoding: format, as: UTF8.self))\", which this "
+                    + "release does not support; run the release that wrote it"
             )
         }
     }

@@ -61,7 +61,11 @@ final class LMDBEnvironment: @unchecked Sendable {
         let code = errno
         close(descriptor)
         guard code == EWOULDBLOCK else { throw LMDBError("locking \(path)", code: code) }
-        throw LMDBError(.inUse, "opening \(path)", "another process has it open; stop that first")
+        throw LMDBError(
+            .inUse,
+            "opening \(path)",
+            "another process has it open; stop that process first"
+        )
     }
 
     /// Gives the file with the readers' slots its blocks before it is mapped.
@@ -90,7 +94,7 @@ final class LMDBEnvironment: @unchecked Sendable {
             if isBuild { flags |= UInt32(MDB_NOSYNC) }
             mdb_env_set_mapsize(handle, mapBytes)
             mdb_env_set_assert(handle) { _, message in
-                stopMember("LMDB gave up: \(message.map { String(cString: $0) } ?? "")")
+                stopMember("LMDB failed: \(message.map { String(cString: $0) } ?? "")")
             }
             code = mdb_env_open(handle, path, flags, 0o600)
             if code == 0 { code = Self.open(&tree, handle) }
@@ -118,8 +122,8 @@ final class LMDBEnvironment: @unchecked Sendable {
         }
         throw LMDBError(
             .failed,
-            "opening \(path) again",
-            "somebody reads it for longer than that can wait"
+            "reopening \(path)",
+            "timed out waiting for a reader to finish"
         )
     }
 

@@ -28,7 +28,7 @@ public final class LMDBSnapshot: Sendable {
         throw LMDBError(
             .noSpace,
             "reading a snapshot of the database",
-            "the disk is full, and the snapshot had to be given up; ask again"
+            "the snapshot was aborted because the disk is full; try again"
         )
     }
 

@@ -43,7 +43,10 @@ package struct Backup {
             try self.checkHash()
         } else if Files.size(self.rows.path)?.isMultiple(of: 512) == false {
             throw DataError(
-                "\(self.rows.path) ends in neither a page nor a hash: it was cut short, or added to"
+                """
+                \(self.rows.path) has an invalid size for a snapshot: it was truncated or \
+                has trailing data
+                """
             )
         }
         var status = Status(bytes: self.rows.bytes)
@@ -55,7 +58,9 @@ package struct Backup {
                 status.rows += 1
                 guard holdsKeys else { return }
                 guard let revision = RevisionKey.parse(key)?.revision else {
-                    throw DataError("\(self.rows.path) is damaged: the key of a row is no revision")
+                    throw DataError(
+                        "\(self.rows.path) is damaged: a record's key is not a valid revision"
+                    )
                 }
                 status.revision = revision.main
             }
@@ -104,8 +109,8 @@ package struct Backup {
         guard expected != found else { return }
         let hex = { (bytes: [UInt8]) in bytes.map { GoValue.hex($0, digits: 2) }.joined() }
         throw DataError(
-            "expected sha256 \(hex(expected)), got \(hex(found)): \(path) was altered since it was"
-                + " saved; take another backup"
+            "expected sha256 \(hex(expected)), got \(hex(found)): \(path) was modified "
+                + "after it was saved; use another backup"
         )
     }
 }

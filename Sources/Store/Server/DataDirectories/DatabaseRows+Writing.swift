@@ -114,8 +114,8 @@ extension DatabaseRows {
     ) throws(DataError) {
         guard 1...BoltFile.keyBytesMax ~= key.count, value.count <= BoltFile.valueBytesMax else {
             throw DataError(
-                "\(self.path) is damaged: a row has a key of \(key.count) bytes and a value of"
-                    + " \(value.count)"
+                "\(self.path) is damaged: a record has a key of \(key.count) bytes and a "
+                    + "value of \(value.count)"
             )
         }
         shape.combine(key.count << 32 | value.count)

@@ -38,8 +38,8 @@ final class DatabaseRows: Backend {
     init(_ path: String, isShared: Bool = true) throws {
         self.path = path
         guard Files.exists(path) else { throw DataError("stat \(path): no such file or directory") }
-        guard Files.isFile(path) else { throw DataError("\(path) is no file") }
-        let inUse = DataError("\(path) is in use by another process; stop that one first")
+        guard Files.isFile(path) else { throw DataError("\(path) is not a regular file") }
+        let inUse = DataError("\(path) is in use by another process; stop that process first")
         do {
             if try Keeper(ofDatabase: path) == .ternd {
                 let hadReaders = Files.exists("\(path)-lock")

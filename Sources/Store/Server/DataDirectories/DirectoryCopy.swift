@@ -26,7 +26,7 @@ package struct DirectoryCopy {
             )
         else {
             throw DataError(
-                "there is no log in \(self.wal); --wal-dir names where the member has it"
+                "no WAL found in \(self.wal); set --wal-dir to the member's WAL directory"
             )
         }
     }
@@ -49,8 +49,8 @@ package struct DirectoryCopy {
                 }
             }
             throw DataError(
-                "no whole copy of \(Files.parent(of: self.snap)) came about (\(cause)); stop the member, or"
-                    + " use `ternctl snapshot save`"
+                "cannot make a consistent copy of \(Files.parent(of: self.snap)) "
+                    + "(\(cause)); stop the member, or use `ternctl snapshot save`"
             )
         }
     }

@@ -17,8 +17,8 @@ extension Migration {
                 continue
             }
             throw DataError(
-                "\(path) is in use by another process; stop that one first, or name this member's log by"
-                    + " --wal-dir"
+                "\(path) is in use by another process; stop that process first, or set "
+                    + "--wal-dir to this member's WAL directory"
             )
         }
     }
@@ -38,8 +38,8 @@ extension Migration {
             (one.st_dev, one.st_ino) != (other.st_dev, other.st_ino)
         else { return }
         throw DataError(
-            "the database was restored with a log in \(usual), and --wal-dir names an older one: put"
-                + " \(named) aside, and the restored log in its place"
+            "the database was restored with a WAL in \(usual), but --wal-dir contains an "
+                + "older one: move \(named) aside, and move the restored WAL there"
         )
     }
 }

@@ -29,7 +29,7 @@ package struct Migration {
             )
         else {
             let place = walDirectory ?? "\(dataDirectory)/member/wal"
-            throw DataError("there is no log in \(place); --wal-dir names where the member has it")
+            throw DataError("no WAL found in \(place); set --wal-dir to the member's WAL directory")
         }
         self.init(try MemberDirectory(dataDirectory: dataDirectory, walDirectory: walDirectory))
     }
@@ -61,7 +61,7 @@ package struct Migration {
         do {
             if let stored = MemberRows.storageVersion(own), stored.release > Self.newest {
                 throw DataError(
-                    "the database is of etcd \(stored), which has to be downgraded first"
+                    "the database has storage version \(stored) and must be downgraded first"
                 )
             }
             let recovered = try self.recover()
@@ -76,7 +76,7 @@ package struct Migration {
             build = try rows.build(beside: path, options)
             if recovered.wasTorn { try self.mend(recovered) }
         } catch {
-            throw DataError("\(error); \(self.directory.path) is still etcd's")
+            throw DataError("\(error); \(self.directory.path) is still in etcd's format")
         }
         try own.retireFile { try build.install(at: path) }
         if let received { try self.disk.perform([.remove(received), .syncDirectory(.snap)]) }
@@ -121,7 +121,7 @@ package struct Migration {
             let strictest = isForced && !dropsV2 ? Self.oldest : version
             try log.settleV2(for: strictest, dropsKeys: dropsV2, rows: rows, into: &steps)
         } catch {
-            let state = isTernds ? "is still ternd's" : "keeps its v2 keys"
+            let state = isTernds ? "is still in ternd's format" : "keeps its v2 keys"
             throw DataError("\(self.directory.path) \(state): \(error)")
         }
         // etcd mends less of a torn log, and takes the room for a next segment as it finds it.
@@ -158,14 +158,16 @@ package struct Migration {
         guard version < needed else { return }
         if let lowered, lowered <= version {
             throw DataError(
-                "cannot downgrade storage: the member ended before it saved a snapshot as \(lowered), and"
-                    + " its log tells of \(needed); start it once more, and stop it when it serves"
+                "cannot downgrade storage: the member stopped before it saved a snapshot "
+                    + "as \(lowered), and its WAL requires \(needed); start it again, and stop "
+                    + "it once it serves clients"
             )
         }
         throw DataError(
-            "cannot downgrade storage: the cluster behaves as \(needed), which etcd"
-                + " \(version.major).\(version.minor) refuses; lower that while it runs, by `ternctl"
-                + " downgrade enable \(needed.major).\(max(1, needed.minor) - 1)`, or restore a snapshot"
+            "cannot downgrade storage: the cluster version is \(needed), which etcd "
+                + "\(version.major).\(version.minor) rejects; run `ternctl downgrade enable "
+                + "\(needed.major).\(max(1, needed.minor) - 1)` on the running cluster, or "
+                + "restore a snapshot"
         )
     }
 
@@ -175,7 +177,7 @@ package struct Migration {
         do { found = try Recovery.open(PaddedLog(self.disk)) } catch {
             throw DataError("\(self.directory.path): \(error)")
         }
-        guard let found else { throw DataError("\(self.directory.path) holds no log") }
+        guard let found else { throw DataError("\(self.directory.path) has no WAL") }
         return found
     }
 
@@ -195,8 +197,9 @@ package struct Migration {
         try rows.confirm()
         guard index >= log.snapshotIndex else {
             throw DataError(
-                "\(rows.path) has applied entry \(index), and the log begins behind entry"
-                    + " \(log.snapshotIndex): put the newer database back, or \(StopReason.replacement)"
+                "\(rows.path) has applied entry \(index), but the WAL starts after entry "
+                    + "\(log.snapshotIndex): restore the newer database, or "
+                    + "\(StopReason.replacement)"
             )
         }
         return rows

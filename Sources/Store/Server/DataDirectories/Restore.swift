@@ -43,8 +43,8 @@ package struct Restore: Sendable {
         let backup = try Backup(path)
         guard backup.hasHash || !self.checksHash else {
             throw DataError(
-                "snapshot missing hash but --skip-hash-check=false: \(path) was cut short, or"
-                    + " copied from a data directory"
+                "snapshot missing hash but --skip-hash-check=false: \(path) was truncated, "
+                    + "or copied from a data directory"
             )
         }
         func checkHash() throws {

@@ -40,7 +40,7 @@ struct RestoreSite {
     private static func paths(ofWAL wal: String, in data: String) throws -> (String, String) {
         let path = try Files.absolute(wal)
         guard !"\(data)/member/".hasPrefix("\(path)/") else {
-            throw DataError("wal-dir \(GoValue.quoted(wal)) would hold the data directory as well")
+            throw DataError("wal-dir \(GoValue.quoted(wal)) would contain the data directory")
         }
         guard !"\(path)/".hasPrefix("\(data)/\(Self.stagingName)/") else {
             throw DataError("wal-dir \(GoValue.quoted(wal)) is reserved for the restore itself")

@@ -253,7 +253,7 @@ final class PeerServerHandler: ChannelInboundHandler {
 
     func note(_ status: Int, _ reason: String) {
         let address = self.context?.remoteAddress
-        let remote = address.map { $0.ipAddress ?? "a Unix socket" } ?? "a connection that is gone"
+        let remote = address.map { $0.ipAddress ?? "a Unix socket" } ?? "a closed connection"
         self.transport.refused(remote: remote, path: self.head.uri, status, reason)
     }
 

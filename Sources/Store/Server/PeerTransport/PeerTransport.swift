@@ -102,7 +102,7 @@ package final class PeerTransport {
         self.loop.preconditionInEventLoop()
         precondition(
             !peers.contains { $0.id == self.options.localID },
-            "member \(self.options.localID) is no peer of itself"
+            "member \(self.options.localID) cannot be its own peer"
         )
         guard !self.isStopped else { return }
         let wanted = peers.sorted { $0.id < $1.id }

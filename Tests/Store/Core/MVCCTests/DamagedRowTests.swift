@@ -8,20 +8,20 @@ import Testing
     private static let revision = RevisionKey.encode(Revision(5))
 
     private static let rows: [(bucket: Bucket, key: [UInt8], value: [UInt8], says: String)] = [
-        (.key, [1, 2, 3], [], "a key of 3 bytes is no revision"),
-        (.key, Self.revision, [0xFF], "the row of revision 5 is no KeyValue"),
+        (.key, [1, 2, 3], [], "a key of 3 bytes is not a valid revision"),
+        (.key, Self.revision, [0xFF], "the record of revision 5 is not a valid KeyValue"),
         (
             .key, Self.revision,
             KeyValue(key: [1], createRevision: 4, modRevision: 4, version: 1).encode(),
-            "the row of revision 5 says it is of 4"
+            "the record of revision 5 has modification revision 4"
         ),
         (
             .key, Self.revision,
             KeyValue(key: [1], createRevision: 9, modRevision: 5, version: 1).encode(),
-            "says it is version 1 of a key created by 9"
+            "has inconsistent version 1 and creation revision 9"
         ),
-        (.lease, [1], [0xFF], "the row of a lease is no Lease"),
-        (.meta, Array("finishedCompactRev".utf8), [1], "the progress of a compaction"),
+        (.lease, [1], [0xFF], "a lease record is invalid"),
+        (.meta, Array("finishedCompactRev".utf8), [1], "the compaction progress"),
     ]
 
     @Test(arguments: Self.rows.indices)

@@ -123,7 +123,7 @@ import V2
     }
 
     @Test(arguments: [
-        (V2Ability?.none, "until member 3 has said"), (.passesOver, "3 runs a ternd without"),
+        (V2Ability?.none, "until member 3 has reported"), (.passesOver, "3 runs a ternd without"),
         (.etcd(ClusterVersion(major: 3, minor: 6)), "3 runs etcd 3.6.0"),
     ])
     func `nothing enters the log that a member may not apply`(

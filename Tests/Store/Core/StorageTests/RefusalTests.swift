@@ -89,20 +89,20 @@ struct RefusalTests {
         var disk = try sampleDisk()
         let files = try segments(disk)
         disk.lose(files[files.count - 2])
-        #expect(try refusal(disk).contains("needs a segment before it"))
+        #expect(try refusal(disk).contains("needs an earlier segment"))
     }
 
     @Test func `two segments in one place are refused`() throws {
         var disk = try sampleDisk()
         try disk.perform(.write(.segment(sequence: 1, index: 999), offset: 0, bytes: [1]))
-        #expect(try refusal(disk).contains("claim the same place"))
+        #expect(try refusal(disk).contains("have the same position"))
     }
 
     @Test func `a segment that does not continue the log is refused`() throws {
         var disk = try sampleDisk()
         let next = UInt64(try segments(disk).count)
         try disk.perform(.write(.segment(sequence: next, index: 7), offset: 0, bytes: [1]))
-        #expect(try refusal(disk).contains("does not continue the log"))
+        #expect(try refusal(disk).contains("does not continue the WAL"))
     }
 
     @Test func `numbers behind which nothing can be counted are refused`() throws {
@@ -112,7 +112,7 @@ struct RefusalTests {
         ] {
             var disk = whole
             try disk.perform(.write(file, offset: 0, bytes: [1]))
-            #expect(try refusal(disk).contains("leaves no number for what follows it"))
+            #expect(try refusal(disk).contains("has the highest possible sequence number"))
         }
         let far = UInt64(1) << 62
         for (type, data) in [
@@ -121,10 +121,10 @@ struct RefusalTests {
             (.state, HardState(term: far).encode()),
         ] as [(WALRecordType, [UInt8])] {
             let disk = try diskWithRecord(type, data)
-            #expect(try refusal(disk).contains("no cluster reaches"))
+            #expect(try refusal(disk).contains("is out of range"))
         }
         let disk = try diskWithRecord(.entry, Entry(term: 1, index: far - 1, data: []).encode())
-        #expect(try refusal(disk).contains("what is between is missing"))
+        #expect(try refusal(disk).contains("the entries between them are missing"))
     }
 
     @Test func `a log that is nobody's is refused`() throws {
@@ -132,13 +132,13 @@ struct RefusalTests {
         var steps: [DiskStep] = []
         _ = WALWriter(creating: WALMetadata(nodeID: 0, clusterID: 2), into: &steps)
         try disk.perform(steps)
-        #expect(try refusal(disk).contains("names no member"))
+        #expect(try refusal(disk).contains("has no member ID"))
     }
 
     @Test func `a lost log beside snapshots is refused`() throws {
         var disk = try sampleDisk()
         for file in try segments(disk) { disk.lose(file) }
-        #expect(try refusal(disk).contains("the log was lost"))
+        #expect(try refusal(disk).contains("the WAL was lost"))
     }
 
     @Test func `damage in any segment names the file and the byte`() throws {
@@ -159,7 +159,7 @@ struct RefusalTests {
         disk.corrupt(file) { bytes in
             for offset in bytes.count / 512 * 512..<bytes.count { bytes[offset] = 0 }
         }
-        #expect(try refusal(disk).contains("does not continue the log"))
+        #expect(try refusal(disk).contains("does not continue the WAL"))
     }
 
     @Test func `entries that disagree with a received snapshot are not replayed behind it`() throws

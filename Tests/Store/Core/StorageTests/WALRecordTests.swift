@@ -155,7 +155,7 @@ struct WALRecordTests {
                 Issue.record("the loss of sector \(sector) was not noticed")
                 continue
             }
-            #expect(fault.reason.contains("durable later"))
+            #expect(fault.reason.contains("a later synced record"))
         }
     }
 

@@ -244,7 +244,7 @@ private func smallMap(_ bytes: Int) -> LMDBOptions {
         #expect(throws: LMDBError.self) { try LMDBDatabase.inspect(path) }
         let error = try #require(self.refusal(path))
         #expect(error.kind == .foreignDatabase)
-        #expect("\(error)".hasPrefix("opening \(path): the file is etcd's own database"))
+        #expect("\(error)".hasPrefix("opening \(path): the file is an etcd (bbolt) database"))
         #expect(!error.isRetriable)
         #expect(try Files.read(path) == bolt)
         #expect(try Files.list(directory.path) == ["db"])
@@ -275,7 +275,7 @@ private func smallMap(_ bytes: Int) -> LMDBOptions {
         for pages in [2, 3, 10, whole.count / 4096 / 2] {
             try Files.writeAtomically(Array(whole.prefix(pages * 4096)), to: path, mode: 0o600)
             let error = #expect(throws: LMDBError.self) { try LMDBDatabase.inspect(path) }
-            #expect("\(error.map(String.init(describing:)) ?? "")".contains("lost its end"))
+            #expect("\(error.map(String.init(describing:)) ?? "")".contains("is truncated"))
         }
         // The newest root says that one more page was given out, which nothing leads to.
         var shorter = whole

@@ -32,7 +32,7 @@ private func mode(_ path: String) -> mode_t {
             #expect {
                 try MemberDirectory(dataDirectory: root.path)
             } throws: { error in
-                "\(error)".contains("another process uses it")
+                "\(error)".contains("another process is using it")
             }
             withExtendedLifetime(directory) {}
         }
@@ -67,7 +67,7 @@ private func mode(_ path: String) -> mode_t {
         #expect {
             try MemberDirectory(dataDirectory: "\(root.path)/data")
         } throws: { error in
-            "\(error)" == "opening \(root.path)/data: it is no directory; name another one"
+            "\(error)" == "opening \(root.path)/data: it is not a directory; use another path"
         }
     }
 
@@ -77,7 +77,7 @@ private func mode(_ path: String) -> mode_t {
         try Files.writeAtomically([1], to: "\(root.path)/notes")
         let warnings = try MemberDirectory(dataDirectory: root.path).warnings
         #expect(warnings.count == 2)
-        #expect(warnings.contains { $0.contains("whose mode is 755") })
+        #expect(warnings.contains { $0.contains("has mode 755") })
         #expect(warnings.contains { $0.contains("\(root.path)/notes") })
     }
 }

@@ -169,20 +169,26 @@ private func file(bucket: String, _ key: [UInt8], _ value: [UInt8]) -> [UInt8] {
     private static let revision = RevisionKey.encode(Revision(5))
 
     private static let refusals: [(bucket: String, key: [UInt8], value: [UInt8], says: String)] = [
-        ("unheard", [1], [2], "its bucket \"unheard\" has rows"),
-        ("key", [1, 2, 3], keyValue(3, 9), "a key of 3 bytes is no revision"),
-        ("key", [UInt8](repeating: 1, count: 17), keyValue(3, 9), "is no revision"),
-        ("key", Self.revision, [0xff, 0xff], "the row of revision 5 is no KeyValue"),
-        ("key", Self.revision, keyValue(4, 9), "the row of revision 5 says it is of 6"),
-        ("key", Self.revision, keyValue(3, 9, version: .max), "says it is version 922337203685477"),
-        ("key", RevisionKey.encode(Revision(.max)), keyValue(3, 9), "is none of a store's"),
-        ("key", RevisionKey.encode(Revision(5, .max)), keyValue(3, 9), "is none of a store's"),
-        ("meta", Array("finishedCompactRev".utf8), [1], "the progress of a compaction"),
+        ("unheard", [1], [2], "its bucket \"unheard\" has records"),
+        ("key", [1, 2, 3], keyValue(3, 9), "a key of 3 bytes is not a valid revision"),
+        ("key", [UInt8](repeating: 1, count: 17), keyValue(3, 9), "is not a valid revision"),
+        ("key", Self.revision, [0xff, 0xff], "the record of revision 5 is not a valid KeyValue"),
+        (
+            "key", Self.revision, keyValue(4, 9),
+            "the record of revision 5 has modification revision 6"
+        ),
+        (
+            "key", Self.revision, keyValue(3, 9, version: .max),
+            "has inconsistent version 922337203685477"
+        ),
+        ("key", RevisionKey.encode(Revision(.max)), keyValue(3, 9), "is out of range"),
+        ("key", RevisionKey.encode(Revision(5, .max)), keyValue(3, 9), "is out of range"),
+        ("meta", Array("finishedCompactRev".utf8), [1], "the compaction progress"),
         (
             "meta", Array("scheduledCompactRev".utf8), RevisionKey.encode(Revision(.max)),
-            "the progress of a compaction"
+            "the compaction progress"
         ),
-        ("lease", [0, 0, 0, 0, 0, 0, 0, 1], [0xff], "the row of a lease is no Lease"),
+        ("lease", [0, 0, 0, 0, 0, 0, 0, 1], [0xff], "a lease record is invalid"),
         ("authUsers", [UInt8](repeating: 1, count: 600), [], "a key has 600 bytes"),
     ]
 
@@ -198,7 +204,7 @@ private func file(bucket: String, _ key: [UInt8], _ value: [UInt8]) -> [UInt8] {
         var damaged = whole
         damaged[3 * 4096] ^= 1
         try Self.expectRefusal(damaged, "page 3 of the database is damaged")
-        try Self.expectRefusal([], "the file is no bbolt database")
+        try Self.expectRefusal([], "the file is not a bbolt database")
         try Self.expectRefusal(nil, "No such file")
     }
 

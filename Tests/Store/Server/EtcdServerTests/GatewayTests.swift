@@ -26,7 +26,7 @@ import Testing
         }
         let (key, unread) = (
             #""etcdserver: key is not provided""#,
-            #""the body is no WatchRequest in JSON: expected an object in UTF-8 at byte 0""#
+            #""the body is not a valid JSON WatchRequest: expected an object in UTF-8 at byte 0""#
         )
         let ofNew: [String] = [
             #"400 {"code":3,"message":\#(key)}"#,
@@ -68,7 +68,7 @@ import Testing
             return try await BuiltTool.run("/usr/bin/curl", common + arguments).output
         }
         let words =
-            "WebSocket is not provided by ternd; post the request, a stream answers in lines"
+            "WebSocket is not provided by ternd; use POST, which streams one response per line"
         let refusal = #"{"code":12,"message":"\#(words)"} 501\#n"#
         let refused = try await twice("/v3/watch", "-HConnection: Upgrade", "-HUpgrade: WebSocket")
         #expect(refused == refusal + refusal)

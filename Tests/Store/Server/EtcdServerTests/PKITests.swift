@@ -48,12 +48,12 @@ import Testing
         _ = try await Self.pki(stage, "issue far --usage peer --host 127.9.9.9")
         _ = try await Self.pki(stage, "issue odd --usage server --host odd.test")
         for (said, words) in [
-            (try await explain(urls[1], "etcd/far"), "does not name the client's address"),
+            (try await explain(urls[1], "etcd/far"), "does not list the client's address"),
             (try await explain(urls[0], "etcd/odd"), "it lacks clientAuth"),
             (try await Self.pki(stage, "explain \(urls[0])"), "is from the wrong CA"),
             (
                 try await Self.pki(stage, "explain \(urls[0]) --cacert pki/etcd/ca.crt"),
-                "none was given"
+                "none was sent"
             ),
         ] {
             #expect(said.hasPrefix("1 ") && said.contains(words), "\(said)")
@@ -73,7 +73,8 @@ import Testing
         )
         for (line, status, words) in [
             ("init", 0, "nothing is missing"), ("issue peer", 64, "is there already"),
-            ("issue x --host a,DNS:b", 64, "is no host's name"), ("rotate --days 0", 64, "--days"),
+            ("issue x --host a,DNS:b", 64, "is not a valid host name"),
+            ("rotate --days 0", 64, "--days"),
             ("rotate expired foreign", 64, "was not issued by"),
             ("inspect pki/etcd/expired.crt", 1, "expired at 2021"),
             ("rotate expired", 0, "expired.crt"),
@@ -81,7 +82,7 @@ import Testing
                 "inspect pki/etcd/expired.crt", 0,
                 #"usage: client, server; hosts: "127.0.0.1"; valid"#
             ),
-            ("inspect ca.key", 64, "no whole certificate"),
+            ("inspect ca.key", 64, "no valid PEM certificate"),
         ] {
             let said = try await Self.pki(stage, line)
             #expect(said.hasPrefix("\(status) ") && said.contains(words), "\(line): \(said)")

@@ -314,7 +314,7 @@ private final class Counter: Sendable {
         )
         #expect(result.status == 1)
         #expect(result.errors.contains("only 8 MiB are free on the disk of \(directory.path)/disk"))
-        #expect(result.errors.contains("make room, or name another --data-dir"))
+        #expect(result.errors.contains("free disk space, or use another --data-dir"))
         #expect(!result.errors.split(separator: "\n").contains("data"))
     }
 

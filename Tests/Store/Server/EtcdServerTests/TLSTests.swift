@@ -209,13 +209,13 @@ import Testing
             try await Self.hear(stage, "client", name, rule)
         }
         for _ in 0..<20 {
-            #expect(try await EtcdClient.put(url, stage.settings(nil)).contains("none was given"))
+            #expect(try await EtcdClient.put(url, stage.settings(nil)).contains("none was sent"))
         }
-        let told = try Files.readText("\(stage.path)/a.log").ranges(of: "gave no certificate")
+        let told = try Files.readText("\(stage.path)/a.log").ranges(of: "sent no certificate")
         #expect((1..<20).contains(told.count))
         #expect(try await stage.curl(nil, "\(metrics)/metrics").hasPrefix("refused"))
         #expect(try await stage.curl(nil, "\(Self.plain(url))/version").hasPrefix("refused"))
-        try await stage.hear("a", "the client does not speak TLS")
+        try await stage.hear("a", "the client does not use TLS")
         #expect(try await stage.curl("good", "\(http)/version").contains("etcdserver"))
         #expect(try await stage.curl("named", "\(metrics)/metrics").contains("has_leader 1"))
         #expect(try await EtcdClient.put(url, stage.settings("good")) == "OK")
@@ -240,7 +240,7 @@ import Testing
         settings.serverName = "localhost"
         #expect(try await EtcdClient.put(url, settings) == "OK")
         settings.authorities = nil
-        #expect(try await EtcdClient.put(url, settings).contains("the system's authorities"))
+        #expect(try await EtcdClient.put(url, settings).contains("the system CAs"))
     }
 
     @Test func `a peer that dials is held to the rules, and to its address`() async throws {
@@ -253,7 +253,7 @@ import Testing
         let (_, url) = try await Self.alone(stage, flags)
         for (name, rule) in Self.bad + [
             ("revoked", "is revoked"), ("second", "its CN is not good or"),
-            ("misnamed", "not for 127.0.0.1, where it comes from"),
+            ("misnamed", "not for its source address 127.0.0.1"),
         ] {
             #expect(try await stage.curl(name, "\(url)/members").hasPrefix("refused"), "\(name)")
             try await Self.hear(stage, "client", name, rule)
@@ -421,8 +421,8 @@ import Testing
     @Test(arguments: [
         ("--key-file=second.key", "second.key is not the key of the certificate in good.crt"),
         ("--trusted-ca-file=gone", "open gone: no such file or directory"),
-        ("--trusted-ca-file=ca.key", "ca.key holds no whole certificate"),
-        ("--client-crl-file=ca.crt", "ca.crt holds no whole list of revoked certificates"),
+        ("--trusted-ca-file=ca.key", "ca.key contains no valid PEM certificate"),
+        ("--client-crl-file=ca.crt", "ca.crt contains no valid certificate revocation list"),
     ])
     func `a file that will not do stops the start`(flag: String, sentence: String) async throws {
         let stage = try await Certificates.stage()
@@ -533,7 +533,7 @@ import Testing
         )
         try start(3, ["--initial-cluster-state=existing"])
         try await succeeds({ try await Self.etcdctl(stage, urls[3], "get", "k0") }, "k0\nv")
-        try await stage.hear("c", "receives a database snapshot")
+        try await stage.hear("c", "receiving a database snapshot")
     }
 
     @Test

@@ -142,7 +142,7 @@ struct FaultyPeerTests {
         }
         #expect(try await eventually { try await node.unreachable.first == 2 })
         let events = try await node.on { recorder, _ in recorder.events }
-        #expect(events.contains { "\($0)".contains("nothing was heard for") })
+        #expect(events.contains { "\($0)".contains("read timed out after") })
         #expect(try await eventually { !deaf.isOpen })
         _ = try await Self.dial(2, .message, server)
         await server.close()
@@ -200,7 +200,7 @@ struct FaultyPeerTests {
         // It is given up when nothing moves, and not before.
         #expect(try await eventually { try await node.streams(.writing, with: 2) == 0 })
         let events = try await node.on { recorder, _ in recorder.events }
-        #expect(events.contains { "\($0)".contains("nothing could be written") })
+        #expect(events.contains { "\($0)".contains("write timed out") })
         await slow.close()
         try await node.stop()
     }

@@ -160,13 +160,13 @@ struct RequestTests {
             line: "POST /raft",
             body: Message(type: .heartbeat, to: local, from: remote, term: .max).encode(),
             status: 400,
-            words: "a message names a term or an index that no cluster reaches\n"
+            words: "a message has a term or an index that is out of range\n"
         ),
         Case(
             line: "POST /raft",
             body: Message(type: .vote, to: local, from: remote).encode(),
             status: 400,
-            words: "a message is of no term\n"
+            words: "a message has no term\n"
         ),
         Case(
             line: "POST /raft",

@@ -50,7 +50,7 @@ public struct BoltReader<Source: BoltSource> {
             }
             let bucket = page.withRow(element) { BoltBucket($0, $1, page: page.id) }
             guard page.isBucket(element), let bucket else {
-                throw page.damage("element \(element) of the bucket of buckets is no bucket")
+                throw page.damage("element \(element) of the root bucket is not a bucket")
             }
             self.buckets.append(bucket)
         }
@@ -113,7 +113,7 @@ extension BoltMeta {
             }
             pageBytes *= 2
         }
-        throw .noDatabase(reason: "neither of its first pages is whole")
+        throw .noDatabase(reason: "both meta pages are invalid")
     }
 
     private static func read(

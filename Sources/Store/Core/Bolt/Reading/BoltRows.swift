@@ -42,7 +42,7 @@ public struct BoltRows<Source: BoltSource> {
     ) throws(BoltError) -> Bool {
         guard try self.advance() else { return false }
         guard !self.leaf.isBucket(self.row) else {
-            throw self.fail(self.leaf.damage("element \(self.row) is a bucket in a bucket"))
+            throw self.fail(self.leaf.damage("element \(self.row) is a nested bucket"))
         }
         self.leaf.withRow(self.row, body)
         self.row += 1
@@ -121,7 +121,9 @@ public struct BoltRows<Source: BoltSource> {
             guard self.depth < Self.depthMax else {
                 throw self.leaf.damage("it is more than \(Self.depthMax) levels deep")
             }
-            guard self.leaf.count > 0 else { throw self.leaf.damage("it is a branch of nothing") }
+            guard self.leaf.count > 0 else {
+                throw self.leaf.damage("it is a branch with no children")
+            }
             if self.depth == self.path.count { self.path.append(Step()) }
             swap(&self.path[self.depth].page, &self.leaf)
             self.path[self.depth].child = 0

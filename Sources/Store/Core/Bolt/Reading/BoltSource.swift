@@ -24,7 +24,7 @@ extension BoltError: CustomStringConvertible {
         case .unreadable(let offset, let reason):
             "reading the database at byte \(offset): \(reason)"
         case .noDatabase(let reason):
-            "the file is no bbolt database: \(reason)"
+            "the file is not a bbolt database: \(reason)"
         case .damaged(let page, let reason):
             "page \(page) of the database is damaged: \(reason)"
         }

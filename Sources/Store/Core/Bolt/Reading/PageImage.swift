@@ -35,9 +35,9 @@ struct PageImage: Sendable {
         self.loaded = 0
         try self.extend(to: meta.pageBytes, at: start, from: source)
         let header = self.header
-        guard header.id == id else { throw self.damage("it says that it is page \(header.id)") }
+        guard header.id == id else { throw self.damage("its header has page ID \(header.id)") }
         guard header.overflow < meta.pageCount - id else {
-            throw self.damage("it goes on behind the end of the file")
+            throw self.damage("it extends past the end of the file")
         }
         try self.take(header)
         // No more is read than elements say that there is, whatever a damaged header claims.
@@ -62,11 +62,11 @@ struct PageImage: Sendable {
         }
         let header = self.header
         guard header.id == 0, header.overflow == 0, header.flags == PageKind.leaf.rawValue else {
-            throw self.damage("the page of an inline bucket is not one")
+            throw self.damage("an inline bucket has an invalid page")
         }
         try self.take(header)
         guard self.elementsEnd <= bytes.count, try self.checkElements() == bytes.count else {
-            throw self.damage("an inline bucket does not fill its row")
+            throw self.damage("an inline bucket does not fill its value")
         }
         try self.checkOrder()
     }
@@ -181,7 +181,7 @@ struct PageImage: Sendable {
         for index in 1..<self.count {
             let key = self.key(index)
             guard ByteOrder.compare(bytes.extracting(before), bytes.extracting(key)) < 0 else {
-                throw self.damage("element \(index) does not come after the one before")
+                throw self.damage("element \(index) is out of order")
             }
             before = key
         }

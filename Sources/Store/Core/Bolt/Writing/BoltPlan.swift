@@ -22,7 +22,7 @@ public struct BoltPlan: Sendable {
     }
 
     public mutating func row(keyBytes: Int, valueBytes: Int) {
-        precondition(self.database.hasOpenBucket, "a row came before the first bucket")
+        precondition(self.database.hasOpenBucket, "a record came before the first bucket")
         checkRow(keyBytes: keyBytes, valueBytes: valueBytes)
         self.database.bucket.makeRoom(keyBytes + valueBytes, &self.database.file)
         self.database.bucket.leaf.append(keyBytes: keyBytes, valueBytes: valueBytes)
@@ -39,7 +39,7 @@ func checkRow(keyBytes: Int, valueBytes: Int) {
     precondition(
         keyBytes >= 1 && keyBytes <= BoltFile.keyBytesMax && valueBytes >= 0
             && valueBytes <= BoltFile.valueBytesMax,
-        "a row has a key of \(keyBytes) bytes and a value of \(valueBytes)"
+        "a record has a key of \(keyBytes) bytes and a value of \(valueBytes)"
     )
 }
 

@@ -59,12 +59,12 @@ public struct BoltWriter: Sendable {
 
     /// Adds a row, whose key comes after that of the one before.
     public mutating func row(_ key: Span<UInt8>, _ value: Span<UInt8>) {
-        precondition(self.database.hasOpenBucket, "a row came before the first bucket")
+        precondition(self.database.hasOpenBucket, "a record came before the first bucket")
         checkRow(keyBytes: key.count, valueBytes: value.count)
         // The empty key comes before all others.
         precondition(
             ByteOrder.compare(self.lastKey.span, key) < 0,
-            "a row of \(key.count) bytes key does not come after the one before"
+            "a record with a key of \(key.count) bytes is out of order"
         )
         self.lastKey.removeAll(keepingCapacity: true)
         self.lastKey.append(key)
@@ -79,7 +79,7 @@ public struct BoltWriter: Sendable {
         )
         precondition(
             written == self.layout && self.bytesLeft == 0,
-            "the rows make \(written), the plan's made \(self.layout)"
+            "the records produce \(written), but the plan has \(self.layout)"
         )
     }
 }

@@ -46,7 +46,7 @@ public enum RevisionKey {
     public static func decode(_ bytes: Span<UInt8>) -> (revision: Revision, isDeletion: Bool) {
         precondition(
             bytes.count == Self.length || bytes.count == Self.length + 1,
-            "a row of the bucket `key` has a key of \(bytes.count) bytes"
+            "a record in bucket `key` has a key of \(bytes.count) bytes"
         )
         let revision = Revision(Self.number(bytes, at: 0), Self.number(bytes, at: 9))
         return (revision, bytes.count > Self.length)

@@ -22,7 +22,7 @@ enum CompactionRows {
     /// The revision that either of them notes.
     static func revision(_ value: Span<UInt8>) throws(RowFault) -> Int64 {
         guard let noted = RevisionKey.parse(value)?.revision.main, noted <= StoredRow.revisionMax
-        else { throw RowFault("the progress of a compaction is no revision") }
+        else { throw RowFault("the compaction progress is not a valid revision") }
         return noted
     }
 }
@@ -69,7 +69,7 @@ extension Keyspace {
     ///
     /// Returns true when the deletion has come to its end.
     public func compactStep(limit: Int, bytesMax: Int = Int.max) -> Bool {
-        precondition(limit > 0, "a step must look at a row at least")
+        precondition(limit > 0, "a step must examine at least one record")
         guard let progress = self.compaction else { return true }
         self.purgedRevision = max(self.purgedRevision, progress.revision)
         var doomed: [[UInt8]] = []

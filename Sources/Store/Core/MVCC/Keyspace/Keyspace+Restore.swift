@@ -35,7 +35,7 @@ public struct KeyspaceImage<Store: Backend> {
     ///
     /// - Throws: When the database is damaged; nothing can be made of it then.
     public mutating func step(rows: Int) throws(RowFault) -> Bool {
-        precondition(rows > 0, "a step must read a row at least")
+        precondition(rows > 0, "a step must read at least one record")
         guard let start = self.next else { return true }
         self.next = nil
         var read = 0

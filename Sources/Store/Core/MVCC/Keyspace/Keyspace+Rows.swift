@@ -12,7 +12,7 @@ extension Keyspace {
                 try cursor.skip(row, tag)
             }
         } catch {
-            preconditionFailure("a row of the bucket `key` is no KeyValue: \(error)")
+            preconditionFailure("invalid KeyValue in bucket `key`: \(error)")
         }
         return []
     }
@@ -26,7 +26,7 @@ extension Keyspace {
                 try cursor.skip(row, tag)
             }
         } catch {
-            preconditionFailure("a row of the bucket `key` is no KeyValue: \(error)")
+            preconditionFailure("invalid KeyValue in bucket `key`: \(error)")
         }
         return 0
     }

@@ -182,7 +182,7 @@ extension Keyspace {
         var decoded: KeyValue?
         self.readRow(revision) { decoded = try? KeyValue(decoding: $0) }
         guard let decoded else {
-            preconditionFailure("the row of revision \(revision) is no KeyValue")
+            preconditionFailure("invalid KeyValue at revision \(revision)")
         }
         return decoded
     }

@@ -22,7 +22,7 @@ package enum RevisionBump {
         // Half of what can be counted is left for the store's life.
         guard let step = Int64(exactly: amount), step <= StoredRow.revisionMax / 2 - latest else {
             throw RowFault(
-                "revision \(latest) cannot be raised by \(amount): no store counts so far"
+                "revision \(latest) cannot be raised by \(amount): the result is too large"
             )
         }
         let key = RevisionKey.encode(Revision(latest + step))

@@ -25,11 +25,11 @@ struct StoredRow {
 
     init(_ key: Span<UInt8>, _ value: Span<UInt8>) throws(RowFault) {
         guard let (revision, isDeletion) = RevisionKey.parse(key) else {
-            throw RowFault("a key of \(key.count) bytes is no revision")
+            throw RowFault("a key of \(key.count) bytes is not a valid revision")
         }
         guard revision.main > 0, revision.main <= Self.revisionMax,
             (0...Int64(Int32.max)).contains(revision.sub)
-        else { throw RowFault("revision \(revision.main).\(revision.sub) is none of a store's") }
+        else { throw RowFault("revision \(revision.main).\(revision.sub) is out of range") }
         self.revision = revision
         self.isDeletion = isDeletion
         // By such a row etcd raises the revision of a backup that it restores (`--bump-revision`).
@@ -38,19 +38,23 @@ struct StoredRow {
         do throws(WireError) {
             modified = try self.read(value)
         } catch {
-            throw RowFault("the row of revision \(revision.main) is no KeyValue: \(error)")
+            throw RowFault(
+                "the record of revision \(revision.main) is not a valid KeyValue: \(error)"
+            )
         }
         guard !isDeletion else { return }
         // Both say the same in every database; a difference means damage to one of them.
         guard modified == revision.main else {
-            throw RowFault("the row of revision \(revision.main) says it is of \(modified)")
+            throw RowFault(
+                "the record of revision \(revision.main) has modification revision \(modified)"
+            )
         }
         // The index counts on from both.
         guard self.created > 0, self.created <= modified, self.version > 0, self.version <= modified
         else {
             throw RowFault(
-                "the row of revision \(revision.main) says it is version \(self.version) of a key"
-                    + " created by \(self.created)"
+                "the record of revision \(revision.main) has inconsistent version "
+                    + "\(self.version) and creation revision \(self.created)"
             )
         }
     }

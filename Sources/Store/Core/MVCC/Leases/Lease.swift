@@ -42,7 +42,7 @@ struct LeaseRow: Equatable, Sendable {
 
     init(stored row: Span<UInt8>) throws(RowFault) {
         do throws(WireError) { try self.init(decoding: row) } catch {
-            throw RowFault("the row of a lease is no Lease: \(error)")
+            throw RowFault("a lease record is invalid: \(error)")
         }
     }
 }

@@ -24,7 +24,7 @@ extension Keyspace {
     ) -> Bool {
         precondition(
             rowsMax > 0 && bytesMax > 0 && watchersMax > 0,
-            "a step must read a row for a watcher at least"
+            "a step must read at least one record per watcher"
         )
         if self.watches.batch == nil {
             let chosen = self.watches.chooseBehind(limit: watchersMax)

@@ -13,11 +13,11 @@ extension Message {
             self.term | self.logTerm | self.index | self.commit | self.rejectHint
             | (snapshot?.index ?? 0) | (snapshot?.term ?? 0)
         guard numbers < Self.numberMax else {
-            return "a message names a term or an index that no cluster reaches"
+            return "a message has a term or an index that is out of range"
         }
         // What is passed on to whoever leads is of no term; nobody speaks before the first one.
         guard self.term > 0 || self.type == .prop || self.type == .readIndex else {
-            return "a message is of no term"
+            return "a message has no term"
         }
         switch self.type {
         case .app: return self.gap

@@ -75,7 +75,7 @@ extension RawCore {
         // applied, which is less work than looking.
         self.pendingChange = self.log.lastIndex
         guard let place = self.membership.place(of: self.id) else {
-            preconditionFailure("a stranger to the configuration was elected")
+            preconditionFailure("a node outside the configuration was elected")
         }
         self.membership.progress[place].becomeReplicate()
         self.membership.progress[place].isRecentlyActive = true

@@ -54,7 +54,7 @@ public struct RawNodeOptions: Sendable {
 
     /// What is wrong with the options, nil when nothing is.
     public func validate() -> String? {
-        if self.id == 0 { return "member id 0 stands for nobody" }
+        if self.id == 0 { return "member ID 0 is reserved" }
         if self.heartbeatTicks < 1 { return "heartbeats every \(self.heartbeatTicks) ticks" }
         if self.electionTicks <= self.heartbeatTicks {
             return "an election timeout of \(self.electionTicks) ticks leaves no time for a "
@@ -62,7 +62,7 @@ public struct RawNodeOptions: Sendable {
         }
         if self.inflightCountMax < 1 { return "a window of \(self.inflightCountMax) appends" }
         if self.readMode == .lease && !self.checkQuorum {
-            return "reads by lease need the quorum check that gives the lease"
+            return "lease-based reads require CheckQuorum"
         }
         return nil
     }

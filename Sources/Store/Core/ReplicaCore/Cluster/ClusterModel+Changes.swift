@@ -41,7 +41,7 @@ extension ClusterModel {
         case .addNode, .addLearnerNode: return self.replayAddition(change)
         case .removeNode: return self.replayRemoval(of: id)
         case .updateNode: return self.replayUpdate(change)
-        default: return .invalid("a change of configuration of type \(change.type.rawValue)")
+        default: return .invalid("a configuration change of type \(change.type.rawValue)")
         }
     }
 
@@ -103,11 +103,11 @@ extension ClusterModel {
     private static func context(of change: ConfChange) -> Result<MemberContext, ClusterError> {
         let context: MemberContext
         do { context = try MemberContext(decodingJSON: change.context) } catch {
-            return .failure(ClusterError("the context of a change of configuration: \(error)"))
+            return .failure(ClusterError("the context of a configuration change: \(error)"))
         }
         guard context.member.id == change.nodeID else {
             let ids = "\(hex(change.nodeID)) and \(hex(context.member.id))"
-            return .failure(ClusterError("a change of configuration names two members: \(ids)"))
+            return .failure(ClusterError("a configuration change names two members: \(ids)"))
         }
         return .success(context)
     }

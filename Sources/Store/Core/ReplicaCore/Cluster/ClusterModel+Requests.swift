@@ -77,7 +77,7 @@ extension ClusterModel {
     ) -> ClusterRequestResult {
         guard let place = self.place(of: id) else {
             guard self.isRemoved(id) else {
-                return .invalid("attributes of member \(hex(id)), which nobody added")
+                return .invalid("attributes of unknown member \(hex(id))")
             }
             return .ignored
         }

@@ -39,7 +39,7 @@ extension ClusterModel {
             }
             guard !member.peerURLs.isEmpty else {
                 throw ClusterError(
-                    "the snapshot says nothing about where member \(hex(member.id)) is"
+                    "the snapshot has no peer URLs for member \(hex(member.id))"
                 )
             }
             self.set(member)

@@ -75,10 +75,12 @@ extension ClusterModel {
             let id = try Self.id(of: key, in: .members)
             let member: ClusterMember
             do { member = try ClusterMember(decodingJSON: value) } catch {
-                throw ClusterError("the row of member \(hex(id)) is damaged: \(error)")
+                throw ClusterError("the record of member \(hex(id)) is damaged: \(error)")
             }
             guard member.id == id else {
-                throw ClusterError("the row of member \(hex(id)) tells of \(hex(member.id))")
+                throw ClusterError(
+                    "the record of member \(hex(id)) contains the ID \(hex(member.id))"
+                )
             }
             self.set(member)
         }
@@ -92,7 +94,9 @@ extension ClusterModel {
     private static func id(of key: [UInt8], in bucket: Bucket) throws(ClusterError) -> UInt64 {
         let text = String(decoding: key, as: UTF8.self)
         guard let id = memberID(text) else {
-            throw ClusterError("bucket \(bucket.name) has the key '\(text)', which is no member's")
+            throw ClusterError(
+                "bucket \(bucket.name) has the key '\(text)', which is not a member ID"
+            )
         }
         return id
     }
@@ -109,7 +113,7 @@ extension ClusterModel {
                 self.version = version
             } else if key == ClusterRows.downgrade {
                 do { self.downgrade = try Downgrade(decodingJSON: value) } catch {
-                    throw ClusterError("the row of the cluster's downgrade is damaged: \(error)")
+                    throw ClusterError("the downgrade record is damaged: \(error)")
                 }
             }
         }
@@ -123,7 +127,7 @@ extension ClusterModel {
                 let alarm = try AlarmMember(decoding: key)
                 self.alarms.append(ClusterAlarm(type: alarm.alarm, memberID: alarm.memberID))
             } catch {
-                throw ClusterError("a row of bucket alarm is damaged: \(error)")
+                throw ClusterError("a record in bucket alarm is damaged: \(error)")
             }
         }
         self.alarms.sort()

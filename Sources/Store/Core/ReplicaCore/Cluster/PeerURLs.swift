@@ -16,7 +16,7 @@ public enum PeerURLs {
         var checked: [String] = []
         for text in urls {
             guard let url = try? MemberURL(parsing: text), Self.isReadByAll(url, takesPaths) else {
-                throw ClusterError("no URL of a peer: \(text)")
+                throw ClusterError("invalid peer URL: \(text)")
             }
             checked.append(url.text)
         }

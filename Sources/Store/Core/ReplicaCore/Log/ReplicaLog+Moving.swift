@@ -96,8 +96,8 @@ extension ReplicaLog {
             !cluster.members.contains(where: { listed.knows($0.id) })
         else { return cluster }
         throw ClusterError(
-            "the database lists none of the members that the log tells of: one of them is another"
-                + " cluster's; --wal-dir names where this member has its log"
+            "the database lists none of the members in the WAL: one of the two belongs to "
+                + "another cluster; set --wal-dir to this member's WAL directory"
         )
     }
 

@@ -43,8 +43,9 @@ extension ReplicaLog {
         }
         if isStrict, !dropsKeys, keys.store.hasContent {
             throw ClusterError(
-                "it has keys, users or roles of the v2 API, with which etcd 3.6 does not start: delete"
-                    + " them, give them up by --drop-v2, or go to 3.5 after `ternctl downgrade enable 3.5`"
+                "it has v2 keys, users or roles, which prevent etcd 3.6 from starting: "
+                    + "delete them, discard them with --drop-v2, or downgrade to 3.5 after "
+                    + "`ternctl downgrade enable 3.5`"
             )
         }
         guard isNeeded else { return }
@@ -63,7 +64,7 @@ extension ReplicaLog {
     }
 
     private static func unsettled(_ index: UInt64) -> String {
-        "its log has v2 writes, and differs from the database at entry \(index): start ternd there once more,"
-            + " and stop it by SIGTERM when v2 is no longer written"
+        "its WAL has v2 writes and differs from the database at entry \(index): start "
+            + "ternd on it again, stop all v2 writes, then stop it with SIGTERM"
     }
 }

@@ -114,8 +114,9 @@ extension ReplicaLog {
         // What takes the place of an applied entry would change no row.
         guard state.commit >= applied else {
             throw ClusterError(
-                "the database has applied entry \(applied), and the log ends at entry"
-                    + " \(state.commit): a member that was receiving a snapshot cannot go on alone"
+                "the database has applied entry \(applied), but the WAL ends at entry "
+                    + "\(state.commit): a member that was receiving a snapshot cannot form a new "
+                    + "cluster"
             )
         }
         let forced = try ForcedCluster(

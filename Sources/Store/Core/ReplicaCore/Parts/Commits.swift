@@ -79,7 +79,7 @@ struct Commits {
     /// Hears that a commit is durable; returns what waited for it.
     mutating func done(_ number: UInt64) -> [Action] {
         guard let index = self.indexOnItsWay, number == self.number else {
-            preconditionFailure("commit \(number) is done, which is not on its way")
+            preconditionFailure("commit \(number) completed but was not in flight")
         }
         self.indexOnItsWay = nil
         self.durableIndex = max(self.durableIndex, index)

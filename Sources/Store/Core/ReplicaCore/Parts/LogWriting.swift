@@ -94,7 +94,7 @@ struct LogWriting {
     mutating func batchDone(_ number: UInt64) -> Snapshot? {
         precondition(
             self.isBatchOnItsWay && number == self.batchNumber,
-            "batch \(number) is done, which is not on its way"
+            "batch \(number) completed but was not in flight"
         )
         self.isBatchOnItsWay = false
         self.lastSyncTicks = self.pendingTicks

@@ -29,7 +29,7 @@ extension Accounts {
         for table in Row.Table.allCases {
             for (key, value) in ClusterRows.all(table.bucket, of: store) {
                 do throws(WireError) { try self.load(Row(table, key, value)) } catch {
-                    throw ClusterError("the row of a user or a role is damaged: \(error)")
+                    throw ClusterError("the record of a user or a role is damaged: \(error)")
                 }
             }
         }

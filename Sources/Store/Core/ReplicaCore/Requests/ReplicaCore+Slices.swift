@@ -83,7 +83,7 @@ extension ReplicaCore {
                 let isRestored = try self.snapshots.restoring?.step(rows: self.options.sliceRows)
                 self.snapshots.isRestored = isRestored ?? false
             } catch {
-                return self.stop(.databaseMismatch("the database received is damaged: \(error)"))
+                return self.stop(.databaseMismatch("the received database is damaged: \(error)"))
             }
         }
         guard self.snapshots.isRestored, self.chores.ranges.isEmpty else {
@@ -100,7 +100,7 @@ extension ReplicaCore {
 
     private func finishInstallation(_ image: consuming KeyspaceImage<Store>) {
         guard let (snapshot, _) = self.snapshots.installing, !self.log.durable.isEmpty else {
-            preconditionFailure("a database was restored that nobody asked for")
+            preconditionFailure("a database was restored without a request")
         }
         let index = MemberRows.consistentIndex(image.store)
         do throws(ClusterError) {

@@ -40,8 +40,8 @@ extension ReplicaCore {
         guard request.newName.utf8.count <= Accounts.nameBytesMax else {
             return self.refuse(
                 entry,
-                "adds a user or a role whose name has more than \(Accounts.nameBytesMax) bytes;"
-                    + " have etcd take this member's place"
+                "adds a user or a role whose name has more than \(Accounts.nameBytesMax) "
+                    + "bytes; run etcd in place of this member"
             )
         }
         let rows = try self.permissions.accounts.apply(request, hash: self.options.hashPassword)

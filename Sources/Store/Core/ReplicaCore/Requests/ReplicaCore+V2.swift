@@ -49,14 +49,14 @@ extension ReplicaCore {
 
     private func refusal(of command: V2Command) -> String? {
         guard command.path.isWithin(.keys) || command.path.isWithin(.accounts) else {
-            return "\(command.path) is no place for clients"
+            return "\(command.path) is reserved for internal use"
         }
         if let (id, program) = self.unableMember {
             return "v2 writes are refused while member \(hex(id)) runs \(program)"
         }
         if let id = self.v2Unheard.first {
-            return "the first v2 write is refused until member \(hex(id)) has said that its program"
-                + " takes them: start it, or remove it"
+            return "the first v2 write is refused until member \(hex(id)) has reported that "
+                + "it supports v2 writes: start it, or remove it"
         }
         guard self.v2.store.updatesDirectory(command) else { return nil }
         return self.others.first { id in
@@ -73,7 +73,7 @@ extension ReplicaCore {
         for id in self.others {
             switch self.v2.abilities[id] {
             case .etcd(let version)? where version >= ClusterVersion(major: 3, minor: 6):
-                return (id, "etcd \(version), which would panic at them")
+                return (id, "etcd \(version), which would panic on them")
             case .passesOver?: return (id, "a ternd without the v2 API, which would lose them")
             default: break
             }

@@ -13,7 +13,7 @@ public struct V2Plan: Sendable {
 }
 
 extension V2Accounts {
-    private static let overtaken = V2Refusal.auth(409, "It was changed meanwhile; try again.")
+    private static let overtaken = V2Refusal.auth(409, "It was modified concurrently; try again.")
 
     public func planSwitch(on: Bool) throws(V2Refusal) -> V2Plan {
         guard on != self.isEnabled else {

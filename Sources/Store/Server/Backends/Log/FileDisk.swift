@@ -133,7 +133,7 @@ package final class FileDisk: Disk, Sendable {
     private func describe(_ step: DiskStep) -> String {
         switch step {
         case .prepare(let file, let size):
-            "preparing \(size) bytes in \(self.directory.path(of: file))"
+            "preallocating \(size) bytes in \(self.directory.path(of: file))"
         case .write(let file, _, _): "writing \(self.directory.path(of: file))"
         case .zero(let file, _, _): "zeroing \(self.directory.path(of: file))"
         case .truncate(let file, _): "truncating \(self.directory.path(of: file))"

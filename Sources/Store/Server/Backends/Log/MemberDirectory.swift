@@ -98,7 +98,7 @@ package final class MemberDirectory: Sendable {
         for directory in directories {
             var status = statvfs()
             guard statvfs(directory, &status) == 0 else {
-                throw PlatformError("asking for the free space of", directory)
+                throw PlatformError("checking the free space of", directory)
             }
             least = min(least, Int(status.f_bavail) * Int(status.f_frsize))
         }
@@ -114,10 +114,14 @@ package final class MemberDirectory: Sendable {
         )
         for path in missing.reversed() {
             guard mkdir(path, 0o700) == 0 || errno == EEXIST else {
-                throw PlatformError("making the directory", path)
+                throw PlatformError("creating the directory", path)
             }
             guard Files.isDirectory(path) else {
-                throw PlatformError("opening", path, reason: "it is no directory; name another one")
+                throw PlatformError(
+                    "opening",
+                    path,
+                    reason: "it is not a directory; use another path"
+                )
             }
         }
         for path in missing { try Files.syncDirectory(Files.parent(of: path)) }
@@ -146,14 +150,17 @@ package final class MemberDirectory: Sendable {
             throw PlatformError(
                 "locking",
                 path,
-                reason: "its file system, as NFS, has no locks for this; name one on a local disk"
+                reason: """
+                    its file system does not support the required locks (as with NFS); use a \
+                    directory on a local disk
+                    """
             )
         }
         guard code == EWOULDBLOCK else { throw PlatformError("locking", path, code: code) }
         throw PlatformError(
             "locking",
             path,
-            reason: "another process uses it; stop that one or name another data directory"
+            reason: "another process is using it; stop that process or use another data directory"
         )
     }
 
@@ -163,15 +170,19 @@ package final class MemberDirectory: Sendable {
         if stat(dataDirectory, &status) == 0, status.st_mode & 0o777 != 0o700 {
             let mode = String(status.st_mode & 0o777, radix: 8)
             warnings.append(
-                "others may look into \(dataDirectory), whose mode is \(mode); 700 keeps them out"
+                """
+                \(dataDirectory) has mode \(mode) and is accessible to other users; mode 700 \
+                is recommended
+                """
             )
         }
         let known = ["member", "fixtures", "proxy", "lost+found"]
         for name in (try? Files.list(dataDirectory)) ?? [] where !known.contains(name) {
             let hint =
-                name == "wal" ? ". If it is a member's log, --data-dir is the directory above" : ""
+                name == "wal"
+                ? ". If it is a member's WAL, set --data-dir to the parent directory" : ""
             warnings.append(
-                "\(dataDirectory)/\(name) is no file of a member's; it is left alone\(hint)"
+                "ignoring unexpected file \(dataDirectory)/\(name)\(hint)"
             )
         }
         return warnings

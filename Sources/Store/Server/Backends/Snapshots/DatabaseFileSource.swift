@@ -51,7 +51,7 @@ package final class DatabaseFileSource: BoltSource, Sendable {
             if count < 0, errno == EINTR { continue }
             guard count >= 0 else { throw Self.failure(offset + done) }
             guard count > 0 else {
-                throw .unreadable(offset: offset + done, reason: "the file has become shorter")
+                throw .unreadable(offset: offset + done, reason: "the file was truncated")
             }
             done += count
         }

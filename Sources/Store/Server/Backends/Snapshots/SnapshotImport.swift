@@ -14,8 +14,8 @@ public enum SnapshotImportError: Error, Hashable, Sendable {
 extension SnapshotImportError: CustomStringConvertible {
     public var description: String {
         switch self {
-        case .unreadable(let path, let error): "taking up \(path): \(error)"
-        case .refused(let path, let reason): "taking up \(path): \(reason)"
+        case .unreadable(let path, let error): "importing \(path): \(error)"
+        case .refused(let path, let reason): "importing \(path): \(reason)"
         case .database(let error): error.description
         }
     }
@@ -73,7 +73,7 @@ public struct SnapshotImport {
             guard try self.next(&rows, { _, _ in }) else { continue }
             throw .refused(
                 path: self.path,
-                reason: "its bucket \"\(name)\" has rows that this release does not know"
+                reason: "its bucket \"\(name)\" has records that this release does not support"
             )
         }
     }
@@ -106,7 +106,7 @@ public struct SnapshotImport {
         }
         guard key.count <= RowKey.countMax else {
             let most = RowKey.countMax
-            throw self.refusal(bucket, "a key has \(key.count) bytes, and this store takes \(most)")
+            throw self.refusal(bucket, "a key has \(key.count) bytes, and the maximum is \(most)")
         }
         do throws(LMDBError) {
             try self.build.put(bucket, key, value)

@@ -24,7 +24,7 @@ package struct InitialCluster: Sendable, Equatable {
         for part in text.split(separator: ",") {
             let part = String(part).trimmed
             guard let equals = part.firstIndex(of: "=") else {
-                throw MemberURLError("failed to parse \(GoValue.quoted(part)): write name=url")
+                throw MemberURLError("failed to parse \(GoValue.quoted(part)): expected name=url")
             }
             urls[String(part[..<equals]), default: []].append(
                 String(part[part.index(after: equals)...])

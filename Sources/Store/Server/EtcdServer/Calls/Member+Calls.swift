@@ -56,7 +56,7 @@ extension Member {
 
     func open(_ method: Method, _ outlet: any StreamOutlet) -> any StreamHandler {
         guard case .stream(let servesLearner, let make) = method.serving else {
-            preconditionFailure("\(method.shape.name) is no stream")
+            preconditionFailure("\(method.shape.name) is not a stream")
         }
         self.beginTurn()
         let stream = CountedStream(self, method, outlet)

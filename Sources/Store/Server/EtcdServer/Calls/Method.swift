@@ -26,7 +26,7 @@ final class Method: Sendable {
 
     static func at(_ path: String) -> Method {
         guard let method = Self.all.first(where: { $0.shape.path == path }) else {
-            preconditionFailure("\(path) is no RPC of the API")
+            preconditionFailure("\(path) is not an RPC of the API")
         }
         return method
     }

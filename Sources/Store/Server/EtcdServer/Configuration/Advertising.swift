@@ -45,13 +45,13 @@ struct Advertising {
         }
         guard let host = self.host() else {
             self.remarks.append(
-                "--\(flag) is \(urls[0].text), which only this machine reaches, and there is no"
-                    + " default route to take an address from: set it"
+                "--\(flag) is \(urls[0].text), which is reachable only from this machine, "
+                    + "and there is no default route to take an address from; set it explicitly"
             )
             return urls
         }
         let url = MemberURL(urls[0].scheme, host, listener.port)
-        self.remarks.append("--\(flag) is \(url.text), from this machine's default route")
+        self.remarks.append("--\(flag) is \(url.text), detected from the default route")
         return [url]
     }
 }

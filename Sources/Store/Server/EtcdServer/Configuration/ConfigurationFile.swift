@@ -50,7 +50,7 @@ struct ConfigurationFile {
             self.problems.append((violation.line, violation.sentence))
         } catch YamlError.duplicatedKeysInMapping(let keys, let context) {
             let names = keys.joined(separator: ", ")
-            self.problems.append((context.mark.line, "\(names) is given twice; keep one"))
+            self.problems.append((context.mark.line, "\(names) is set twice; remove one"))
         } catch {
             guard let tabs = typos.tabs else {
                 self.problems.append(Self.problem(of: error))
@@ -73,16 +73,16 @@ struct ConfigurationFile {
         case YamlError.scanner(_, let problem, let mark, _),
             YamlError.parser(_, let problem, let mark, _),
             YamlError.composer(_, let problem, let mark, _):
-            return (mark.line, "this is not YAML: \(problem)")
+            return (mark.line, "invalid YAML: \(problem)")
         default:
             let words = "\(error)".split(whereSeparator: \.isNewline).joined(separator: " ")
-            return (0, "is not YAML: \(words)")
+            return (0, "is not valid YAML: \(words)")
         }
     }
 
     private mutating func takeAll(_ root: Node) {
         guard let mapping = root.mapping else {
-            self.problems.append((0, "must be a mapping of flags' names to values"))
+            self.problems.append((0, "must be a mapping of flag names to values"))
             return
         }
         for (key, node) in Self.sorted(mapping) {
@@ -123,7 +123,7 @@ struct ConfigurationFile {
 
     private mutating func remark(_ key: String, _ node: Node) {
         let line = node.mark.map { ":\($0.line)" } ?? ""
-        self.remarks.append("\(self.path)\(line): \(key) is no setting and does nothing")
+        self.remarks.append("\(self.path)\(line): unknown setting \(key) is ignored")
     }
 
     private mutating func take(_ flag: Flag, _ node: Node, at place: String) {
@@ -243,7 +243,7 @@ extension Flag {
     fileprivate var demand: String {
         switch self.kind {
         case .text, .choice, .urls, .features: "text"
-        case .list: "text or a list of texts"
+        case .list: "a string or a list of strings"
         case .boolean: "true or false"
         case .signed, .unsigned, .unsigned32: "a whole number"
         case .duration: "a whole number of nanoseconds"

@@ -58,10 +58,15 @@ enum Discovery: Sendable {
         guard let url = try? MemberURL(parsing: text, defaultPort: port), !url.isUnix,
             !url.host.isEmpty, !url.isBare,
             !url.text.contains(where: { "@?#".contains($0) || $0.isWhitespace })
-        else { throw ProgramError("--discovery has \(text); write http://HOST:PORT/PATH") }
+        else {
+            throw ProgramError("invalid --discovery URL \(text); expected http://HOST:PORT/PATH")
+        }
         guard values["discovery-proxy"].isEmpty else {
             throw ProgramError(
-                "--discovery-proxy is not provided; name a service that is reached directly"
+                """
+                --discovery-proxy is not supported; use a discovery service that is directly \
+                reachable
+                """
             )
         }
         return url
@@ -79,14 +84,17 @@ extension Discovery.Service {
         }
         guard values["discovery-user"].isEmpty else {
             throw ProgramError(
-                "--discovery-user is not provided; name a service that asks for no password"
+                """
+                --discovery-user is not supported; use a discovery service that requires no \
+                password
+                """
             )
         }
         var endpoints: [Endpoint] = []
         do throws(EndpointError) {
             for text in texts { endpoints.append(try Endpoint(parsing: text)) }
         } catch {
-            throw ProgramError("--discovery-endpoints has the \(error)")
+            throw ProgramError("--discovery-endpoints: invalid \(error)")
         }
         var tls = TLSSettings(
             pair: try values.pair("discovery-cert", "discovery-key"),

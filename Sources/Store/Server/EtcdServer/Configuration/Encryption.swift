@@ -82,19 +82,21 @@ struct Encryption: Sendable {
     private mutating func remarkOnOpenDoors(_ urls: [MemberURL]) {
         let (settings, prefix) = (self.settings, self.side.prefix)
         for url in urls where !url.isSecure && (self.hasCertificate || settings.verifiesClients) {
-            self.remarks.append("\(url) is plain text: no \(self.side) needs a certificate there")
+            self.remarks.append(
+                "\(url) does not use TLS: no \(self.side) certificate is required on it"
+            )
         }
         if settings.demandsCertificate, settings.authorities == nil {
             self.remarks.append(
-                "--\(prefix)client-cert-auth without --\(prefix)trusted-ca-file lets in whoever has"
-                    + " a certificate from any of the system's authorities"
+                "--\(prefix)client-cert-auth without --\(prefix)trusted-ca-file accepts "
+                    + "any certificate issued by a system CA"
             )
         }
         let rules = settings.allowedCommonNames + settings.allowedHosts
         if !settings.verifiesClients, !rules.isEmpty || settings.revocations != nil {
             self.remarks.append(
-                "allowed names and revocations keep no \(self.side) out without"
-                    + " --\(prefix)trusted-ca-file: none is asked for a certificate"
+                "allowed names and revocation lists have no effect without "
+                    + "--\(prefix)trusted-ca-file: no \(self.side) certificate is requested"
             )
         }
     }
@@ -164,15 +166,16 @@ extension Logger {
         case .refused(let remote, let isDialled, let error):
             self.warn(
                 isDialled
-                    ? "no TLS connection to \(side)" : "rejected connection on \(side) endpoint",
+                    ? "TLS connection to \(side) failed"
+                    : "rejected connection on \(side) endpoint",
                 .text("remote-addr", remote),
                 .text("error", error.description)
             )
         case .reloaded(let path):
-            self.info("a changed file of \(side) TLS is in use", .text("path", path))
+            self.info("reloaded a changed \(side) TLS file", .text("path", path))
         case .kept(let error):
             self.warn(
-                "a changed file of \(side) TLS cannot be used; what was read before stays",
+                "cannot reload a changed \(side) TLS file; keeping the previous version",
                 .text("error", error.description)
             )
         }

@@ -29,7 +29,7 @@ package struct LogRotation: Sendable, Equatable {
             }
             try reader.end()
         } catch {
-            throw ProgramError("--log-rotation-config-json cannot be read: \(error)")
+            throw ProgramError("invalid --log-rotation-config-json: \(error)")
         }
     }
 }

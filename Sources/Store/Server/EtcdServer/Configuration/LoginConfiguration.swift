@@ -39,7 +39,7 @@ package struct LoginConfiguration: Sendable, Equatable {
             guard sides.count == 2, options.updateValue(String(sides[1]), forKey: sides[0]) == nil
             else {
                 throw Self.refusal(
-                    "\(GoValue.quoted(String(word))) is no NAME=VALUE, or a second one"
+                    "option \(GoValue.quoted(String(word))) is repeated or is not NAME=VALUE"
                 )
             }
         }
@@ -54,7 +54,7 @@ package struct LoginConfiguration: Sendable, Equatable {
     private static func signing(_ options: [Substring: String]) throws(ProgramError) -> Signing {
         let ttl = options["ttl"].flatMap { $0.isEmpty ? nil : $0 } ?? "5m"
         guard let life = GoValue.nanoseconds(ttl) else {
-            throw Self.refusal("ttl \(GoValue.quoted(ttl)) is no duration such as 5m")
+            throw Self.refusal("ttl \(GoValue.quoted(ttl)) is not a duration such as 5m")
         }
         return Signing(
             method: options["sign-method"] ?? "",

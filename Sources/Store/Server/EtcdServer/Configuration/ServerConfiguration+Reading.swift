@@ -144,7 +144,7 @@ extension ServerConfiguration {
         else {
             throw ProgramError(
                 "error parsing auto-compaction-retention \(GoValue.quoted(retention)): "
-                    + "write hours, a span such as 30m, or revisions"
+                    + "expected hours, a duration such as 30m, or a number of revisions"
             )
         }
         if amount == 0 { return .off }
@@ -156,7 +156,7 @@ extension ServerConfiguration {
         for flag in values.changed {
             guard case .refused = flag.standing else { continue }
             throw ProgramError(
-                "--\(flag.name) is set, but ternd cannot do this yet; start without it or use etcd"
+                "--\(flag.name) is not supported by ternd yet; remove it or use etcd"
             )
         }
     }

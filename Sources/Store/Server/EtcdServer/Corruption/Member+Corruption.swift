@@ -20,9 +20,13 @@ extension Member {
             }
             self.fail(
                 corrupt == [0]
-                    ? "this member's keys and values differ from another's, and no majority says who is right;"
-                        + " start the other members, or compare them with etcdctl endpoint hashkv"
-                    : "this member's keys and values differ from those of a majority; \(StopReason.replacement)"
+                    ? "this member's key-value data differs from another member's, and "
+                        + "no majority agrees on either; start the other members, or compare "
+                        + "them with etcdctl endpoint hashkv"
+                    : """
+                    this member's key-value data differs from the majority's; \
+                    \(StopReason.replacement)
+                    """
             )
         }
     }

@@ -35,15 +35,15 @@ extension MemberStart {
     private func register(at registry: any Registry, _ token: String) throws -> InitialCluster {
         guard self.configuration.clusterState == .new else {
             throw ProgramError(
-                "a discovery service only founds clusters; join one with the --initial-cluster that"
-                    + " member add prints"
+                "discovery can only bootstrap a new cluster; to join one, use the "
+                    + "--initial-cluster that member add prints"
             )
         }
         // Until now the initial cluster is this member alone; one that will not do takes nobody's place.
         try self.configuration.checkInitialCluster()
         // Those who have found everybody ask, and are not to wait for this one.
         self.listener.turnAway()
-        ServiceStatus.tell(["STATUS=waiting for the others to register"])
+        ServiceStatus.tell(["STATUS=waiting for other members to register"])
         let own = self.configuration.initialCluster
         let discovery = ServiceDiscovery(
             registry: registry,

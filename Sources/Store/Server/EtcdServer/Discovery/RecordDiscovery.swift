@@ -27,7 +27,7 @@ struct RecordDiscovery {
         for url in Set(urls).sorted(by: { $0.text < $1.text }) {
             guard let place = Self.place(url) else {
                 self.logger.warn(
-                    "the target of an SRV record has no address and is left out of the cluster",
+                    "ignoring an SRV record whose target has no address",
                     .text("url", url.text)
                 )
                 continue

@@ -74,13 +74,14 @@ struct ServiceDiscovery: Sendable {
             let known = first.first { $0.id == id }
             guard known != nil || first.count < size else {
                 throw ProgramError(
-                    "cluster is full, with the \(size) of \(self.registry.sizeKey); join it by member"
-                        + " add and --initial-cluster-state existing, or take another token"
+                    "cluster is full (size \(size) at \(self.registry.sizeKey)); join it "
+                        + "with member add and --initial-cluster-state existing, or use another "
+                        + "token"
                 )
             }
             guard known?.entry == self.own.text else {
                 if hasRegistered {
-                    throw RegistryOutage(reason: "what was registered is not there")
+                    throw RegistryOutage(reason: "this member's registration is missing")
                 }
                 try await self.registry.register(id, as: self.own.text, isKnown: known != nil)
                 hasRegistered = true
@@ -102,8 +103,8 @@ struct ServiceDiscovery: Sendable {
         let written = try await self.registry.size()
         guard let size = written.flatMap({ Int($0) }), size > 0 else {
             throw ProgramError(
-                "size key \(written == nil ? "not found" : "is bad"); put the number of members at"
-                    + " \(self.registry.sizeKey)"
+                "size key \(written == nil ? "not found" : "is bad"); write the number of "
+                    + "members to \(self.registry.sizeKey)"
             )
         }
         return size
@@ -118,8 +119,8 @@ struct ServiceDiscovery: Sendable {
             cluster.members.contains(self.own.members[0])
         else {
             throw ProgramError(
-                "the members \(GoValue.quoted(text)) share a name or a URL; give each its own, and"
-                    + " take another token"
+                "the members \(GoValue.quoted(text)) share a name or a URL; make them "
+                    + "unique, and use another token"
             )
         }
         return cluster

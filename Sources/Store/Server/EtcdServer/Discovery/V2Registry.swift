@@ -40,7 +40,7 @@ struct V2Registry: Registry {
     func register(_ id: String, as entry: String, isKnown: Bool) async throws {
         // etcd's members that wait would take a change for one more member.
         guard !isKnown else {
-            throw ProgramError("member \(id) is registered under another name; take another token")
+            throw ProgramError("member \(id) is registered under another name; use another token")
         }
         let escaped = entry.utf8.map { "%\($0 < 16 ? "0" : "")\(String($0, radix: 16))" }
         let response = try await self.answer(
@@ -79,7 +79,7 @@ struct V2Registry: Registry {
             throw RegistryOutage(reason: "\($0)")
         }.get()
         guard response.status < 500 else {
-            throw RegistryOutage(reason: "\(self.server) answers with status \(response.status)")
+            throw RegistryOutage(reason: "\(self.server) returned status \(response.status)")
         }
         return response
     }
@@ -92,8 +92,8 @@ struct V2Registry: Registry {
         }
         guard let node else {
             throw ProgramError(
-                "bad discovery endpoint: \(self.server)\(self.path) answers with status"
-                    + " \(response.status) and no key of the v2 API"
+                "bad discovery endpoint: \(self.server)\(self.path) returned status "
+                    + "\(response.status) without a v2 API key"
             )
         }
         return node

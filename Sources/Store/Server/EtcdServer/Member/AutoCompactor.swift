@@ -72,12 +72,12 @@ extension Member {
         self.ask(.compact(.init(revision: revision)), by: .member) { outcome in
             switch outcome {
             case .message:
-                self.logger.info("compacted by itself", .number("revision", revision))
+                self.logger.info("completed auto compaction", .number("revision", revision))
             case .failed(.compacted):
                 // Nothing happened since the last time.
                 break
             case .failed(let error):
-                self.logger.warn("did not compact by itself", .text("error", error.message))
+                self.logger.warn("auto compaction failed", .text("error", error.message))
             case .forward:
                 break
             }

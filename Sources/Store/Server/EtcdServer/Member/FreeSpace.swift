@@ -13,15 +13,16 @@ package enum FreeSpace {
     package static func check(bytes: Int, _ directory: String) throws(ProgramError) {
         guard bytes < self.leastBytes else { return }
         throw ProgramError(
-            "only \(bytes >> 20) MiB are free on the disk of \(directory), and a new member needs "
-                + "\(self.leastBytes >> 20) MiB: make room, or name another --data-dir"
+            "only \(bytes >> 20) MiB are free on the disk of \(directory), and a new "
+                + "member needs \(self.leastBytes >> 20) MiB: free disk space, or use another "
+                + "--data-dir"
         )
     }
 
     package static func warning(bytes: Int, _ directory: String) -> String? {
         guard bytes < self.scarceBytes else { return nil }
         return
-            "only \(bytes >> 20) MiB are free on the disk of \(directory): writes wait when it is "
-            + "full"
+            "only \(bytes >> 20) MiB are free on the disk of \(directory): writes block "
+            + "when it is full"
     }
 }

@@ -14,7 +14,7 @@ extension Member: PeerTransportDelegate {
                 peers.append(Peer(id: member.id, urls: urls))
             } catch {
                 self.logger.warn(
-                    "a member cannot be reached",
+                    "peer is unreachable",
                     .id("remote-peer-id", member.id),
                     .text("error", "\(error)")
                 )
@@ -49,7 +49,10 @@ extension Member: PeerTransportDelegate {
     func wasRemoved(accordingTo id: UInt64) {
         if self.refusers.insert(id).inserted {
             self.logger.warn(
-                "a peer says that this member was removed from the cluster; it serves no clients, and ends",
+                """
+                a peer reports that this member was removed from the cluster; shutting down \
+                without serving clients
+                """,
                 .id("local-member-id", self.core.id),
                 .id("remote-peer-id", id)
             )

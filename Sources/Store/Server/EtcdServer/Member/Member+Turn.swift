@@ -174,7 +174,7 @@ extension Member {
                     }
                     if !isTold {
                         logger.error(
-                            "\(what) the database waits",
+                            "\(what) the database is blocked; retrying",
                             .text("error", error.description)
                         )
                     }
@@ -182,7 +182,7 @@ extension Member {
                     Pause.milliseconds(500)
                 }
             }
-            if isTold { logger.info("\(what) the database goes on") }
+            if isTold { logger.info("\(what) the database resumed") }
             loop.execute { bound.value() }
         }
     }
@@ -244,9 +244,9 @@ extension Member {
                 let id = LogField.id("leader-member-id", leader)
                 self.logger.info("leader changed", own, id, .number("term", term))
             case .leads(let term):
-                self.logger.info("this member leads", own, .number("term", term))
+                self.logger.info("this member became leader", own, .number("term", term))
             case .stoppedLeading(let term):
-                self.logger.info("this member leads no longer", own, .number("term", term))
+                self.logger.info("this member is no longer leader", own, .number("term", term))
             case .published:
                 self.logger.info(
                     "published local member to cluster through raft",
@@ -256,13 +256,22 @@ extension Member {
             case .clusterVersion(let version):
                 self.logger.info("cluster version", own, .text("cluster-version", version))
             case .downgrade(let downgrade) where downgrade.isEnabled:
-                self.logger.info("downgrade began", own, .text("target-version", downgrade.target))
+                self.logger.info(
+                    "downgrade started",
+                    own,
+                    .text("target-version", downgrade.target)
+                )
             case .downgrade: self.logger.info("downgrade ended", own)
             case .memberChanged(let id, let change):
                 self.logger.info("member \(change)", own, .id("changed-member-id", id))
                 if change == .promoted, self.core.isLeader { self.counts.promotions += 1 }
                 if id == self.core.id, change == .removed {
-                    self.logger.warn("removed from the cluster: ends when the others know")
+                    self.logger.warn(
+                        """
+                        removed from the cluster; shutting down once the other members have \
+                        learned of the removal
+                        """
+                    )
                 }
             case .snapshotSaved(let index, let term):
                 let fields = [LogField.number("index", index), .number("term", term)]
@@ -276,7 +285,7 @@ extension Member {
                 }
                 self.logger.warn("alarms changed", own, .texts("alarms", words))
             case .compactionBegan(let revision):
-                self.logger.info("compaction began", .number("compact-revision", revision))
+                self.logger.info("compaction started", .number("compact-revision", revision))
             case .compactionFinished(let revision):
                 self.counts.compactedAt = Int(MonotonicClock.wallSeconds())
                 self.logger.info("compaction finished", .number("compact-revision", revision))
@@ -302,15 +311,18 @@ enum DiskWork {
                 break
             } catch {
                 guard error.isOutOfSpace else {
-                    Program.die(logger, "the log cannot be written", error.description)
+                    Program.die(logger, "cannot write the WAL", error.description)
                 }
                 if !isTold {
-                    logger.error("the log waits for room", .text("error", error.description))
+                    logger.error(
+                        "WAL writes are waiting for disk space",
+                        .text("error", error.description)
+                    )
                 }
                 isTold = true
                 Pause.milliseconds(500)
             }
         }
-        if isTold { logger.info("the log has room again") }
+        if isTold { logger.info("WAL writes resumed") }
     }
 }

@@ -37,8 +37,8 @@ struct MemberStart {
 
     private func sentence(_ error: StorageError) -> String {
         if case .disk = error { return "\(error)" }
-        return "\(self.configuration.dataDirectory)/member: \(error); put whole files back, or"
-            + " \(StopReason.replacement)"
+        return "\(self.configuration.dataDirectory)/member: \(error); restore intact files, "
+            + "or \(StopReason.replacement)"
     }
 
     private func attempt() throws -> MemberParts {
@@ -128,16 +128,17 @@ struct MemberStart {
 
     private func takeOver(_ directory: MemberDirectory) throws {
         let data = LogField.text("data-dir", self.configuration.dataDirectory)
-        self.logger.info("taking over the data directory of etcd", data)
+        self.logger.info("migrating etcd's data directory", data)
         let index = try Migration(directory).toTernd(
             self.configuration.databaseOptions,
             learnersMax: self.configuration.learnersMax,
             program: self.configuration.compatibility.serverVersion
         )
-        self.logger.info("took over the data directory", data, .number("applied-index", index))
+        self.logger.info("migrated etcd's data directory", data, .number("applied-index", index))
         self.logger.warn(
-            "when etcd's last member has left, the cluster rises to this version, and an older etcd can"
-                + " return only by a downgrade; --compat-version=3.5 keeps it at 3.5",
+            "after the last etcd member leaves, the cluster upgrades to this version, and "
+                + "an older etcd can rejoin only after a downgrade; --compat-version=3.5 keeps "
+                + "the cluster at 3.5",
             .text("version", self.configuration.compatibility.serverVersion)
         )
     }
@@ -145,11 +146,13 @@ struct MemberStart {
     private func restart(_ directory: MemberDirectory) throws -> MemberParts {
         let disk = FileDisk(directory)
         guard let recovered = try Recovery.open(disk) else {
-            throw ProgramError("\(directory.path) holds no log that can be read")
+            throw ProgramError("\(directory.path) has no readable WAL")
         }
         try self.checkDatabase(of: recovered, directory)
         if let torn = recovered.tornSegment {
-            self.logger.warn("the log's end was torn and is left out; nothing in it was promised")
+            self.logger.warn(
+                "discarded a torn write at the end of the WAL; none of it was acknowledged"
+            )
             try self.whenThereIsRoom { try disk.keepBroken(torn) }
         }
         DiskWork.perform(recovered.steps, disk, self.logger)
@@ -171,7 +174,7 @@ struct MemberStart {
                 rows: try LMDBBackend(database),
                 into: &steps
             )
-            self.logger.warn("forced a new cluster of this member alone")
+            self.logger.warn("forced a new one-member cluster")
         }
         DiskWork.perform(steps, disk, self.logger)
         self.logger.info(
@@ -195,8 +198,8 @@ struct MemberStart {
         let (founded, cluster) = try start.foundedCluster()
         guard founded == metadata else {
             throw ProgramError(
-                "the data directory was made for another cluster than --initial-cluster names, and"
-                    + " holds nothing yet: remove it"
+                "the data directory has no data yet and was created for a different "
+                    + "cluster than --initial-cluster describes: remove it"
             )
         }
         try start.askOthers(metadata)
@@ -229,11 +232,14 @@ struct MemberStart {
         while true {
             do {
                 let value = try body()
-                if isTold { self.logger.info("the start goes on") }
+                if isTold { self.logger.info("startup resumed") }
                 return value
             } catch let error where Self.isWantOfRoom(error) {
                 if !isTold {
-                    self.logger.error("the start waits for room", .text("error", "\(error)"))
+                    self.logger.error(
+                        "startup is waiting for disk space",
+                        .text("error", "\(error)")
+                    )
                 }
                 isTold = true
                 Pause.milliseconds(500)
@@ -262,9 +268,9 @@ struct MemberStart {
         // A member has no name until it told the others.
         let names = [own, other].map { $0.name.isEmpty ? String($0.id, radix: 16) : $0.name }
         throw ProgramError(
-            "\(self.configuration.dataDirectory) holds the data of member \(names[0]), and"
-                + " --initial-advertise-peer-urls is where \(names[1]) is reached: give each member the"
-                + " directory that is its own"
+            "\(self.configuration.dataDirectory) holds the data of member \(names[0]), but "
+                + "--initial-advertise-peer-urls is the address of \(names[1]): start each "
+                + "member with its own data directory"
         )
     }
 
@@ -277,10 +283,10 @@ struct MemberStart {
         let path = "\(data)/member/snap/db"
         guard Files.exists(path) else { return }
         throw ProgramError(
-            "there is no log in \(self.configuration.walDirectory ?? "\(data)/member/wal") beside the"
-                + " database \(path): it was lost, or --wal-dir names another place; put it back, or"
-                + " \(StopReason.replacement); if no member is left, `ternctl snapshot restore"
-                + " --skip-hash-check` makes a new cluster of that file"
+            "no WAL found in \(self.configuration.walDirectory ?? "\(data)/member/wal") "
+                + "for the database \(path): it was lost, or --wal-dir is wrong; restore it, or "
+                + "\(StopReason.replacement); if no member is left, `ternctl snapshot restore "
+                + "--skip-hash-check` creates a new cluster from the database file"
         )
     }
 
@@ -293,8 +299,8 @@ struct MemberStart {
         guard index > 0, recovered.receivedDatabase == nil, !Files.exists(directory.databasePath)
         else { return }
         throw ProgramError(
-            "there is no database in \(directory.databasePath), and the log begins behind entry"
-                + " \(index): put it back, or \(StopReason.replacement)"
+            "no database found in \(directory.databasePath), and the WAL starts after "
+                + "entry \(index): restore the database, or \(StopReason.replacement)"
         )
     }
 

@@ -39,13 +39,16 @@ struct StartQuestions {
                 let place = WALMetadata(nodeID: known.id, clusterID: answer.clusterID)
                 if place == founded { return nil }
             }
-            return "a cluster runs at \(answer.url) already, and --initial-cluster-state new would"
-                + " found another: add this member to it, unless that is done, and start it with"
-                + " --initial-cluster-state existing"
+            return "a cluster is already running at \(answer.url), and "
+                + "--initial-cluster-state new would bootstrap another: add this member to "
+                + "it if necessary, and start it with --initial-cluster-state existing"
         }
         guard !silent.isEmpty else { return }
         self.logger.warn(
-            "founds the cluster without an answer from others, who are asked again when they speak",
+            """
+            bootstrapping without a response from some peers; they are checked again when \
+            they connect
+            """,
             .texts("peer-urls", silent.map(\.description))
         )
     }
@@ -57,8 +60,8 @@ struct StartQuestions {
         _ configuration: ServerConfiguration
     ) -> String? {
         guard !known.clientURLs.isEmpty else { return nil }
-        return "member \(String(known.id, radix: 16)) has already been bootstrapped, and"
-            + " \(configuration.dataDirectory) holds nothing of it: \(StopReason.replacement)"
+        return "member \(String(known.id, radix: 16)) has already been bootstrapped, but "
+            + "\(configuration.dataDirectory) has none of its data: \(StopReason.replacement)"
     }
 
     /// Refuses to go on alone while others of the cluster run: both would acknowledge writes under one
@@ -71,19 +74,20 @@ struct StartQuestions {
             urls = try self.ask(urls, timeout) { answer in
                 guard answer.clusterID == own.clusterID else { return nil }
                 return
-                    "a member of this cluster runs at \(answer.url): --force-new-cluster is for the last"
-                    + " one that is left; stop the others for good first, or start without the flag"
+                    "a member of this cluster is running at \(answer.url): "
+                    + "--force-new-cluster is only for the last surviving member; stop the "
+                    + "others permanently, or start without the flag"
             }
             guard attempt == 0, !urls.isEmpty else { continue }
             self.logger.warn(
-                "waits for others to say whether they run",
+                "waiting for peers to report whether they are running",
                 .texts("peer-urls", urls.map(\.description))
             )
         }
         guard let silent = urls.first else { return }
         throw ProgramError(
-            "\(silent) takes connections and does not say whether it runs; start again when it answers"
-                + " or is down"
+            "\(silent) accepts connections but does not report whether it is running; "
+                + "start again when it responds or is stopped"
         )
     }
 

@@ -16,13 +16,13 @@ extension Metric {
         Metric(
             .gauge,
             "etcd_server_id",
-            "This member's id, as a label.",
+            "The ID of this member, as a label.",
             each: { [Series([("server_id", String($0.core.id, radix: 16))], 1)] }
         ),
         Metric(
             .gauge,
             "etcd_server_version",
-            "The version of etcd that is shown, as a label.",
+            "The reported etcd version, as a label.",
             each: { [Series([("server_version", $0.versions.server)], 1)] }
         ),
         Metric(
@@ -38,13 +38,13 @@ extension Metric {
         Metric(.gauge, "etcd_server_has_leader", "1 while a leader is known.") {
             $0.core.leader == 0 ? 0 : 1
         },
-        Metric(.gauge, "etcd_server_is_leader", "1 while this member leads.") {
+        Metric(.gauge, "etcd_server_is_leader", "1 while this member is the leader.") {
             $0.core.isLeader ? 1 : 0
         },
-        Metric(.gauge, "etcd_server_is_learner", "1 while this member has no vote.") {
+        Metric(.gauge, "etcd_server_is_learner", "1 while this member is a learner.") {
             $0.core.isLearner ? 1 : 0
         },
-        Metric(.counter, "etcd_server_leader_changes_seen_total", "Leaders that became known.") {
+        Metric(.counter, "etcd_server_leader_changes_seen_total", "Leader changes seen.") {
             $0.counts.leaderChanges
         },
         Metric(
@@ -55,42 +55,43 @@ extension Metric {
         Metric(.gauge, "etcd_server_proposals_applied_total", "The last entry applied.") {
             Int(clamping: $0.core.appliedIndex)
         },
-        Metric(.gauge, "etcd_server_proposals_pending", "Proposals that clients wait for.") {
+        Metric(.gauge, "etcd_server_proposals_pending", "Pending proposals.") {
             $0.core.proposalCounts.pending
         },
         Metric(
             .counter,
             "etcd_server_slow_read_indexes_total",
-            "Rounds of reads that were asked for again."
+            "ReadIndex requests that were retried."
         ) { $0.core.counts.slowReadRounds },
         Metric(
             .counter,
             "etcd_server_read_indexes_failed_total",
-            "Rounds of reads that lost their leader."
+            "ReadIndex requests that failed because the leader was lost."
         ) { $0.core.counts.failedReadRounds },
         Metric(
             .counter,
             "etcd_server_heartbeat_send_failures_total",
-            "Times that this leader stood still for more than two heartbeats."
+            "Times that this leader stalled for more than two heartbeat intervals."
         ) { $0.core.counts.lateHeartbeats },
         Metric(
             .counter,
             "etcd_server_learner_promote_successes",
-            "Learners promoted while this member led."
+            "Learners promoted while this member was the leader."
         ) { $0.counts.promotions },
-        Metric(.counter, "etcd_server_proposals_failed_total", "Proposals that were given up.") {
+        Metric(.counter, "etcd_server_proposals_failed_total", "Failed proposals.") {
             $0.core.proposalCounts.failed
         },
-        Metric(.counter, "etcd_server_slow_apply_total", "Turns that applied for too long.") {
+        Metric(.counter, "etcd_server_slow_apply_total", "Event loop iterations with a slow apply.")
+        {
             $0.counts.slowApplies
         },
-        Metric(.gauge, "etcd_server_quota_backend_bytes", "The quota of the database.") {
+        Metric(.gauge, "etcd_server_quota_backend_bytes", "The backend quota, in bytes.") {
             Int($0.configuration.quotaBytes)
         },
-        Metric(.counter, "etcd_server_health_success", "Good answers of /health.") {
+        Metric(.counter, "etcd_server_health_success", "Successful /health checks.") {
             $0.counts.healthy
         },
-        Metric(.counter, "etcd_server_health_failures", "Bad answers of /health.") {
+        Metric(.counter, "etcd_server_health_failures", "Failed /health checks.") {
             $0.counts.unhealthy
         },
         Metric(
@@ -101,42 +102,42 @@ extension Metric {
         Metric(
             .gauge,
             "etcd_debugging_server_alarms",
-            "1 for each alarm that is up.",
+            "1 for each active alarm.",
             each: { $0.alarmSeries }
         ),
     ]
 
     private static let keyspace: [Metric] = [
-        Metric(.counter, "etcd_mvcc_range_total", "Ranges read.") {
+        Metric(.counter, "etcd_mvcc_range_total", "Range requests served.") {
             $0.core.keyspace.counts.ranges
         },
         Metric(.counter, "etcd_mvcc_put_total", "Keys put.") { $0.core.keyspace.counts.puts },
         Metric(.counter, "etcd_mvcc_delete_total", "Deletions.") {
             $0.core.keyspace.counts.deletions
         },
-        Metric(.counter, "etcd_mvcc_txn_total", "Transactions of several operations.") {
+        Metric(.counter, "etcd_mvcc_txn_total", "Transactions with several operations.") {
             $0.core.keyspace.counts.transactions
         },
         Metric(
             .gauge,
             "etcd_debugging_mvcc_total_put_size_in_bytes",
-            "Keys and values that were put."
+            "Total size of the keys and values put."
         ) { $0.core.keyspace.counts.putBytes },
-        Metric(.counter, "etcd_debugging_mvcc_events_total", "Events told to watchers.") {
+        Metric(.counter, "etcd_debugging_mvcc_events_total", "Events sent to watchers.") {
             $0.core.keyspace.counts.events
         },
         Metric(
             .gauge,
             "etcd_debugging_mvcc_db_compaction_last",
-            "When the last compaction ended, in seconds since the epoch."
+            "End time of the last compaction, in seconds since the epoch."
         ) { $0.counts.compactedAt },
-        Metric(.gauge, "etcd_debugging_mvcc_keys_total", "Keys that live.") {
+        Metric(.gauge, "etcd_debugging_mvcc_keys_total", "Current number of keys.") {
             $0.core.keyspace.keyCount
         },
-        Metric(.gauge, "etcd_debugging_auth_revision", "The revision of users and roles.") {
+        Metric(.gauge, "etcd_debugging_auth_revision", "The auth store revision.") {
             Int(clamping: $0.core.accounts.revision)
         },
-        Metric(.gauge, "etcd_debugging_mvcc_current_revision", "The newest revision.") {
+        Metric(.gauge, "etcd_debugging_mvcc_current_revision", "The current revision.") {
             Int($0.core.revision)
         },
         Metric(
@@ -144,13 +145,13 @@ extension Metric {
             "etcd_debugging_mvcc_compact_revision",
             "The revision of the last compaction."
         ) { Int($0.core.keyspace.compactRevision) },
-        Metric(.gauge, "etcd_debugging_mvcc_watch_stream_total", "Open streams of watches.") {
+        Metric(.gauge, "etcd_debugging_mvcc_watch_stream_total", "Open watch streams.") {
             $0.watchStreams.count
         },
         Metric(.gauge, "etcd_debugging_mvcc_watcher_total", "Watchers.") {
             $0.core.keyspace.watcherCounts.all
         },
-        Metric(.gauge, "etcd_debugging_mvcc_slow_watcher_total", "Watchers that are behind.") {
+        Metric(.gauge, "etcd_debugging_mvcc_slow_watcher_total", "Slow (unsynced) watchers.") {
             $0.core.keyspace.watcherCounts.behind
         },
         Metric(.counter, "etcd_debugging_lease_renewed_total", "Leases renewed by this leader.") {
@@ -159,7 +160,7 @@ extension Metric {
         Metric(
             .counter,
             "etcd_debugging_server_lease_expired_total",
-            "Leases that this leader found to be over."
+            "Leases expired by this leader."
         ) { $0.core.counts.leasesExpired },
         Metric(.counter, "etcd_debugging_lease_granted_total", "Leases granted.") {
             $0.core.keyspace.counts.leasesGranted
@@ -170,21 +171,21 @@ extension Metric {
     ]
 
     private static let disk: [Metric] = [
-        Metric(.gauge, "etcd_mvcc_db_total_size_in_bytes", "The size of the database's file.") {
+        Metric(.gauge, "etcd_mvcc_db_total_size_in_bytes", "Size of the backend file, in bytes.") {
             $0.database.sizeOnDisk
         },
         Metric(
             .gauge,
             "etcd_mvcc_db_total_size_in_use_in_bytes",
-            "What of the database's file is in use."
+            "Bytes of the backend file in use."
         ) { $0.database.sizeInUse },
-        Metric(.gauge, "etcd_disk_wal_write_bytes_total", "Bytes written to the log.") {
+        Metric(.gauge, "etcd_disk_wal_write_bytes_total", "Bytes written to the WAL.") {
             $0.counts.logBytes
         },
         Metric(
             .histogram,
             "etcd_disk_wal_fsync_duration_seconds",
-            "Time to write and sync a batch of the log.",
+            "Time to write and sync a WAL batch.",
             each: { [Series([], $0.counts.logSyncs)] }
         ),
         Metric(
@@ -205,7 +206,7 @@ extension Metric {
             "Time to defragment the database.",
             each: { [Series([], $0.counts.defragmentations)] }
         ),
-        Metric(.gauge, "etcd_disk_defrag_inflight", "1 while the database is defragmented.") {
+        Metric(.gauge, "etcd_disk_defrag_inflight", "1 during defragmentation.") {
             min(1, $0.counts.defragmenting)
         },
     ]
@@ -214,47 +215,47 @@ extension Metric {
         Metric(
             .counter,
             "etcd_network_client_grpc_received_bytes_total",
-            "Bytes of clients' requests."
+            "Bytes received from clients."
         ) { $0.counts.receivedBytes },
         Metric(
             .counter,
             "etcd_network_client_grpc_sent_bytes_total",
-            "Bytes of answers to clients."
+            "Bytes sent to clients."
         ) { $0.counts.sentBytes },
         Metric(
             .counter,
             "etcd_network_peer_sent_bytes_total",
-            "Bytes of messages to a peer.",
+            "Bytes sent to a peer.",
             each: { $0.peerSeries("To", \.sentBytes) }
         ),
         Metric(
             .counter,
             "etcd_network_peer_received_bytes_total",
-            "Bytes of a peer's streams.",
+            "Bytes received on a peer's streams.",
             each: { $0.peerSeries("From", \.receivedBytes) }
         ),
         Metric(
             .counter,
             "etcd_network_peer_sent_failures_total",
-            "Messages that did not get to a peer.",
+            "Messages that could not be sent to a peer.",
             each: { $0.peerSeries("To", \.failures) }
         ),
         Metric(
             .histogram,
             "etcd_network_peer_round_trip_time_seconds",
-            "Time to dial a peer and have its answer.",
+            "Round-trip time to a peer, including the dial.",
             each: { $0.roundTripSeries }
         ),
         Metric(
             .gauge,
             "etcd_network_active_peers",
-            "1 while a peer is read from.",
+            "1 while a stream from the peer is active.",
             each: { $0.linkSeries { isActive, _ in isActive ? 1 : 0 } }
         ),
         Metric(
             .counter,
             "etcd_network_disconnected_peers_total",
-            "How often a peer was lost.",
+            "Peer disconnections.",
             each: { $0.linkSeries { $1.disconnections } }
         ),
     ]
@@ -263,13 +264,13 @@ extension Metric {
         Metric(
             .counter,
             "grpc_server_started_total",
-            "Calls begun.",
+            "RPCs started.",
             each: { $0.methodSeries { [Series($0, $1.started)] } }
         ),
         Metric(
             .counter,
             "grpc_server_handled_total",
-            "Calls ended, by their status.",
+            "RPCs completed, by status.",
             each: { $0.statusSeries }
         ),
         Metric(
@@ -281,13 +282,13 @@ extension Metric {
         Metric(
             .counter,
             "grpc_server_msg_sent_total",
-            "Answers sent.",
+            "Responses sent.",
             each: { $0.methodSeries { [Series($0, $1.sent)] } }
         ),
         Metric(
             .histogram,
             "grpc_server_handling_seconds",
-            "Time from a call's beginning to its end.",
+            "RPC latency.",
             each: { $0.configuration.timesCalls ? $0.methodSeries { [Series($0, $1.times)] } : [] }
         ),
     ]
@@ -296,27 +297,27 @@ extension Metric {
         Metric(
             .counter,
             "process_cpu_seconds_total",
-            "Processor time.",
+            "CPU time.",
             each: { _ in [Series(seconds: Double(OwnUsage.processorTime) / 1e9)] }
         ),
         Metric(
             .gauge,
             "process_start_time_seconds",
-            "When the member started, since the epoch.",
+            "Start time of the process, in seconds since the epoch.",
             each: { [Series(seconds: $0.counts.startTime)] }
         ),
-        Metric(.gauge, "process_resident_memory_bytes", "Memory in use.") { _ in
+        Metric(.gauge, "process_resident_memory_bytes", "Resident memory size.") { _ in
             OwnUsage.memory.resident
         },
-        Metric(.gauge, "process_virtual_memory_bytes", "Addresses in use.") { _ in
+        Metric(.gauge, "process_virtual_memory_bytes", "Virtual memory size.") { _ in
             OwnUsage.memory.virtual
         },
-        Metric(.gauge, "process_open_fds", "Open files.") { _ in OwnUsage.openFiles },
-        Metric(.gauge, "process_max_fds", "The most files that may be open.") { _ in
+        Metric(.gauge, "process_open_fds", "Open file descriptors.") { _ in OwnUsage.openFiles },
+        Metric(.gauge, "process_max_fds", "Maximum number of open file descriptors.") { _ in
             Int(clamping: OwnUsage.openFilesMax)
         },
-        Metric(.gauge, "os_fd_used", "Open files.") { _ in OwnUsage.openFiles },
-        Metric(.gauge, "os_fd_limit", "The most files that may be open.") { _ in
+        Metric(.gauge, "os_fd_used", "Open file descriptors.") { _ in OwnUsage.openFiles },
+        Metric(.gauge, "os_fd_limit", "Maximum number of open file descriptors.") { _ in
             Int(clamping: OwnUsage.openFilesMax)
         },
     ]

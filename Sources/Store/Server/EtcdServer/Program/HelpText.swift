@@ -11,15 +11,15 @@ enum HelpText {
             Show the version.
 
           ternd -h | --help
-            Show what every flag does.
+            Show help for all flags.
 
           ternd --config-file <path>
-            Start a server from a file, which replaces flags and variables.
+            Start a server from a file, ignoring flags and environment variables.
         """
 
     static var help: String {
         var text =
-            self.usage + "\n\nEvery flag is a variable too: --data-dir is ETCD_DATA_DIR."
+            self.usage + "\n\nEach flag has an environment variable: --data-dir is ETCD_DATA_DIR."
             + "\n\nExample:\n  ternd --name n1 --data-dir /var/lib/tern/n1\n"
         for section in FlagTable.sections {
             text += "\n\(section.title):\n"
@@ -47,8 +47,8 @@ enum HelpText {
         switch flag.standing {
         case .honoured: ""
         case .notYet: " Accepted; no effect yet."
-        case .meaningless: " Accepted; nothing here to act on."
-        case .refused: " Not available yet: refused when set."
+        case .meaningless: " Accepted; does not apply to ternd."
+        case .refused: " Not supported yet: rejected if set."
         }
     }
 

@@ -50,7 +50,7 @@ public enum Program {
         do throws(ProgramError) {
             signal = try RunningServer(start.configuration, logger).run()
         } catch {
-            logger.fatal("the server ended", .text("error", error.description))
+            logger.fatal("the server stopped", .text("error", error.description))
             exit(error.status)
         }
         logger.info("ended")
@@ -61,11 +61,11 @@ public enum Program {
     /// Names the database in whatever is said last when it cannot be read, and what to do then.
     private static func blameDatabase(_ path: String, _ logger: Logger) {
         DatabaseFailure.handle { reason in
-            let remedy = "if that happens again, \(StopReason.replacement)"
+            let remedy = "if this happens again, \(StopReason.replacement)"
             Self.die(logger, "the database cannot be read", "\(path): \(reason); \(remedy)")
         }
         Signals.adviseAtTraps(
-            "if it ends so at every start, \(path) is damaged: \(StopReason.replacement)"
+            "if this happens at every start, \(path) is damaged: \(StopReason.replacement)"
         )
     }
 

@@ -233,7 +233,10 @@ final class RunningServer: Sendable {
                     self.loop.execute { self.end(number) }
                 }
             } catch {
-                self.logger.warn("signals cannot be handled", .text("error", error.description))
+                self.logger.warn(
+                    "cannot install signal handlers",
+                    .text("error", error.description)
+                )
             }
         }
     }

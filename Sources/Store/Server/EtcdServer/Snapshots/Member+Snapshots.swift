@@ -14,7 +14,7 @@ extension Member {
 
     /// Sends a follower the committed database behind its message.
     func sendSnapshot(_ message: Message) {
-        self.logger.info("sends a database snapshot", .id("remote-peer-id", message.to))
+        self.logger.info("sending a database snapshot", .id("remote-peer-id", message.to))
         self.export(pieceBytes: Self.pieceBytes) { result in
             switch result {
             case .success(let outlet): self.transport?.sendSnapshot(message, body: outlet)
@@ -57,13 +57,13 @@ extension Member {
 
     func receiveSnapshot(_ message: Message) throws -> any SnapshotSink {
         guard let snapshot = message.snapshot, snapshot.metadata.index > 0 else {
-            throw ProgramError("the message holds no snapshot")
+            throw ProgramError("the message contains no snapshot")
         }
         // Its file might be the one that is being made this member's own.
         guard !self.core.isInstallingSnapshot else {
             throw ProgramError("another snapshot is being installed")
         }
-        self.logger.info("receives a database snapshot", .id("remote-peer-id", message.from))
+        self.logger.info("receiving a database snapshot", .id("remote-peer-id", message.from))
         let file = StoredFile.receivedDatabase(index: snapshot.metadata.index)
         let database = ReceivedDatabase(
             path: self.directory.path(of: file),

@@ -24,8 +24,8 @@ struct ReceivedDatabase: Sendable {
         let index = MemberRows.consistentIndex(rows)
         guard index >= snapshot.metadata.index else {
             throw ProgramError(
-                "the database has applied entry \(index), and its snapshot is of entry"
-                    + " \(snapshot.metadata.index)"
+                "the database has applied entry \(index), but its snapshot is at entry "
+                    + "\(snapshot.metadata.index)"
             )
         }
         try ClusterModel(rows: rows).check(program: program)

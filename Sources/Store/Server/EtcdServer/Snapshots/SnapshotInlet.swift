@@ -68,7 +68,7 @@ final class SnapshotInlet: SnapshotSink {
         }.assumeIsolated().flatMapThrowing { build in
             // On the loop, where a later attempt would take the name, or this one be given up.
             guard self.isOpen, Self.hasName(descriptor) else {
-                throw PlatformError("receiving", path, reason: "another attempt took its place")
+                throw PlatformError("receiving", path, reason: "superseded by another attempt")
             }
             self.close()
             self.built(build)

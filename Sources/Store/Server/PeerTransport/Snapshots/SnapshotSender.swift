@@ -89,7 +89,7 @@ final class SnapshotSender {
     private func send(_ piece: ByteBuffer) {
         let (patience, isEndless) = self.options.writeTimeout.nanoseconds
             .multipliedReportingOverflow(by: Self.pieceTimeouts)
-        self.watch(.nanoseconds(isEndless ? .max : patience), "nothing could be written")
+        self.watch(.nanoseconds(isEndless ? .max : patience), "write timed out")
         self.exchange.feed(piece)?.assumeIsolated().whenSuccess { self.fetch() }
     }
 
@@ -103,7 +103,7 @@ final class SnapshotSender {
             case .success(nil):
                 self.isSourceDone = true
                 self.exchange.end()
-                self.watch(Self.answerTimeout, "no answer in time")
+                self.watch(Self.answerTimeout, "timed out")
             case .failure(let error): self.end(FailureText.describe(error))
             }
         }

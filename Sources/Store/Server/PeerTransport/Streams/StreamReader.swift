@@ -58,7 +58,7 @@ final class StreamReader {
         guard case .open(let channel) = self.state else { return }
         self.silentBeats += 1
         guard self.silentBeats > 3 else { return }
-        self.closed(self.attempt, nil, "nothing was heard for \(self.options.readTimeout)")
+        self.closed(self.attempt, nil, "read timed out after \(self.options.readTimeout)")
         channel.close(promise: nil)
     }
 
@@ -134,7 +134,9 @@ final class StreamReader {
         case 200: return nil
         case 404: return "it does not know this member"
         case 410: return "this member was removed"
-        case 412: return "another cluster, another member or an incompatible version is there"
+        case 412:
+            return
+                "the peer has a different cluster ID, a different member ID or an incompatible version"
         default: return "status \(head.status.code)"
         }
     }
@@ -209,7 +211,7 @@ final class StreamReaderHandler: ChannelInboundHandler {
         let bound = NIOLoopBound(self, eventLoop: context.eventLoop)
         let channel = context.channel
         self.timer = context.eventLoop.scheduleTask(in: self.reader.answerTimeout) {
-            bound.value.reason = "no answer in time"
+            bound.value.reason = "timed out"
             channel.close(promise: nil)
         }
         context.write(Self.wrapOutboundOut(.head(self.reader.request(self.url))), promise: nil)

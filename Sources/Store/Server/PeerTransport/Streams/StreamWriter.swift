@@ -73,7 +73,7 @@ final class StreamWriter {
     func beat() {
         guard !self.isClosed else { return }
         guard self.makesProgress() else {
-            let reason = "nothing could be written for \(self.link.transport.options.writeTimeout)"
+            let reason = "write timed out after \(self.link.transport.options.writeTimeout)"
             return self.fail(reason)
         }
         if !self.isBusy {

@@ -132,7 +132,7 @@ import Testing
         let log = "\(member.dataDirectory)/member/wal"
         try FileManager.default.moveItem(atPath: log, toPath: log + ".aside")
         let words = try await Self.refusal(of: member)
-        #expect(words.contains("there is no log in \(log)"), "\(words)")
+        #expect(words.contains("no WAL found in \(log)"), "\(words)")
         try? FileManager.default.removeItem(atPath: log)
         try FileManager.default.moveItem(atPath: log + ".aside", toPath: log)
         try member.launch()
@@ -161,7 +161,10 @@ import Testing
         }
         try Files.writeAtomically(bytes, to: path, mode: 0o600)
         let words = try await Self.refusal(of: member)
-        #expect(words.contains(isRow ? "is no KeyValue" : "of the file is damaged"), "\(words)")
+        #expect(
+            words.contains(isRow ? "is not a valid KeyValue" : "of the file is damaged"),
+            "\(words)"
+        )
         #expect(words.contains("\(member.dataDirectory)/member"), "\(words)")
         #expect(words.contains("remove this member from the cluster, add it again"), "\(words)")
     }
@@ -225,15 +228,15 @@ import Testing
         try await Self.change(["remove", String(header.memberID, radix: 16)], asking: other)
         try FileManager.default.removeItem(atPath: removed.dataDirectory)
         var words = try await Self.refusal(of: removed)
-        #expect(words.contains("a cluster runs at"), "\(words)")
+        #expect(words.contains("a cluster is already running at"), "\(words)")
 
         let peer = "http://127.0.0.1:\(removed.peerPort)"
         try await Self.change(["add", removed.name, "--peer-urls=\(peer)"], asking: other)
         words = try await Self.refusal(of: removed)
-        #expect(words.contains("a cluster runs at"), "\(words)")
+        #expect(words.contains("a cluster is already running at"), "\(words)")
         try Self.beginLog(of: removed, header)
         words = try await Self.refusal(of: removed)
-        #expect(words.contains("a cluster runs at"), "\(words)")
+        #expect(words.contains("a cluster is already running at"), "\(words)")
 
         try FileManager.default.removeItem(atPath: removed.dataDirectory)
         try removed.launch(adding: ["--initial-cluster-state=existing"])
@@ -245,7 +248,7 @@ import Testing
         let member = fixture.members[0]
         _ = member.terminate()
         let words = try await Self.refusal(of: member, ["--force-new-cluster"])
-        #expect(words.contains("a member of this cluster runs at"), "\(words)")
+        #expect(words.contains("a member of this cluster is running at"), "\(words)")
         for other in fixture.members.dropFirst() { other.kill() }
         try member.launch(adding: ["--force-new-cluster"])
         try await member.untilHealthy(deadline: .now + .seconds(60))
@@ -292,7 +295,7 @@ import Testing
         )
         #expect(result.status == 1)
         let words = result.output + result.errors
-        #expect(words.contains("as NFS, has no locks for this"), "\(words)")
+        #expect(words.contains("does not support the required locks"), "\(words)")
     }
 
     /// Whatever made the process trap: another one that tells of it would hold the ports meanwhile.

@@ -46,7 +46,7 @@ import Testing
         let flag = "--feature-gates=InitialCorruptCheck=true"
         try member.launch(adding: [flag])
         let isTold = try await eventually {
-            try Files.readText(member.logPath).contains("keys and values differ")
+            try Files.readText(member.logPath).contains("key-value data differs")
         }
         #expect(isTold)
         sound.kill()

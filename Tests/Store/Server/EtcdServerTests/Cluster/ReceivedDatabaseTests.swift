@@ -59,7 +59,7 @@ import Testing
             receiver
         )
         let isRefused = try await eventually {
-            try Files.readText(member.logPath).contains("and its snapshot is of entry 99")
+            try Files.readText(member.logPath).contains("but its snapshot is at entry 99")
         }
         #expect(isRefused)
         try? await channel.close()

@@ -87,7 +87,7 @@ private func read(
         ),
         (
             ["--initial-cluster-state=old"],
-            #"invalid value "old" for flag -initial-cluster-state: it takes new, existing"#
+            #"invalid value "old" for flag -initial-cluster-state: valid values: new, existing"#
         ),
         (
             ["--listen-client-urls", "127.0.0.1:1"],
@@ -156,9 +156,9 @@ private func read(
         ),
         (
             ["--discovery-token=t", "--discovery-endpoints=a:1", "--discovery-user=u"],
-            "--discovery-user is not provided; name a service that asks for no password"
+            "--discovery-user is not supported; use a discovery service that requires no password"
         ),
-        (["--discovery=a:1/t"], "--discovery has a:1/t; write http://HOST:PORT/PATH"),
+        (["--discovery=a:1/t"], "invalid --discovery URL a:1/t; expected http://HOST:PORT/PATH"),
         (
             ["--cipher-suites=TLS_RSA_WITH_NULL_SHA"],
             #"unexpected TLS cipher suite "TLS_RSA_WITH_NULL_SHA""#
@@ -190,7 +190,7 @@ private func read(
         #expect(
             set.remarks == [
                 "--memory-mlock is accepted but has no effect yet",
-                "--enable-pprof is accepted and has nothing here to act on",
+                "--enable-pprof is accepted but does not apply to ternd",
             ]
         )
     }

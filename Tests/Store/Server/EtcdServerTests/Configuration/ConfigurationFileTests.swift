@@ -90,10 +90,10 @@ private func configuration(
         ("max-wals: \"5\"", "FILE:1: max-wals must be a whole number, without quotes"),
         (
             "initial-cluster-state: New",
-            #"FILE:1: invalid value "New" for initial-cluster-state: it takes new, existing"#
+            #"FILE:1: invalid value "New" for initial-cluster-state: valid values: new, existing"#
         ),
         ("name: a\npre-vote: maybe", "FILE:2: pre-vote must be true or false"),
-        ("- a", "FILE must be a mapping of flags' names to values"),
+        ("- a", "FILE must be a mapping of flag names to values"),
         (
             "client-transport-security:\n  cert-file: /a",
             "--cert-file and --key-file must both be present or both absent"
@@ -167,8 +167,8 @@ private func configuration(
         }
         #expect(
             error.description
-                == "FILE:1: max-wals must be a whole number; FILE:2: a no-break space (U+00A0) stands"
-                + " here: type an ordinary space; FILE:3: pre-vote must be true or false"
+                == "FILE:1: max-wals must be a whole number; FILE:2: found a no-break space (U+00A0):"
+                + " type an ordinary space; FILE:3: pre-vote must be true or false"
         )
     }
 
@@ -182,7 +182,7 @@ private func configuration(
             "FILE:2: a tab indents this line, which YAML does not allow: type spaces; FILE:3: pre-vote"
                 + " must be true or false"
         ),
-        ("name: a\nname: b", "FILE:1: name is given twice; keep one"),
+        ("name: a\nname: b", "FILE:1: name is set twice; remove one"),
     ])
     func `a slip of the keyboard is no parser's business`(text: String, sentence: String) throws {
         guard case .failure(let error) = try configuration(text) else {
@@ -195,7 +195,7 @@ private func configuration(
     @Test func `a key that is no setting is told`() throws {
         let read = try configuration("name: a\nsnapshot-cuont: 5\n").get()
         #expect(read.remarks.count == 1)
-        #expect(read.remarks[0].hasSuffix(":2: snapshot-cuont is no setting and does nothing"))
+        #expect(read.remarks[0].hasSuffix(":2: unknown setting snapshot-cuont is ignored"))
     }
 
     @Test func `empty groups and empty files change nothing`() throws {

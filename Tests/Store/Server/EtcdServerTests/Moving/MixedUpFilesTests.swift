@@ -27,7 +27,7 @@ import Testing
         #expect(refusal().contains("is in use by another process"))
         other.end(by: SIGTERM)
         let files = try Files.list(log)
-        #expect(refusal().contains("one of them is another cluster's"))
+        #expect(refusal().contains("one of the two belongs to another cluster"))
         #expect(try Files.list(log) == files)
         #expect(try Files.read(member.database) == database)
     }
@@ -48,7 +48,7 @@ import Testing
             try Migration(dataDirectory: member.data, walDirectory: "\(member.stage.path)/log")
                 .toTernd()
         }
-        #expect(error?.description.contains("--wal-dir names an older one") == true)
+        #expect(error?.description.contains("--wal-dir contains an older one") == true)
 
         try await member.run("sh", "-c", "rm -r log && cp -a n1.etcd/member/wal log")
         try await member.start("ternd", "--wal-dir=log")

@@ -87,7 +87,7 @@ import Testing
 
         let elsewhere = "--data-dir=new/data --wal-dir=logs/wal"
         for (line, words) in [
-            ("altered \(elsewhere)", "was altered since it was saved"),
+            ("altered \(elsewhere)", "was modified after it was saved"),
             ("unsealed \(elsewhere)", "snapshot missing hash"),
             ("cut \(elsewhere) --skip-hash-check", "pages"),
             ("damaged \(elsewhere) --skip-hash-check", "is damaged"),
@@ -106,7 +106,7 @@ import Testing
         try await self.ternctl("snapshot status altered", status: 1)
         try Files.writeAtomically(whole.dropLast(10), to: "\(folder)/cut")
         #expect(
-            try await self.ternctl("snapshot status cut", status: 1).errors.contains("cut short")
+            try await self.ternctl("snapshot status cut", status: 1).errors.contains("truncated")
         )
         try await self.ternctl("\(self.restore) backup --mark-compacted", status: 128)
         #expect(try Files.read(self.member.database) == database)
@@ -170,7 +170,7 @@ import Testing
         #expect(try !isMarked())
         try await self.ternctl("\(migrate)=3.7 --force")
         let later = try await self.ternctl("util migrate --data-dir=n1.etcd --to=ternd", status: 1)
-        #expect(later.errors.contains("is of etcd 3.7.0"))
+        #expect(later.errors.contains("has storage version 3.7.0"))
         #expect(try Keeper(ofDatabase: self.member.database) == .etcd)
     }
 
@@ -195,7 +195,7 @@ import Testing
         for name in try snapshots() { try Files.remove("\(self.member.data)/member/snap/\(name)") }
 
         let migrate = "util migrate --data-dir=n1.etcd --to=etcd"
-        #expect(try await self.ternctl(migrate, status: 1).errors.contains("start it once more"))
+        #expect(try await self.ternctl(migrate, status: 1).errors.contains("start it again"))
         try await self.member.start("ternd")
         try await self.member.stage.hear("2", "saved snapshot")
         self.member.end(by: SIGTERM)

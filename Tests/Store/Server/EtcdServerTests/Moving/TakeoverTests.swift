@@ -30,8 +30,8 @@ import Testing
                     ["strace", "-fo/dev/null", "-e", "inject=/^\(call):signal=KILL:when=\(number)"]
                         + member.command("ternd")
                 )
-                if killed.errors.contains("took over") { break }
-                try #require(killed.errors.contains("taking over"), "\(killed.errors)")
+                if killed.errors.contains("migrated etcd's") { break }
+                try #require(killed.errors.contains("migrating etcd's"), "\(killed.errors)")
                 keepers.insert(try Keeper(ofDatabase: member.database))
                 try await member.start("ternd")
                 #expect(try await member.count() == [30, 31], "killed at \(call) \(number)")
@@ -121,7 +121,7 @@ import Testing
         let error = #expect(throws: DataError.self) {
             try Migration(dataDirectory: member.data).toTernd()
         }
-        #expect(error?.description.contains("put the newer database back") == true)
+        #expect(error?.description.contains("restore the newer database") == true)
         #expect(try Files.read(member.database) == Files.read("\(member.stage.path)/old"))
 
         try await member.run(

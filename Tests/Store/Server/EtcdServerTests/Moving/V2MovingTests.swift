@@ -56,7 +56,7 @@ import Testing
         member.end(by: SIGTERM)
         let migrate = [try BuiltTool.path("ternctl"), "util", "migrate", "--data-dir", member.data]
         let refusal = try await member.stage.run(migrate + ["--to=etcd"])
-        #expect(refusal.status == 1 && refusal.errors.contains("give them up by --drop-v2"))
+        #expect(refusal.status == 1 && refusal.errors.contains("discard them with --drop-v2"))
         #expect(try await member.stage.run(migrate + ["--to=ternd", "--drop-v2"]).status == 128)
         #expect(try Keeper(ofDatabase: member.database) == .ternd)
         // The second time the directory is etcd's, in which nothing would be dropped.

@@ -69,7 +69,7 @@ struct FeatureGates {
             guard GoValue.boolean(word) != nil else { return "invalid value of \(name)=\(word)" }
             guard self.stages[name] != nil || self.all.contains(where: { $0.name == name }) else {
                 let known = self.all.map(\.name).joined(separator: ", ")
-                return "unrecognized feature gate: \(name); there are \(known)"
+                return "unrecognized feature gate: \(name); known gates: \(known)"
             }
         }
         return nil

@@ -84,7 +84,7 @@ struct Flag: Sendable {
         case .urls: value.isEmpty || value == self.initial ? nil : MemberURL.list(value).refusal
         case .choice(let words, let old):
             words.contains(value) || old.contains(value)
-                ? nil : "it takes \(words.joined(separator: ", "))"
+                ? nil : "valid values: \(words.joined(separator: ", "))"
         case .features: FeatureGates.refusal(of: value)
         }
     }

@@ -41,102 +41,144 @@ enum FlagTable {
     }
 
     static let member = [
-        Flag("name", .text, "default", "Name of this member, for people."),
-        Flag("data-dir", .text, "", "Data directory; '<name>.etcd' when empty."),
+        Flag("name", .text, "default", "Human-readable name of this member."),
+        Flag("data-dir", .text, "", "Path to the data directory; '<name>.etcd' if empty."),
         Flag(
             "wal-dir",
             .text,
             "",
-            "Directory of the write-ahead log, when not the data directory's."
+            "Path to a dedicated write-ahead log (WAL) directory."
         ),
         Flag(
             "snapshot-count",
             .unsigned,
             "10000",
-            "Applied entries between two snapshots; 0 for the default (100000 with --compat-version 3.5)."
+            """
+            Number of applied entries between snapshots; 0 for the default (100000 with \
+            --compat-version 3.5).
+            """
         ),
-        Flag("heartbeat-interval", .unsigned, "100", "Milliseconds between heartbeats."),
+        Flag("heartbeat-interval", .unsigned, "100", "Heartbeat interval, in milliseconds."),
         Flag(
             "election-timeout",
             .unsigned,
             "1000",
-            "Milliseconds without a leader before an election."
+            "Election timeout, in milliseconds."
         ),
         Flag(
             "initial-election-tick-advance",
             .boolean,
             "true",
-            "Skip most of the first election timeout after a start."
+            "Shorten the first election timeout after startup."
         ),
-        Flag("listen-peer-urls", .urls, "http://localhost:2380", "Where to listen for peers."),
-        Flag("listen-client-urls", .urls, "http://localhost:2379", "Where to listen for clients."),
+        Flag(
+            "listen-peer-urls",
+            .urls,
+            "http://localhost:2380",
+            "URLs to listen on for peer traffic."
+        ),
+        Flag(
+            "listen-client-urls",
+            .urls,
+            "http://localhost:2379",
+            "URLs to listen on for client traffic."
+        ),
         Flag(
             "listen-client-http-urls",
             .urls,
             "",
-            "Where to listen for HTTP alone, which then leaves the client URLs."
+            """
+            URLs to listen on for HTTP-only client traffic. If set, --listen-client-urls \
+            serve only gRPC.
+            """
         ),
-        Flag("max-snapshots", .unsigned, "5", "Snapshot files to keep; 0 for all."),
+        Flag(
+            "max-snapshots",
+            .unsigned,
+            "5",
+            "Maximum number of snapshot files to retain; 0 for unlimited."
+        ),
         Flag(
             "max-wals",
             .unsigned,
             "5",
-            "Log files to keep; here those that a snapshot file needs.",
+            """
+            Maximum number of WAL files to retain. ternd retains those that a snapshot file \
+            needs.
+            """,
             .meaningless
         ),
-        Flag("memory-mlock", .boolean, "false", "Keep the database in memory.", .notYet),
+        Flag("memory-mlock", .boolean, "false", "Lock the backend in memory.", .notYet),
         Flag(
             "quota-backend-bytes",
             .signed,
             "0",
-            "Size of the database beyond which writes are refused; 0 for 2 GiB, negative for none."
+            "Backend size above which writes are rejected; 0 for 2 GiB, negative for no quota."
         ),
         Flag(
             "backend-bbolt-freelist-type",
             .text,
             "map",
-            "Kind of free list in etcd's own database engine.",
+            "Freelist type of etcd's bbolt backend.",
             .meaningless
         ),
-        Flag("backend-batch-interval", .duration, "0s", "Longest wait for a database commit."),
-        Flag("backend-batch-limit", .signed, "0", "Most changes in a database commit."),
-        Flag("max-txn-ops", .unsigned, "128", "Most operations in a transaction."),
-        Flag("max-request-bytes", .unsigned, "1572864", "Largest request, in bytes."),
+        Flag("backend-batch-interval", .duration, "0s", "Maximum time before a backend commit."),
+        Flag("backend-batch-limit", .signed, "0", "Maximum number of changes in a backend commit."),
+        Flag("max-txn-ops", .unsigned, "128", "Maximum number of operations in a transaction."),
+        Flag("max-request-bytes", .unsigned, "1572864", "Maximum request size, in bytes."),
         Flag(
             "max-concurrent-streams",
             .unsigned32,
             "4294967295",
-            "Most streams of one client connection; 0 for any number."
+            "Maximum number of concurrent streams per client connection; 0 for unlimited."
         ),
         Flag("enable-grpc-gateway", .boolean, "true", "Serve the JSON gateway."),
         Flag(
             "grpc-keepalive-min-time",
             .duration,
             "5s",
-            "Least time between a client's pings."
+            "Minimum interval between a client's keepalive pings."
         ),
         Flag(
             "grpc-keepalive-interval",
             .duration,
             "2h",
-            "Silence after which a client is pinged; 0 for never."
+            "Idle time before the server pings a client; 0 to disable."
         ),
-        Flag("grpc-keepalive-timeout", .duration, "20s", "Longest wait for the answer to a ping."),
+        Flag(
+            "grpc-keepalive-timeout",
+            .duration,
+            "20s",
+            "Timeout for the response to a keepalive ping."
+        ),
         Flag("socket-reuse-port", .boolean, "false", "Listen with SO_REUSEPORT."),
         Flag(
             "socket-reuse-address",
             .boolean,
             "false",
-            "Listen with SO_REUSEADDR, which is done in any case.",
+            "Listen with SO_REUSEADDR. ternd always sets it.",
             .meaningless
         ),
-        Flag("raft-read-timeout", .duration, "5s", "Longest silence of a peer; at least 5s."),
-        Flag("raft-write-timeout", .duration, "5s", "Longest write to a peer; at least 5s."),
+        Flag(
+            "raft-read-timeout",
+            .duration,
+            "5s",
+            "Read timeout on peer connections; at least 5s."
+        ),
+        Flag(
+            "raft-write-timeout",
+            .duration,
+            "5s",
+            "Write timeout on peer connections; at least 5s."
+        ),
         Flag(
             "feature-gates",
             .features,
             "",
-            "Features to switch, as 'Name=true'; InitialCorruptCheck and CompactHashCheck have an effect."
+            """
+            Feature gates, as 'Name=true'. Only InitialCorruptCheck and CompactHashCheck \
+            have an effect.
+            """
         ),
     ]
 
@@ -145,74 +187,95 @@ enum FlagTable {
             "initial-advertise-peer-urls",
             .urls,
             "http://localhost:2380",
-            "This member's peer URLs, as its peers reach it; a joining member's are in --initial-cluster."
+            """
+            Peer URLs to advertise to the cluster. A joining member takes them from \
+            --initial-cluster.
+            """
         ),
         Flag(
             "initial-cluster",
             .text,
             "default=http://localhost:2380",
-            "The members a new cluster begins with, as 'name=url,name=url'."
+            "Initial members for bootstrapping, as 'name=url,name=url'."
         ),
         Flag(
             "initial-cluster-state",
             .choice(["new", "existing"]),
             "new",
-            "Whether to found a cluster or to join one; without effect on a restart."
+            "'new' to bootstrap a cluster, 'existing' to join one. Ignored on restart."
         ),
         Flag(
             "initial-cluster-token",
             .text,
             "etcd-cluster",
-            "Word that keeps clusters of the same addresses apart."
+            "Bootstrap token that distinguishes clusters with the same addresses."
         ),
         Flag(
             "advertise-client-urls",
             .urls,
             "http://localhost:2379",
-            "This member's client URLs, as clients reach it."
+            "Client URLs to advertise."
         ),
-        Flag("discovery", .text, "", "URL of the new cluster at a v2 discovery service."),
-        Flag("discovery-token", .text, "", "The new cluster's name at the discovery service."),
-        Flag("discovery-endpoints", .list, "", "Client URLs of the cluster that serves discovery."),
-        Flag("discovery-dial-timeout", .duration, "2s", "Longest wait for a connection to it."),
-        Flag("discovery-request-timeout", .duration, "5s", "Longest wait for its answer."),
-        Flag("discovery-keepalive-time", .duration, "2s", "Silence before a ping; at least 10s."),
-        Flag("discovery-keepalive-timeout", .duration, "6s", "Longest wait for a ping's answer."),
-        Flag("discovery-insecure-transport", .boolean, "true", "False asks for TLS."),
-        Flag("discovery-insecure-skip-tls-verify", .boolean, "false", "Trust any service."),
-        Flag("discovery-cert", .text, "", "Certificate for the discovery service."),
-        Flag("discovery-key", .text, "", "Key of that certificate."),
-        Flag("discovery-cacert", .text, "", "Authority of the service's certificate."),
-        Flag("discovery-user", .text, "", "Refused together with --discovery-endpoints.", .notYet),
-        Flag("discovery-password", .text, "", "That user's password.", .notYet),
+        Flag("discovery", .text, "", "v2 discovery URL used to bootstrap the cluster."),
+        Flag("discovery-token", .text, "", "Token of the new cluster at the discovery service."),
+        Flag("discovery-endpoints", .list, "", "Client URLs of the discovery service."),
+        Flag("discovery-dial-timeout", .duration, "2s", "Dial timeout for the discovery service."),
+        Flag(
+            "discovery-request-timeout",
+            .duration,
+            "5s",
+            "Request timeout for the discovery service."
+        ),
+        Flag(
+            "discovery-keepalive-time",
+            .duration,
+            "2s",
+            "Idle time before a keepalive ping; at least 10s."
+        ),
+        Flag("discovery-keepalive-timeout", .duration, "6s", "Timeout for a keepalive ping."),
+        Flag("discovery-insecure-transport", .boolean, "true", "Set to false to use TLS."),
+        Flag(
+            "discovery-insecure-skip-tls-verify",
+            .boolean,
+            "false",
+            "Skip server certificate verification."
+        ),
+        Flag("discovery-cert", .text, "", "Client certificate file for discovery."),
+        Flag("discovery-key", .text, "", "Key file for --discovery-cert."),
+        Flag("discovery-cacert", .text, "", "CA file for the discovery service."),
+        Flag("discovery-user", .text, "", "Not supported with --discovery-endpoints.", .notYet),
+        Flag("discovery-password", .text, "", "Password for --discovery-user.", .notYet),
         Flag(
             "discovery-fallback",
             .choice(["exit"], before36: ["proxy"]),
             "exit",
-            "What to do when discovery fails.",
+            "Behaviour when discovery fails.",
             .notYet
         ),
-        Flag("discovery-proxy", .text, "", "Refused together with --discovery.", .notYet),
-        Flag("discovery-srv", .text, "", "DNS domain whose SRV records name the members."),
+        Flag("discovery-proxy", .text, "", "Not supported with --discovery.", .notYet),
+        Flag("discovery-srv", .text, "", "DNS domain whose SRV records list the initial members."),
         Flag("discovery-srv-name", .text, "", "Suffix of the SRV service: _etcd-server-SUFFIX."),
         Flag(
             "strict-reconfig-check",
             .boolean,
             "true",
-            "Refuse a change of members that would lose the quorum."
+            "Reject membership changes that would cause quorum loss."
         ),
-        Flag("pre-vote", .boolean, "true", "Ask around before an election disturbs anybody."),
+        Flag("pre-vote", .boolean, "true", "Use Raft pre-vote to prevent disruptive elections."),
         Flag(
             "auto-compaction-retention",
             .text,
             "0",
-            "History to keep: hours or a span, or revisions, as the mode says; 0 for all."
+            """
+            History to retain: hours or a duration in periodic mode, a number of revisions \
+            in revision mode; 0 disables auto compaction.
+            """
         ),
         Flag(
             "auto-compaction-mode",
             .text,
             "periodic",
-            "How history is measured: periodic, revision."
+            "Auto compaction mode: periodic, revision."
         ),
         Flag("enable-v2", .boolean, "true", "Serve the v2 API."),
         Flag(
@@ -222,56 +285,102 @@ enum FlagTable {
                 before36: ["not-yet"]
             ),
             "write-only",
-            "Stage of the v2 store's end.",
+            "Deprecation stage of the v2 store.",
             .meaningless
         ),
-        Flag("max-learners", .signed, "1", "Most learners in the cluster."),
+        Flag("max-learners", .signed, "1", "Maximum number of learners in the cluster."),
     ]
 
     static let security = [
-        Flag("cert-file", .text, "", "Certificate of the https URLs for clients and metrics."),
-        Flag("key-file", .text, "", "Key of that certificate."),
-        Flag("client-cert-auth", .boolean, "false", "Demand certificates of clients."),
-        Flag("client-cert-file", .text, "", "Certificate of etcd's gateway.", .meaningless),
-        Flag("client-key-file", .text, "", "Key of that certificate.", .meaningless),
-        Flag("client-crl-file", .text, "", "Revoked client certificates."),
-        Flag("client-cert-allowed-cn", .list, "", "Common names of which a client must have one."),
-        Flag("client-cert-allowed-hostname", .list, "", "Hosts of which a client must have one."),
-        Flag("trusted-ca-file", .text, "", "Authorities of clients; demands their certificates."),
-        Flag("auto-tls", .boolean, "false", "Make a certificate for the client port."),
-        Flag("peer-cert-file", .text, "", "Certificate of the peer port, and for calls to peers."),
-        Flag("peer-key-file", .text, "", "Key of that certificate."),
-        Flag("peer-client-cert-auth", .boolean, "false", "Demand certificates of peers."),
-        Flag("peer-client-cert-file", .text, "", "Another certificate for calls to peers."),
-        Flag("peer-client-key-file", .text, "", "Key of that certificate."),
+        Flag("cert-file", .text, "", "TLS certificate file for the client and metrics https URLs."),
+        Flag("key-file", .text, "", "Key file for --cert-file."),
+        Flag("client-cert-auth", .boolean, "false", "Require client certificates."),
+        Flag(
+            "client-cert-file",
+            .text,
+            "",
+            "Client certificate file of etcd's gateway.",
+            .meaningless
+        ),
+        Flag("client-key-file", .text, "", "Key file for --client-cert-file.", .meaningless),
+        Flag("client-crl-file", .text, "", "Revocation list for client certificates."),
+        Flag(
+            "client-cert-allowed-cn",
+            .list,
+            "",
+            "Allowed common names (CN) of client certificates."
+        ),
+        Flag(
+            "client-cert-allowed-hostname",
+            .list,
+            "",
+            "Allowed host names of client certificates."
+        ),
+        Flag(
+            "trusted-ca-file",
+            .text,
+            "",
+            "CA file for client certificates. Setting it requires them."
+        ),
+        Flag(
+            "auto-tls",
+            .boolean,
+            "false",
+            "Generate a self-signed certificate for the client port."
+        ),
+        Flag(
+            "peer-cert-file",
+            .text,
+            "",
+            "TLS certificate file for the peer port and for connections to peers."
+        ),
+        Flag("peer-key-file", .text, "", "Key file for --peer-cert-file."),
+        Flag("peer-client-cert-auth", .boolean, "false", "Require peer certificates."),
+        Flag(
+            "peer-client-cert-file",
+            .text,
+            "",
+            "Separate certificate file for connections to peers."
+        ),
+        Flag("peer-client-key-file", .text, "", "Key file for --peer-client-cert-file."),
         Flag(
             "peer-trusted-ca-file",
             .text,
             "",
-            "Authorities of peers; demands their certificates."
+            "CA file for peer certificates. Setting it requires them."
         ),
-        Flag("peer-cert-allowed-cn", .list, "", "Common names of which a peer must have one."),
-        Flag("peer-cert-allowed-hostname", .list, "", "Hosts of which a peer must have one."),
-        Flag("peer-auto-tls", .boolean, "false", "Make a certificate for peers; trust any peer."),
-        Flag("peer-crl-file", .text, "", "Revoked peer certificates."),
+        Flag("peer-cert-allowed-cn", .list, "", "Allowed common names (CN) of peer certificates."),
+        Flag("peer-cert-allowed-hostname", .list, "", "Allowed host names of peer certificates."),
+        Flag(
+            "peer-auto-tls",
+            .boolean,
+            "false",
+            "Generate a self-signed peer certificate and trust any peer."
+        ),
+        Flag("peer-crl-file", .text, "", "Revocation list for peer certificates."),
         Flag(
             "peer-skip-client-san-verification",
             .boolean,
             "false",
-            "Let peers dial from hosts that their certificates do not name."
+            "Do not check a connecting peer's address against its certificate's SANs."
         ),
         Flag(
             "experimental-peer-skip-client-san-verification",
             .boolean,
             "false",
-            "The older name of --peer-skip-client-san-verification."
+            "Former name of --peer-skip-client-san-verification."
         ),
-        Flag("self-signed-cert-validity", .unsigned, "1", "Years a made certificate is valid."),
-        Flag("cipher-suites", .list, "", "Cipher suites of TLS 1.2, by Go's names."),
-        Flag("tls-min-version", .text, "TLS1.2", "Oldest version of TLS: TLS1.2, TLS1.3."),
-        Flag("tls-max-version", .text, "", "Newest version of TLS: TLS1.2, TLS1.3."),
-        Flag("cors", .urls, "*", "Origins allowed to ask over HTTP."),
-        Flag("host-whitelist", .list, "*", "Host names served over HTTP."),
+        Flag(
+            "self-signed-cert-validity",
+            .unsigned,
+            "1",
+            "Validity of a generated certificate, in years."
+        ),
+        Flag("cipher-suites", .list, "", "TLS 1.2 cipher suites, by their Go names."),
+        Flag("tls-min-version", .text, "TLS1.2", "Minimum TLS version: TLS1.2, TLS1.3."),
+        Flag("tls-max-version", .text, "", "Maximum TLS version: TLS1.2, TLS1.3."),
+        Flag("cors", .urls, "*", "Allowed origins for cross-origin HTTP requests (CORS)."),
+        Flag("host-whitelist", .list, "*", "Allowed host names in HTTP requests."),
     ]
 
     static let auth = [
@@ -281,87 +390,102 @@ enum FlagTable {
             "simple",
             "simple, or jwt,sign-method=RS256,priv-key=FILE[,pub-key=FILE][,ttl=5m]."
         ),
-        Flag("bcrypt-cost", .unsigned, "10", "Work of hashing a password, 4 to 31."),
-        Flag("auth-token-ttl", .unsigned, "300", "Seconds a simple token lives unused."),
+        Flag("bcrypt-cost", .unsigned, "10", "bcrypt cost for password hashing, 4 to 31."),
+        Flag("auth-token-ttl", .unsigned, "300", "Idle lifetime of a simple token, in seconds."),
     ]
 
     static let monitoring = [
-        Flag("enable-pprof", .boolean, "false", "Serve Go's profiles.", .meaningless),
+        Flag("enable-pprof", .boolean, "false", "Serve Go profiling data.", .meaningless),
         Flag(
             "metrics",
             .text,
             "basic",
-            "Detail of metrics: basic, or extensive with the times of calls."
+            "Metrics detail: basic, or extensive to add gRPC latency histograms."
         ),
         Flag(
             "listen-metrics-urls",
             .urls,
             "",
-            "Where else to serve /metrics, /health, /livez and /readyz."
+            "Additional URLs that serve /metrics, /health, /livez and /readyz."
         ),
         Flag(
             "warning-unary-request-duration",
             .duration,
             "300ms",
-            "When to log a slow call; one line a second at most."
+            "Log unary requests slower than this, at most once a second."
         ),
         Flag(
             "experimental-warning-unary-request-duration",
             .duration,
             "300ms",
-            "When to log a slow call; one line a second at most."
+            "Log unary requests slower than this, at most once a second."
         ),
-        Flag("warning-apply-duration", .duration, "100ms", "When to log a slow change."),
+        Flag("warning-apply-duration", .duration, "100ms", "Log applies slower than this."),
         Flag(
             "experimental-warning-apply-duration",
             .duration,
             "100ms",
-            "When to log a slow change."
+            "Log applies slower than this."
         ),
     ]
 
     static let logging = [
-        Flag("logger", .text, "zap", "Kind of logger; zap is the only one."),
+        Flag("logger", .text, "zap", "Logger; only zap is supported."),
         Flag(
             "log-outputs",
             .list,
             "default",
-            "Where to log: default, stdout, stderr, systemd/journal, or paths."
+            "Log destinations: default, stdout, stderr, systemd/journal, or file paths."
         ),
-        Flag("log-level", .text, "info", "Least to log: debug, info, warn, error, panic, fatal."),
-        Flag("log-format", .text, "json", "Form of a line: json, console."),
-        Flag("enable-log-rotation", .boolean, "false", "Rotate the log's file."),
+        Flag("log-level", .text, "info", "Log level: debug, info, warn, error, panic, fatal."),
+        Flag("log-format", .text, "json", "Log format: json, console."),
+        Flag("enable-log-rotation", .boolean, "false", "Rotate the log file."),
         Flag(
             "log-rotation-config-json",
             .text,
             #"{"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false}"#,
-            "How to rotate the log's file; old files are not compressed, and named in UTC."
+            """
+            Log rotation settings, as JSON. Rotated files are named in UTC and are not \
+            compressed.
+            """
         ),
     ]
 
     static let tracing = ["", "experimental-"].flatMap { prefix in
         [
-            Flag("\(prefix)enable-distributed-tracing", .boolean, "false", "Send traces.", .notYet),
+            Flag(
+                "\(prefix)enable-distributed-tracing",
+                .boolean,
+                "false",
+                "Enable distributed tracing.",
+                .notYet
+            ),
             Flag(
                 "\(prefix)distributed-tracing-address",
                 .text,
                 "localhost:4317",
-                "Where to send traces.",
+                "Address of the trace collector.",
                 .notYet
             ),
             Flag(
                 "\(prefix)distributed-tracing-service-name",
                 .text,
                 "etcd",
-                "Name in traces.",
+                "Service name in traces.",
                 .notYet
             ),
-            Flag("\(prefix)distributed-tracing-instance-id", .text, "", "Id in traces.", .notYet),
+            Flag(
+                "\(prefix)distributed-tracing-instance-id",
+                .text,
+                "",
+                "Instance ID in traces.",
+                .notYet
+            ),
             Flag(
                 "\(prefix)distributed-tracing-sampling-rate",
                 .signed,
                 "0",
-                "Traces in a million calls.",
+                "Samples per million calls.",
                 .notYet
             ),
         ]
@@ -375,11 +499,11 @@ enum FlagTable {
             "Run as a v2 proxy.",
             .refused
         ),
-        Flag("proxy-failure-wait", .unsigned, "5000", "Of the v2 proxy.", .notYet),
-        Flag("proxy-refresh-interval", .unsigned, "30000", "Of the v2 proxy.", .notYet),
-        Flag("proxy-dial-timeout", .unsigned, "1000", "Of the v2 proxy.", .notYet),
-        Flag("proxy-write-timeout", .unsigned, "5000", "Of the v2 proxy.", .notYet),
-        Flag("proxy-read-timeout", .unsigned, "0", "Of the v2 proxy.", .notYet),
+        Flag("proxy-failure-wait", .unsigned, "5000", "v2 proxy failure wait.", .notYet),
+        Flag("proxy-refresh-interval", .unsigned, "30000", "v2 proxy refresh interval.", .notYet),
+        Flag("proxy-dial-timeout", .unsigned, "1000", "v2 proxy dial timeout.", .notYet),
+        Flag("proxy-write-timeout", .unsigned, "5000", "v2 proxy write timeout.", .notYet),
+        Flag("proxy-read-timeout", .unsigned, "0", "v2 proxy read timeout.", .notYet),
     ]
 
     static let features =
@@ -389,52 +513,52 @@ enum FlagTable {
                     "\(prefix)corrupt-check-time",
                     .duration,
                     "0s",
-                    "Between a leader's comparisons of all members' hashes; 0 for none."
+                    "How often the leader compares all members' hashes; 0 to disable."
                 ),
                 Flag(
                     "\(prefix)compact-hash-check-time",
                     .duration,
                     "1m",
-                    "Between a leader's looks for a compaction whose hashes it has not compared."
+                    "How often the leader compares members' hashes for the latest compaction."
                 ),
                 Flag(
                     "\(prefix)compaction-batch-limit",
                     .signed,
                     "1000",
-                    "Rows removed at a time.",
+                    "Maximum number of revisions deleted per compaction batch.",
                     .notYet
                 ),
                 Flag(
                     "\(prefix)compaction-sleep-interval",
                     .duration,
                     "10ms",
-                    "Rest between removals.",
+                    "Pause between compaction batches.",
                     .notYet
                 ),
                 Flag(
                     "\(prefix)watch-progress-notify-interval",
                     .duration,
                     "10m",
-                    "Silence after which a watch that asked for it is told the revision."
+                    "Interval of progress notifications on idle watches that request them."
                 ),
                 Flag(
                     "\(prefix)downgrade-check-time",
                     .duration,
                     "5s",
-                    "Between the leader's looks whether a downgrade is complete; 0 for none."
+                    "How often the leader checks whether a downgrade is complete; 0 to disable."
                 ),
                 Flag(
                     "\(prefix)bootstrap-defrag-threshold-megabytes",
                     .unsigned,
                     "0",
-                    "Free space that is worth a defragmentation at start.",
+                    "Minimum reclaimable space for a defragmentation at startup.",
                     .notYet
                 ),
                 Flag(
                     "\(prefix)snapshot-catchup-entries",
                     .unsigned,
                     "5000",
-                    "Entries kept in memory behind a snapshot, for slow followers."
+                    "Number of entries kept in memory after a snapshot, for slow followers."
                 ),
             ]
         } + [
@@ -442,14 +566,14 @@ enum FlagTable {
                 "experimental-memory-mlock",
                 .boolean,
                 "false",
-                "Keep the database in memory.",
+                "Lock the backend in memory.",
                 .notYet
             ),
             Flag(
                 "experimental-initial-corrupt-check",
                 .boolean,
                 "false",
-                "Compare hashes with the others before serving."
+                "Compare hashes with peers before serving clients."
             ),
             Flag(
                 "experimental-compact-hash-check-enabled",
@@ -468,35 +592,40 @@ enum FlagTable {
                 "experimental-enable-lease-checkpoint",
                 .boolean,
                 "false",
-                "Share lease times.",
+                "Enable lease checkpoints.",
                 .notYet
             ),
             Flag(
                 "experimental-enable-lease-checkpoint-persist",
                 .boolean,
                 "false",
-                "Keep lease times.",
+                "Persist lease checkpoints.",
                 .notYet
             ),
             Flag(
                 "experimental-txn-mode-write-with-shared-buffer",
                 .boolean,
                 "true",
-                "How etcd's engine buffers reads.",
+                "Use a shared read buffer in etcd's write transactions.",
                 .meaningless
             ),
             Flag(
                 "experimental-stop-grpc-service-on-defrag",
                 .boolean,
                 "false",
-                "Stop serving while the database is defragmented.",
+                "Stop serving gRPC during defragmentation.",
                 .notYet
             ),
         ]
 
     static let unsafe = [
-        Flag("force-new-cluster", .boolean, "false", "Found a cluster of one from this data."),
-        Flag("unsafe-no-fsync", .boolean, "false", "Do not wait for the disk.", .notYet),
+        Flag(
+            "force-new-cluster",
+            .boolean,
+            "false",
+            "Force a new one-member cluster from the existing data."
+        ),
+        Flag("unsafe-no-fsync", .boolean, "false", "Disable fsync (unsafe).", .notYet),
     ]
 
     static let program = [
@@ -504,9 +633,14 @@ enum FlagTable {
             "compat-version",
             .choice(["3.5", "3.6"]),
             "3.6",
-            "The version of etcd to behave as, where versions differ (a flag of ours)."
+            "etcd version to emulate where versions differ (ternd only)."
         ),
-        Flag("config-file", .text, "", "Configuration file, which replaces flags and environment."),
-        Flag("version", .boolean, "false", "Print the version and end."),
+        Flag(
+            "config-file",
+            .text,
+            "",
+            "Path to a configuration file. Flags and environment variables are then ignored."
+        ),
+        Flag("version", .boolean, "false", "Print the version and exit."),
     ]
 }

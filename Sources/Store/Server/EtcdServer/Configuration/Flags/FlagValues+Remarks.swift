@@ -7,7 +7,7 @@ extension FlagValues {
             switch flag.standing {
             case .honoured, .refused: nil
             case .notYet: "--\(flag.name) is accepted but has no effect yet"
-            case .meaningless: "--\(flag.name) is accepted and has nothing here to act on"
+            case .meaningless: "--\(flag.name) is accepted but does not apply to ternd"
             }
         }
         let gates = FeatureGates(self["feature-gates"]).idle.map {
@@ -19,21 +19,21 @@ extension FlagValues {
     /// What the version shown says about a flag that it wants to be rid of.
     private func deprecation(_ name: String) -> String? {
         if FlagTable.goneIn36.contains(name) {
-            return "--\(name) is deprecated in 3.5 and gone in 3.6"
+            return "--\(name) is deprecated in 3.5 and removed in 3.6"
         }
         guard self.compatibility == .v36 else { return nil }
         if let new = FlagTable.graduated(name) {
-            return "--\(name) is deprecated in 3.6 and gone in 3.7; use --\(new) instead"
+            return "--\(name) is deprecated in 3.6 and removed in 3.7; use --\(new) instead"
         }
         if let gate = FeatureGates.gate(insteadOf: name) {
-            return "--\(name) is deprecated in 3.6 and gone in 3.7; use"
-                + " --feature-gates=\(gate)=\(self.boolean(name)) instead"
+            return "--\(name) is deprecated in 3.6 and removed in 3.7; use "
+                + "--feature-gates=\(gate)=\(self.boolean(name)) instead"
         }
         switch name {
-        case "max-snapshots": return "--max-snapshots is deprecated in 3.6 and gone in 3.8"
+        case "max-snapshots": return "--max-snapshots is deprecated in 3.6 and removed in 3.8"
         case "v2-deprecation":
-            return "--v2-deprecation is deprecated in 3.6 and gone in 3.8; its default holds"
-                + " whatever it says"
+            return "--v2-deprecation is deprecated in 3.6 and removed in 3.8; its value is "
+                + "ignored and the default applies"
         default: return nil
         }
     }

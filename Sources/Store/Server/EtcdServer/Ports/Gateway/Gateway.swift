@@ -34,7 +34,7 @@ final class Gateway {
             $0.lowercased() == "websocket"
         }) {
             let words =
-                "WebSocket is not provided by ternd; post the request, a stream answers in lines"
+                "WebSocket is not provided by ternd; use POST, which streams one response per line"
             let refusal = self.dialect.response(to: GRPCError(code: .unimplemented, message: words))
             return BodilessReader { reply.send(refusal) }
         }
@@ -122,7 +122,7 @@ extension GRPCError {
     ) -> GRPCError {
         GRPCError(
             code: .invalidArgument,
-            message: "the body is no \(schema.name) in JSON: \(cause)"
+            message: "the body is not a valid JSON \(schema.name): \(cause)"
         )
     }
 }

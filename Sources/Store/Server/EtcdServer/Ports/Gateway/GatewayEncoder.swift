@@ -59,7 +59,7 @@ final class GatewayEncoder {
     private static func text(_ answer: Span<UInt8>, _ schema: MessageSchema) -> Text {
         guard answer.count <= Self.answerBytesMax else {
             let words =
-                "the answer has \(answer.count) bytes, too many for JSON; ask for fewer keys"
+                "the response of \(answer.count) bytes is too large for JSON; request fewer keys"
             return .failure(GRPCError(code: .resourceExhausted, message: words))
         }
         var writer = JSONWriter()

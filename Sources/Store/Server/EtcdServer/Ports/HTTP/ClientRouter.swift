@@ -42,7 +42,7 @@ struct ClientRouter {
             self.member.configuration.origins?.contains(origin) != true
         else { return V2Exchange(self.member, request, commonName: self.commonName, reply) }
         guard self.gateway != nil || request.method == .GET || request.method == .HEAD else {
-            let sentence = "the origin \(GoValue.quoted(origin)) is not named in --cors"
+            let sentence = "the origin \(GoValue.quoted(origin)) is not allowed by --cors"
             return BodilessReader { reply.send(.text(403, sentence)) }
         }
         return V2Exchange(self.member, request, commonName: nil, reply)

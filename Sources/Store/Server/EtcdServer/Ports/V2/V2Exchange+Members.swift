@@ -103,7 +103,7 @@ extension V2Exchange {
             }
             try reader.end()
         } catch {
-            throw V2Refusal(400, "the body is no member in JSON: \(error)")
+            throw V2Refusal(400, "the body is not a valid JSON member: \(error)")
         }
         // Whether all members read paths is the core's to say.
         do { return try PeerURLs.check(urls, takesPaths: true) } catch {

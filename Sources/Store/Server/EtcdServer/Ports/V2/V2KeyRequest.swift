@@ -44,7 +44,7 @@ struct V2KeyRequest {
             return
         }
         guard kind == .delete || self.path.depth <= Self.depthMax + 1 else {
-            throw V2Error(.invalidField, "a key has at most \(Self.depthMax) names")
+            throw V2Error(.invalidField, "a key has at most \(Self.depthMax) path components")
         }
         (command.method, command.isRecursive, command.time) = (kind, self.isRecursive, now)
         self.wish = .write(command)

@@ -27,7 +27,10 @@ final class SigningKey {
         let rest = String(method.dropFirst(family?.rawValue.count ?? 0))
         guard let family, (family == .eddsa ? [""] : ["256", "384", "512"]).contains(rest) else {
             throw LoginConfiguration.refusal(
-                "sign-method \(GoValue.quoted(method)) is none of EdDSA, or HS, RS, PS or ES with 256, 384 or 512"
+                """
+                sign-method \(GoValue.quoted(method)) is not supported; use EdDSA, or HS, \
+                RS, PS or ES with 256, 384 or 512
+                """
             )
         }
         self.method = method
@@ -44,7 +47,7 @@ final class SigningKey {
                 EVP_PKEY_is_a(self.key, "EC") == 1
                     && EVP_PKEY_get_bits(self.key) == (self.bits == 512 ? 521 : self.bits)
             }
-        guard fits else { throw LoginConfiguration.refusal("the key is not one for \(method)") }
+        guard fits else { throw LoginConfiguration.refusal("the key is not valid for \(method)") }
     }
 
     deinit { EVP_PKEY_free(self.key) }
@@ -93,7 +96,7 @@ final class SigningKey {
             throw LoginConfiguration.refusal("\(error)")
         }
         guard let key = make(bytes) else {
-            throw LoginConfiguration.refusal("\(path) holds no \(kind)")
+            throw LoginConfiguration.refusal("\(path) contains no \(kind)")
         }
         return key
     }

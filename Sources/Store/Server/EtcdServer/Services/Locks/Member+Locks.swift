@@ -65,7 +65,10 @@ extension Member {
             case .message(let bytes):
                 guard let answer = try? Answer(decoding: bytes) else {
                     return failed(
-                        GRPCError(code: .internal, message: "the store's answer is damaged")
+                        GRPCError(
+                            code: .internal,
+                            message: "the store returned a malformed response"
+                        )
                     )
                 }
                 body(answer)
