@@ -17,6 +17,19 @@ package enum TextTable {
         }
     }
 
+    /// As `lines(_:)`, with the cells of one column continued on further lines to fit a width.
+    package static func lines(_ rows: [[String]], wrapping column: Int, to width: Int) -> [String] {
+        guard let first = self.padded(rows).first else { return [] }
+        let others = first.reduce(0) { $0 + $1.count + 2 } - first[column].count - 2
+        let wrapped = rows.flatMap { row in
+            let parts = TextWrap.lines(row[column][...], width: width - others, indent: 2)
+            return parts.enumerated().map { number, part in
+                row.indices.map { $0 == column ? part : number == 0 ? row[$0] : "" }
+            }
+        }
+        return self.lines(wrapped)
+    }
+
     package static func lay(_ headings: [String], _ rows: [[String]]) -> String {
         self.lines([headings] + rows).joined(separator: "\n")
     }

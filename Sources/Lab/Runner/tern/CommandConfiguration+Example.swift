@@ -12,7 +12,8 @@ extension CommandConfiguration {
         discussion: String = "",
         example: String,
         version: String = "",
-        subcommands: [any ParsableCommand.Type] = []
+        subcommands: [any ParsableCommand.Type] = [],
+        groups: [CommandGroup] = []
     ) {
         self.init(
             commandName: commandName,
@@ -20,7 +21,8 @@ extension CommandConfiguration {
             usage: usage,
             discussion: (discussion.isEmpty ? "" : "\(discussion)\n\n") + "Example:\n  \(example)",
             version: version,
-            subcommands: subcommands
+            subcommands: subcommands,
+            groupedSubcommands: groups
         )
     }
 }

@@ -1,12 +1,13 @@
 import ArgumentParser
 import Basics
 import Clusters
+import Lab
 
 struct DoctorCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "doctor",
-        abstract: "Checks what the lab needs on this machine, and says what to do about the rest.",
-        discussion: "Exits with 3 when something fails that nothing works without.",
+        abstract: "Check the lab's prerequisites on this machine.",
+        discussion: "Suggests a fix for each problem. Exits with 3 if a required check fails.",
         example: "tern doctor"
     )
 
@@ -15,7 +16,7 @@ struct DoctorCommand: ParsableCommand {
     func run() throws {
         let findings = Doctor.examine()
         switch self.options.output {
-        case .text: print(Doctor.text(findings), terminator: "")
+        case .text: print(Screen.output.table(Doctor.text(findings)), terminator: "")
         case .json: print(Doctor.json(findings).pretty, terminator: "")
         }
         guard Doctor.isHealthy(findings) else { throw DoctorVerdict(findings) }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Clusters
 import Glibc
+import Lab
 import Platform
 
 enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
@@ -10,7 +11,7 @@ enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
 
 /// The option that every command has.
 struct OutputOptions: ParsableArguments {
-    @Option(name: .shortAndLong, help: "How to print the result: text or json.")
+    @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))
     var output = OutputFormat.text
 }
 
@@ -20,7 +21,7 @@ struct OutputOptions: ParsableArguments {
 /// end a command without a word.
 func print(_ text: String, terminator: String = "\n") {
     do {
-        try Files.write(Array((text + terminator).utf8), to: STDOUT_FILENO, path: "the output")
+        try Files.write(Array((text + terminator).utf8), to: STDOUT_FILENO, path: "standard output")
     } catch {
         if error.code == EPIPE { Readers.endUnread() }
         note("tern: \(error)")
@@ -30,6 +31,7 @@ func print(_ text: String, terminator: String = "\n") {
 
 /// Prints to the standard error output, where progress and notes go.
 func note(_ text: String) {
+    let line = Screen.errors.prose(text) + "\n"
     // Nowhere is left to report that the error output is gone.
-    try? Files.write(Array((text + "\n").utf8), to: STDERR_FILENO, path: "the error output")
+    try? Files.write(Array(line.utf8), to: STDERR_FILENO, path: "standard error")
 }

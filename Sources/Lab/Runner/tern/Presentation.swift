@@ -1,12 +1,13 @@
 import ArgumentParser
 import FoundationEssentials
 import Glibc
+import Lab
 import Platform
 
 extension OutputOptions {
     /// The value as asked for: its text for people, or JSON.
     func show(_ value: some Encodable, as text: @autoclosure () -> String) throws -> String {
-        self.output == .json ? try value.json() : text()
+        self.output == .json ? try value.json() : Screen.output.prose(text())
     }
 }
 
@@ -39,7 +40,7 @@ enum Interruption {
                 if isQuiet { continue }
                 // A terminal shows ^C where the cursor stood, often in a line of progress.
                 let start = isatty(STDERR_FILENO) == 1 ? "\n" : ""
-                note("\(start)interrupted: cleaning up (once more to end at once)")
+                note("\(start)interrupted: cleaning up (press Ctrl-C again to exit immediately)")
             }
             return count
         }

@@ -6,9 +6,12 @@ import Lab
 struct SchemaCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "schema",
-        abstract: "Prints the JSON schema of a kind of file, for editors.",
-        discussion:
-            "Editors find it through the first line of a file: # yaml-language-server: $schema=…",
+        abstract: "Print the JSON schema of cluster or experiment files.",
+        discussion: """
+            The output is JSON in either output format. To use the schema in an editor, start the \
+            file with this line:
+              # yaml-language-server: $schema=PATH
+            """,
         example: "tern schema experiment > experiment.schema.json"
     )
 
@@ -17,8 +20,10 @@ struct SchemaCommand: ParsableCommand {
         case experiment
     }
 
-    @Argument(help: "The kind of file.")
+    @Argument(help: "File type.")
     var kind = Kind.cluster
+
+    @OptionGroup var options: OutputOptions
 
     func run() throws {
         let schema =

@@ -9,47 +9,41 @@ import Platform
 struct Tern: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "tern",
-        abstract:
-            "Starts etcd-compatible clusters, breaks them, and says whether they kept their word.",
+        abstract: "Start etcd-compatible clusters, inject faults and check the results.",
         example: "tern run demo",
         version: Release.number,
-        subcommands: Self.withFaults([
-            CheckCommand.self,
-            ConfigCommand.self,
-            DoctorCommand.self,
-            DownCommand.self,
-            EnvCommand.self,
-            ExecCommand.self,
-            HealCommand.self,
-            ListCommand.self,
-            LogsCommand.self,
-            PKICommand.self,
-            PsCommand.self,
-            ReportCommand.self,
-            RestartCommand.self,
-            RunCommand.self,
-            SchemaCommand.self,
-            SimCommand.self,
-            StartCommand.self,
-            StatusCommand.self,
-            StopCommand.self,
-            SuperviseCommand.self,
-            UnitsCommand.self,
-            UnpauseCommand.self,
-            UpCommand.self,
-        ])
+        groups: [
+            CommandGroup(name: "Cluster", subcommands: Self.clusterCommands),
+            CommandGroup(name: "Member", subcommands: Self.memberCommands),
+            CommandGroup(name: "Fault", subcommands: Self.faultCommands),
+            CommandGroup(name: "Experiment", subcommands: Self.experimentCommands),
+            CommandGroup(name: "Setup", subcommands: Self.setupCommands),
+        ]
     )
 
-    /// These commands and one for each kind of fault that has none among them, in the order of names.
-    private static func withFaults(
-        _ commands: [any ParsableCommand.Type]
-    ) -> [any ParsableCommand.Type] {
-        func name(_ command: any ParsableCommand.Type) -> String {
-            command.configuration.commandName ?? ""
-        }
-        let names = commands.map(name)
-        return (commands + FirstVerb.commands.filter { !names.contains(name($0)) })
-            .sorted { name($0) < name($1) }
+    private static let clusterCommands: [any ParsableCommand.Type] = [
+        UpCommand.self, DownCommand.self, StatusCommand.self, PsCommand.self, LogsCommand.self,
+        EnvCommand.self, ExecCommand.self, SuperviseCommand.self,
+    ]
+
+    private static let memberCommands: [any ParsableCommand.Type] = [
+        StartCommand.self, StopCommand.self, RestartCommand.self,
+    ]
+
+    private static let experimentCommands: [any ParsableCommand.Type] = [
+        RunCommand.self, ListCommand.self, ReportCommand.self, CheckCommand.self, SimCommand.self,
+    ]
+
+    private static let setupCommands: [any ParsableCommand.Type] = [
+        DoctorCommand.self, ConfigCommand.self, SchemaCommand.self, UnitsCommand.self,
+        PKICommand.self,
+    ]
+
+    /// A command for each fault kind that is not a member command, then the commands that end faults.
+    private static var faultCommands: [any ParsableCommand.Type] {
+        let taken = self.memberCommands.map { $0.configuration.commandName }
+        return FirstVerb.commands.filter { !taken.contains($0.configuration.commandName) }
+            + [UnpauseCommand.self, HealCommand.self]
     }
 
     /// Runs a command and ends with the status that its error names.

@@ -45,7 +45,7 @@ enum UsageText {
             return nil
         }
         let guess = Suggestion.clause(for: word, in: known)
-        return "there is no command \"\(word)\""
-            + (guess.isEmpty ? "; tern --help lists the commands" : guess)
+        return "unknown command \"\(word)\""
+            + (guess.isEmpty ? "; see tern --help" : guess)
     }
 }

@@ -78,7 +78,7 @@ import Testing
         #expect(result.errors.contains("line 1"))
         let empty = try await self.check(["hello"], format: "jepsen")
         #expect(empty.status == 64)
-        #expect(empty.errors.contains("holds no operation"))
+        #expect(empty.errors.contains("contains no operations"))
     }
 
     private static let header = #"{"type":"header","version":1}"#

@@ -7,10 +7,13 @@ import Testing
         while let words = waiting.popLast() {
             let help = try await BuiltTool.tern(words + ["--help"], environment: [:]).output
             self.expectFit(help, of: (["tern"] + words).joined(separator: " "))
+            let hasResult = !help.contains("SUBCOMMANDS:") && words != ["exec"]
+            #expect(!hasResult || help.contains("-o, --output"), "\(words)")
             seen.append(words)
             let listed = help.split(separator: "SUBCOMMANDS:").dropFirst().joined()
             waiting += listed.matches(of: /\n  ([a-z-]+)\s/).map { words + [String($0.1)] }
         }
+        #expect(seen.count == Set(seen).count, "a command is listed in two groups")
         #expect(seen.contains(["slow"]) && seen.contains(["pki", "explain"]), "\(seen)")
     }
 

@@ -17,7 +17,7 @@ import Testing
             let quick = "store: {flags: {heartbeat-interval: 50, election-timeout: 500}}\n"
             try shell.write(text + quick + "users: auto\n", to: "safe.yaml")
             let up = try await shell.tern("up", "safe.yaml")
-            #expect(up.output.contains("(mutual TLS, users)"), "\(up.output)\(up.errors)")
+            #expect(up.output.contains("security: mutual TLS, users"), "\(up.output)\(up.errors)")
             #expect(try await shell.paste(up).output == "OK\n")
             let nobody = try await shell.paste(up) { $0.replacing("ETCDCTL_USER", with: "NOBODY") }
             #expect(nobody.errors.contains("permission denied"), "\(nobody.errors)")
@@ -62,7 +62,7 @@ import Testing
             }
             #expect(changed.status == 0, "\(changed.errors)")
             let isTold = try await eventually {
-                try await shell.tern("status").output.contains("root's password is not the one")
+                try await shell.tern("status").output.contains("the root password has changed")
             }
             #expect(isTold)
             #expect(try await shell.tern("down").status == 0)

@@ -44,7 +44,7 @@ import Testing
                 #expect(refused.status == 64, "\(refused.errors)")
             }
             let listing = try await shell.tern("ps")
-            #expect(listing.output.contains("three    supervisor"))
+            #expect(listing.output.contains("cluster three: up, supervisor pid"))
             #expect(listing.output.split(separator: "\n").count == 5)
             #expect(try await shell.tern("start", "n2").status == 0)
 
@@ -57,7 +57,7 @@ import Testing
             #expect(down.output.contains("tern down three -v"))
             let follow = try await shell.tern("logs", "--follow", "--cluster", "three")
             #expect(follow.status == 64 && follow.errors.contains("cluster three is down"))
-            #expect(try await shell.tern("down").output == "nothing is up\n")
+            #expect(try await shell.tern("down").output == "no cluster is up\n")
             #expect(try await shell.tern("up", "three").status == 0, "by name, with its data")
         }
     }
@@ -147,13 +147,13 @@ import Testing
                 let asked = try await BuiltTool.tern(words, environment: shell.environment)
                 #expect(asked.status == 3)
                 #expect(
-                    asked.errors == "tern: the supervisor of one was killed; tern up one starts it"
-                        + " again, tern down one cleans up\n"
+                    asked.errors == "tern: the supervisor of one was killed; run tern up one to"
+                        + " restart the cluster, or tern down one to clean up\n"
                 )
             }
             let down = try await shell.tern("down")
             #expect(down.status == 0)
-            #expect(down.output.contains("removed traces of a supervisor that was killed"))
+            #expect(down.output.contains("removed stale state of a killed supervisor"))
         }
     }
 
@@ -200,7 +200,7 @@ import Testing
             )
             let file = try await shell.tern("up", "nowhere.yaml")
             #expect(file.status == 64)
-            #expect(file.errors == "tern: there is no file nowhere.yaml\n")
+            #expect(file.errors == "tern: nowhere.yaml: no such file\n")
             let word = try await shell.tern("up", "nowhere")
             #expect(word.status == 64)
             #expect(
@@ -212,13 +212,13 @@ import Testing
             let directory = try await shell.tern("up", "/usr/bin")
             #expect(directory.status == 64)
             #expect(
-                directory.errors == "tern: /usr/bin is a directory; name a cluster file in it\n"
+                directory.errors == "tern: /usr/bin is a directory; give a cluster file in it\n"
             )
             let experiment = try await shell.tern("up", "demo")
             #expect(experiment.status == 64)
             #expect(
                 experiment.errors
-                    == "tern: demo is an experiment, not a cluster; tern run demo runs it\n"
+                    == "tern: demo is an experiment, not a cluster; use tern run demo\n"
             )
             let ternd = try await shell.tern(
                 "up",
@@ -244,7 +244,7 @@ import Testing
             let late = try await shell.tern("up", "--timeout", "1", with: mute)
             #expect(late.status == 3)
             #expect(late.errors.contains("cluster three has no quorum after 1 s"))
-            #expect(late.errors.hasSuffix("; --timeout gives it longer\n"))
+            #expect(late.errors.hasSuffix("; use --timeout to wait longer\n"))
             #expect(late.errors.contains("; their logs are in \(shell.root)/three/logs;"))
         }
     }
@@ -401,7 +401,10 @@ import Testing
             #expect(try await shell.tern("pause", "n1", "n2").status == 0)
             let up = try await shell.tern("up", "--nodes", "3", "--timeout", "40")
             #expect(up.status == 0, "\(up.errors)")
-            #expect(up.errors.contains("note: n2 is paused; tern unpause n2 "), "\(up.errors)")
+            #expect(
+                up.errors.contains("note: n2 is paused; resume it with tern unpause n2"),
+                "\(up.errors)"
+            )
 
             let first = try await shell.tern("unpause", "n1")
             #expect(first.output.contains("n1      running"), "\(first.output)")
@@ -452,7 +455,7 @@ import Testing
             #expect(try await shell.tern("start", "n1").status == 0)
             #expect(try await shell.tern("heal", "--all").status == 0)
             let status = try await shell.tern("status")
-            #expect(status.output.contains("no faults in force\n"), "\(status.output)")
+            #expect(status.output.contains("no active faults\n"), "\(status.output)")
         }
     }
 
@@ -463,13 +466,13 @@ import Testing
             let size = try await shell.tern("up", "--nodes", "3", "--name", "one")
             #expect(size.status == 64)
             #expect(
-                size.errors.hasPrefix("tern: cluster one is up already, with 1 member of etcd 3."),
+                size.errors.hasPrefix("tern: cluster one is already up, with 1 member of etcd 3."),
                 "\(size.errors)"
             )
             #expect(
                 size.errors.hasSuffix(
-                    ", not with 3 members of etcd; end it and delete its data first with tern down one"
-                        + " -v, or start the other one under another --name\n"
+                    ", not with 3 members of etcd; stop it and delete its data first with tern down one"
+                        + " -v, or start the new cluster with a different --name\n"
                 )
             )
             let store = try await shell.tern("up", "--nodes", "1", "--store", "tern")
@@ -499,7 +502,7 @@ import Testing
             #expect(try await shell.tern("up", "--nodes", "1").status == 0)
             let name = try await shell.tern("up", "one", "--name", "other")
             #expect(name.status == 64)
-            #expect(name.errors.contains("keeps its name"), "\(name.errors)")
+            #expect(name.errors.contains("cannot rename cluster"), "\(name.errors)")
         }
     }
 
@@ -524,7 +527,7 @@ import Testing
             #expect(other.errors == "tern: there is no active fault 99; active: 1 (kill n1)\n")
             let start = try await shell.tern("start", "n1")
             #expect(start.status == 0)
-            #expect(start.errors == "note: this ends fault 1 (kill n1)\n")
+            #expect(start.errors == "note: this heals fault 1 (kill n1)\n")
 
             // A member that has only just begun does not answer the probe before the fault.
             #expect(try await shell.tern("up", "--nodes", "3").status == 0)
@@ -533,8 +536,8 @@ import Testing
             let early = try await shell.tern("start", "n1")
             #expect(early.status == 0)
             #expect(
-                early.errors == "note: fault 2 (kill n1) no longer keeps anybody down; tern heal 2"
-                    + " ends it\n"
+                early.errors == "note: fault 2 (kill n1) no longer keeps any member down;"
+                    + " end it with tern heal 2\n"
             )
 
             // Nobody follows logs until they end: Ctrl-C is how one stops.

@@ -4,20 +4,20 @@ import Testing
 
 @Suite struct `tern, used wrongly` {
     @Test(arguments: [
-        (["rnu", "demo"], "there is no command \"rnu\"; did you mean \"run\"?"),
-        (["zzzzzz"], "there is no command \"zzzzzz\"; tern --help lists the commands"),
-        (["up", "--timeout", "0"], "--timeout is at least 1 second"),
-        (["logs", "--tail=-1"], "--tail is at least 0 lines"),
+        (["rnu", "demo"], "unknown command \"rnu\"; did you mean \"run\"?"),
+        (["zzzzzz"], "unknown command \"zzzzzz\"; see tern --help"),
+        (["up", "--timeout", "0"], "--timeout must be at least 1 second"),
+        (["logs", "--tail=-1"], "--tail must not be negative"),
         (["check", "nowhere.jsonl"], "tern: there is no file nowhere.jsonl"),
         (["run", "demo", "--sede", "1"], "Did you mean '--seed'?"),
         (
             ["run"],
-            "Missing expected argument '<experiment>': An experiment file, or the name of a"
-                + " shipped one, such as demo; see tern run --help"
+            "Missing expected argument '<experiment>': Experiment file, or the name of a"
+                + " shipped experiment such as demo; see tern run --help"
         ),
         (
             ["run", "demo", "--seed", "x"],
-            "The value 'x' is invalid for '--seed <number>': What everything random is drawn from;"
+            "The value 'x' is invalid for '--seed <number>': Seed for all random choices."
         ),
         (["run", "demo", "--seed", "x"], "; see tern run --help"),
         (["status", "--frobnicate"], "Unknown option '--frobnicate'; see tern status --help"),

@@ -36,10 +36,9 @@ package struct ClusterDown: Sendable {
             try await self.end(record, isOrderly, &result)
         case .stale(let record):
             let survivors = try self.directory.cleanUpAfterDeath(of: record)
-            result.removed += survivors.map { "member \($0), which had outlived its supervisor" }
+            result.removed += survivors.map { "member \($0), left running by its supervisor" }
             result.removed.append(
-                "traces of a supervisor that was killed (pid "
-                    + "\(record.supervisor.pid))"
+                "stale state of a killed supervisor (pid \(record.supervisor.pid))"
             )
         case .none:
             break
@@ -66,7 +65,7 @@ package struct ClusterDown: Sendable {
             ProcessTable.kill(record.supervisor)
             guard await self.hasEnded(record.supervisor, within: .seconds(5)) else {
                 throw ControlError(
-                    "supervisor \(record.supervisor.pid) of \(record.cluster) does not end"
+                    "the supervisor of \(record.cluster) (pid \(record.supervisor.pid)) did not exit"
                 )
             }
             try self.directory.cleanUpAfterDeath(of: record)
@@ -96,8 +95,8 @@ package struct ClusterDown: Sendable {
         while let use = try DirectoryUse.first(among: (cluster?.localStorage ?? []) + own) {
             guard ContinuousClock.now < deadline else {
                 throw ControlError(
-                    "nothing of cluster \(name) was deleted: \(use); stop it, then run tern down"
-                        + " \(name) -v again"
+                    "cannot delete cluster \(name): \(use). Nothing was deleted. Stop that process,"
+                        + " then run tern down \(name) -v again."
                 )
             }
             try await Task.sleep(for: .milliseconds(50))

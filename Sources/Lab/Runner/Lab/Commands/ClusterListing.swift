@@ -48,8 +48,8 @@ extension ClusterDirectory {
             return self.client
         case .stale:
             throw ControlError(
-                "the supervisor of \(self.name) was killed; tern up \(self.name) starts it again,"
-                    + " tern down \(self.name) cleans up"
+                "the supervisor of \(self.name) was killed; run tern up \(self.name) to restart"
+                    + " the cluster, or tern down \(self.name) to clean up"
             )
         case .none:
             throw ControlError(

@@ -12,7 +12,7 @@ extension ControlClient {
         // Whether such a member exists is known to whoever acts on it.
         if let names = targets.names { return names }
         guard case .members(let members) = try await self.send(.resolve(targets: targets)) else {
-            throw ControlError("the supervisor at \(self.path) did not answer with members")
+            throw ControlError("the supervisor at \(self.path) did not return a member list")
         }
         return members
     }
@@ -40,8 +40,8 @@ extension ClusterStatus {
         }
         if let names = targets.names { return names }
         throw ControlError(
-            "\(words.joined(separator: " ")): who is \(state.rawValue) plays no role; name members,"
-                + " or @all",
+            "cannot resolve \(words.joined(separator: " ")): roles match running members only. Give"
+                + " member names or @all.",
             exitCode: 64
         )
     }

@@ -10,24 +10,27 @@ package enum ClusterText {
     package static func up(_ result: ClusterUp.Result) -> String {
         let status = result.status
         let seconds = (result.milliseconds / 10).rounded() / 100
-        let state = result.wasUp ? "was up already" : "is up after \(seconds) s"
-        let version = status.version.map { " \($0)" } ?? ""
+        let state = result.wasUp ? "is already up" : "is up after \(seconds) s"
         let rows = status.members.map { member in
-            [
-                member.process.member, member.clientURL,
-                member.process.pid.map { "\($0)" } ?? "-", member.isLeader ? "leader" : "",
-            ]
+            [member.process.member, self.role(member), self.pid(member), member.clientURL]
         }
-        let security = self.security(status).map { " (\($0))" } ?? ""
+        let security = self.security(status).map { "\nsecurity: \($0)" } ?? ""
+        let store = self.store(status.storeKind, status.version)
         return self.warnings(status) + """
-            cluster \(status.name) \(state): \(self.count(status.members.count)) of \
-            \(status.storeKind.rawValue)\(version)\(security), \(self.leadership(status))
+            cluster \(status.name) \(state): \(self.leadership(status))
+            \(self.count(status.members.count)) of \(store)
 
-            \(TextTable.lay(["MEMBER", "CLIENTS CONNECT TO", "PID", ""], rows))
-
+            \(TextTable.lay(["MEMBER", "ROLE", "PID", "CLIENT URL"], rows))
+            \(security)
             use it:   \(ClientSettings(of: status).greeting)
             next:     tern status \(status.name)   or   tern down \(status.name)
             """
+    }
+
+    /// The display name of a store that reports this etcd version.
+    static func store(_ kind: StoreKind, _ version: String?, short: Bool = false) -> String {
+        let recorded = kind.rawValue + (version.map { " \($0)" } ?? "")
+        return StoreName.text(recorded, release: Release.text, short: short)
     }
 
     /// The lines that precede everything else when there are two clusters or two leaders.
@@ -49,7 +52,7 @@ package enum ClusterText {
     /// What `tern down` prints.
     package static func down(_ results: [ClusterDown.Result]) -> String {
         let done = results.filter { !$0.removed.isEmpty || !$0.kept.isEmpty }
-        guard !done.isEmpty else { return "nothing is up" }
+        guard !done.isEmpty else { return "no cluster is up" }
         return done.map { result in
             let removed = result.removed.map { "  removed \($0)" }
             let kept = result.kept.map { "  kept    \($0)" }
@@ -57,9 +60,9 @@ package enum ClusterText {
                 result.kept.isEmpty
                 ? []
                 : [
-                    "next:     tern up \(result.name)   or   tern down \(result.name) -v to delete them"
+                    "next:     tern up \(result.name)   or   tern down \(result.name) -v to delete the data"
                 ]
-            let heading = result.removed.isEmpty ? "was down already" : "is down"
+            let heading = result.removed.isEmpty ? "is already down" : "is down"
             return (["cluster \(result.name) \(heading)"] + removed + kept + hint)
                 .joined(separator: "\n")
         }.joined(separator: "\n")
@@ -68,22 +71,20 @@ package enum ClusterText {
     /// What `tern ps` prints.
     package static func list(_ listings: [ClusterListing]) -> String {
         guard !listings.isEmpty else { return "no clusters; start one with tern up" }
-        var rows: [[String]] = []
-        for listing in listings {
-            let supervisor = listing.record.map { "\($0.supervisor.pid)" } ?? "-"
-            rows.append([
-                listing.name, "supervisor", supervisor, listing.state.rawValue, "",
-                listing.directory,
-            ])
-            for member in listing.status?.members ?? [] {
-                let process = member.process
-                rows.append([
-                    listing.name, process.member, process.pid.map { "\($0)" } ?? "-",
-                    process.state.rawValue, "\(process.restarts)", member.clientURL,
-                ])
+        return listings.map { listing in
+            let state = listing.state == .silent ? "not responding" : listing.state.rawValue
+            let supervisor = listing.record.map { ", supervisor pid \($0.supervisor.pid)" } ?? ""
+            let rows = (listing.status?.members ?? []).map { member in
+                [
+                    member.process.member, member.process.state.rawValue, self.pid(member),
+                    "\(member.process.restarts)", member.clientURL,
+                ]
             }
-        }
-        return TextTable.lay(["CLUSTER", "PROCESS", "PID", "STATE", "RESTARTS", "WHERE"], rows)
+            let head = ["MEMBER", "STATE", "PID", "RESTARTS", "CLIENT URL"]
+            let table = rows.isEmpty ? [] : TextTable.lines([head] + rows)
+            return (["cluster \(listing.name): \(state)\(supervisor)", listing.directory] + table)
+                .joined(separator: "\n  ")
+        }.joined(separator: "\n\n")
     }
 
     /// What `tern status` prints; when verbose, also what is behind the links, and what of the units is
@@ -99,14 +100,23 @@ package enum ClusterText {
             + self.faultCount(status.activeFaults)
         let ignored =
             isVerbose ? UnsupportedDirectives.sentence(status.unsupportedDirectives) : nil
-        let lines = [heading, "", self.memberTable(status.members, isVerbose: isVerbose)] + faults
+        let messages = status.members.compactMap { member in
+            member.process.statusText.map { "\(member.process.member) status: \($0)" }
+        }
         // The addresses alone let nobody in.
         let entrance = self.security(status).map {
-            "\nsecurity: \($0)\nuse it:   \(ClientSettings(of: status).greeting)"
+            "security: \($0)\nuse it:   \(ClientSettings(of: status).greeting)"
         }
-        return (lines + [self.lockout(status), ignored, entrance].compactMap(\.self)).joined(
-            separator: "\n"
-        )
+        let sections: [[String?]] = [
+            [heading],
+            [self.memberTable(status.members, of: status)] + faults + [self.lockout(status)],
+            [self.addressTable(status.members, isVerbose: isVerbose)],
+            isVerbose ? messages : [],
+            [ignored.map { TextWrap.wrapped($0) }],
+            [entrance],
+        ]
+        return sections.map { $0.compactMap(\.self).joined(separator: "\n") }
+            .filter { !$0.isEmpty }.joined(separator: "\n\n")
     }
 
     /// Why members that may well serve are unreachable for the lab, if that is its password.
@@ -115,44 +125,52 @@ package enum ClusterText {
         guard status.members.contains(where: { $0.observation?.problem == refusal }) else {
             return nil
         }
-        return "root's password is not the one that the lab started with: write it into"
-            + " \(status.directory)/\(ClusterSecrets.name)/root.password, then tern down and tern up"
+        return "the root password has changed since the cluster started; write the new one to"
+            + " \(status.directory)/\(ClusterSecrets.name)/root.password, then run tern down and tern up"
     }
 
     /// How many faults are in force, and how many were ended and wait for their members to answer.
     private static func faultCount(_ faults: [FaultRecord]) -> String {
         let healing = faults.count { $0.requestedEnd != nil }
         let count = faults.count - healing
-        let inForce = count == 0 ? "no faults" : "\(count) fault\(count == 1 ? "" : "s")"
-        return "\(inForce) in force" + (healing == 0 ? "" : ", \(healing) healing")
+        let active = "\(count == 0 ? "no" : "\(count)") active fault\(count == 1 ? "" : "s")"
+        return active + (healing == 0 ? "" : ", \(healing) healing")
     }
 
     /// What `tern start` and its relatives print.
     package static func members(_ status: ClusterStatus, _ names: [String]) -> String {
         self.warnings(status)
-            + self.memberTable(status.members.filter { names.contains($0.process.member) })
+            + self.memberTable(
+                status.members.filter { names.contains($0.process.member) },
+                of: status
+            )
     }
 
-    /// The members with the address that clients connect to; when verbose, also with the one behind
-    /// the links, where no fault is felt, and what the processes say of themselves.
-    private static func memberTable(_ members: [MemberStatus], isVerbose: Bool = false) -> String {
-        var columns = [
-            "MEMBER", "STATE", "PID", "ROLE", "TERM", "REVISION", "LAG", "CLIENTS CONNECT TO",
-        ]
-        if isVerbose { columns += ["LISTENS AT", "RESTARTS", "SAYS"] }
-        let hasEnded = members.contains {
-            !$0.process.state.hasProcess && $0.process.lastExit != nil
+    /// Each member's state and progress, followed by the last exit of each member that is down.
+    ///
+    /// The addresses have their own table, so that both fit 80 columns.
+    private static func memberTable(_ members: [MemberStatus], of status: ClusterStatus) -> String {
+        let columns = ["MEMBER", "STATE", "ROLE", "STORE", "TERM", "REVISION", "LAG", "PID"]
+        let table = TextTable.lay(columns, members.map { self.cells($0, of: status) })
+        let exits = members.map(\.process).filter { !$0.state.hasProcess }.compactMap { process in
+            process.lastExit.map { "\(process.member) last exit: \($0)" }
         }
-        if hasEnded { columns.append("ENDED WITH") }
+        return ([table] + exits).joined(separator: "\n")
+    }
+
+    /// The URLs that clients connect to; when verbose, also the URLs behind the proxies, which link
+    /// faults do not affect.
+    private static func addressTable(_ members: [MemberStatus], isVerbose: Bool) -> String {
+        let columns = ["MEMBER", "CLIENT URL"] + (isVerbose ? ["LISTEN URL", "RESTARTS"] : [])
         let rows = members.map { member in
-            let says = member.process.statusText ?? ""
-            let end = member.process.state.hasProcess ? "" : member.process.lastExit ?? ""
-            return self.cells(member)
-                + (isVerbose
-                    ? [member.listenClientURL, "\(member.process.restarts)", says] : [])
-                + (hasEnded ? [end] : [])
+            [member.process.member, member.clientURL]
+                + (isVerbose ? [member.listenClientURL, "\(member.process.restarts)"] : [])
         }
         return TextTable.lay(columns, rows)
+    }
+
+    private static func pid(_ member: MemberStatus) -> String {
+        member.process.pid.map { "\($0)" } ?? "-"
     }
 
     private static func role(_ member: MemberStatus) -> String {
@@ -163,16 +181,16 @@ package enum ClusterText {
         return answer.claimsToLead ? "second leader" : "follower"
     }
 
-    private static func cells(_ member: MemberStatus) -> [String] {
+    private static func cells(_ member: MemberStatus, of status: ClusterStatus) -> [String] {
         let process = member.process
         let answer = member.observation.flatMap {
             $0.isReachable && process.state.hasProcess ? $0 : nil
         }
         return [
-            process.member, process.state.rawValue, process.pid.map { "\($0)" } ?? "-",
-            self.role(member),
+            process.member, process.state.rawValue, self.role(member),
+            self.store(status.storeKind, status.version, short: true),
             answer.map { "\($0.term)" } ?? "-", answer.map { "\($0.revision)" } ?? "-",
-            member.lag.map { "\($0)" } ?? "-", member.clientURL,
+            member.lag.map { "\($0)" } ?? "-", self.pid(member),
         ]
     }
 }

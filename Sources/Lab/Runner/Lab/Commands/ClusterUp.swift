@@ -12,7 +12,7 @@ package struct ClusterUp: Sendable {
     }
 
     /// What to do when the time is over.
-    private static let advice = "; --timeout gives it longer"
+    private static let advice = "; use --timeout to wait longer"
 
     private let request: UpRequest
     private let timeout: Duration
@@ -47,8 +47,7 @@ package struct ClusterUp: Sendable {
         }
         if case .stale(let record) = directory.supervision() {
             self.progress(
-                "cleaning up after a supervisor that was killed (pid "
-                    + "\(record.supervisor.pid))"
+                "cleaning up after a killed supervisor (pid \(record.supervisor.pid))"
             )
             try directory.cleanUpAfterDeath(of: record)
         }
@@ -106,14 +105,13 @@ package struct ClusterUp: Sendable {
         try cluster.checkIsLaunchable()
         try cluster.checkPortsAreFree(self.request.portOrigin)
         for member in cluster.members where !member.isLocal {
-            self.progress("\(member.name) runs on \(member.host) and is not started from here")
+            self.progress("\(member.name) is on remote host \(member.host); not starting it")
         }
         try self.catalog.register(cluster.name, at: directory)
         try directory.prepare(cluster, source: self.request.source)
-        let version = cluster.version.map { " \($0)" } ?? ""
         self.progress(
             "starting \(ClusterText.count(cluster.localMembers.count)) of"
-                + " \(cluster.storeKind.rawValue)\(version)"
+                + " \(ClusterText.store(cluster.storeKind, cluster.version))"
         )
         let supervisor = try await SupervisorProcess.start(
             in: directory,

@@ -22,8 +22,8 @@ extension ClusterDirectory {
         var wider = fault
         wider.meaning = .links(effect, .between(widened(one), widened(other), oneWay: oneWay))
         let addresses = clients.map { "\(LoadPace.address(of: $0 - 1)) (c\($0))" }
-        return "note: of the clients this affects only those of the lab that connect from"
-            + " \(addresses.joined(separator: ", ")), not ternctl, etcdctl or your own; for all clients"
-            + " use @clients: tern \(wider)"
+        return "note: this fault affects only the lab's clients that connect from"
+            + " \(addresses.joined(separator: ", ")), not ternctl, etcdctl or other clients. To affect"
+            + " all clients, use @clients: tern \(wider)"
     }
 }

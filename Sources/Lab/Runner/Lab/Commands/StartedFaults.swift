@@ -38,12 +38,12 @@ package struct StartedFaults: Sendable {
         let remaining = Set(self.remaining(status).map(\.id))
         return self.before.map { fault in
             let title = "fault \(fault.id) (\(fault.fault))"
-            guard remaining.contains(fault.id) else { return "note: this ends \(title)" }
+            guard remaining.contains(fault.id) else { return "note: this heals \(title)" }
             let down = fault.resolved.filter { status[$0]?.process.state.hasProcess == false }
             return down.isEmpty
-                ? "note: \(title) no longer keeps anybody down; tern heal \(fault.id) ends it"
-                : "note: \(title) still keeps \(down.joined(separator: ", ")) down; tern heal"
-                    + " \(fault.id) ends it"
+                ? "note: \(title) no longer keeps any member down; end it with tern heal \(fault.id)"
+                : "note: \(title) still keeps \(down.joined(separator: ", ")) down; end it with"
+                    + " tern heal \(fault.id)"
         }
     }
 }

@@ -54,12 +54,12 @@ package struct StartedMembers: Sendable {
         let majority = cluster.members.count / 2 + 1
         return names.filter { !able.contains($0) }.map { name in
             if cluster.frozen.contains(name) {
-                return "note: \(name) is paused; tern unpause \(name) lets it run on"
+                return "note: \(name) is paused; resume it with tern unpause \(name)"
             }
-            return "note: \(name) runs and serves nobody yet: "
+            return "note: \(name) is running but cannot serve yet: "
                 + (running < majority
-                    ? "\(running) of \(cluster.members.count) members run, and a majority is \(majority)"
-                    : "faults in force keep it from a majority, or from its clients")
+                    ? "\(running) of \(cluster.members.count) members are running, and a quorum needs \(majority)"
+                    : "active faults separate it from a quorum or from its clients")
         }
     }
 }

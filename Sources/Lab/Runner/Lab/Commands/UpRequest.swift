@@ -48,8 +48,8 @@ package struct UpRequest: Sendable {
         }
         guard case .spec(let spec) = self.definition else {
             throw ControlError(
-                "cluster \(self.source) keeps the store it has; give --store with its file, or first"
-                    + " delete it with tern down \(self.source) -v",
+                "cannot change the store of cluster \(self.source); use --store with a cluster"
+                    + " file, or first delete the cluster with tern down \(self.source) -v",
                 exitCode: 64
             )
         }
@@ -83,7 +83,7 @@ package struct UpRequest: Sendable {
         guard known.contains(word) else { throw Self.unknown(word, known) }
         guard name == nil || name == word else {
             throw ControlError(
-                "cluster \(word) keeps its name; give --name with its file",
+                "cannot rename cluster \(word); use --name with a cluster file",
                 exitCode: 64
             )
         }
@@ -117,16 +117,16 @@ package struct UpRequest: Sendable {
     private static func unknown(_ word: String, _ known: [String]) -> ControlError {
         if Files.isDirectory(word) {
             return ControlError(
-                "\(word) is a directory; name a cluster file in it",
+                "\(word) is a directory; give a cluster file",
                 exitCode: 64
             )
         }
         if ShippedFiles.isPath(word) {
-            return ControlError("there is no file \(word)", exitCode: 64)
+            return ControlError("\(word): no such file", exitCode: 64)
         }
         if ShippedFiles.file(word, in: ExperimentCatalog.subdirectory) != nil {
             return ControlError(
-                "\(word) is an experiment, not a cluster; tern run \(word) runs it",
+                "\(word) is an experiment, not a cluster; use tern run \(word)",
                 exitCode: 64
             )
         }
@@ -141,7 +141,7 @@ package struct UpRequest: Sendable {
 
     private static func spec(nodes: Int, name: String?) throws -> ClusterSpec {
         guard (1...99).contains(nodes) else {
-            throw ControlError("a cluster has 1 to 99 members, not \(nodes)", exitCode: 64)
+            throw ControlError("--nodes must be between 1 and 99, not \(nodes)", exitCode: 64)
         }
         let words = [1: "one", 3: "three", 5: "five"]
         let name = try self.checked(name ?? words[nodes] ?? "nodes-\(nodes)")
@@ -156,8 +156,8 @@ package struct UpRequest: Sendable {
             return try ClusterSpec(parsing: text, file: "--name").name
         } catch {
             throw ControlError(
-                "\"\(name)\" is no cluster name: lower-case letters and digits, with single dashes"
-                    + " between them",
+                "invalid cluster name \"\(name)\": use lower-case letters and digits, separated by"
+                    + " single dashes",
                 exitCode: 64
             )
         }
@@ -186,10 +186,10 @@ package struct UpRequest: Sendable {
         let down = "tern down \(running.name)"
         let advice =
             difference.fitsData
-            ? "end it first with \(down)" : "end it and delete its data first with \(down) -v"
+            ? "stop it first with \(down)" : "stop it and delete its data first with \(down) -v"
         throw ControlError(
-            "cluster \(running.name) is up already, \(difference.phrase); \(advice), or start the"
-                + " other one under another --name",
+            "cluster \(running.name) is already up, \(difference.phrase); \(advice), or start the"
+                + " new cluster with a different --name",
             exitCode: 64
         )
     }
@@ -219,7 +219,9 @@ package struct UpRequest: Sendable {
         switch self.definition {
         case .known(let name):
             guard let previous else {
-                throw ControlError("cluster \(name) left no definition; give its file")
+                throw ControlError(
+                    "cluster \(name) has no saved configuration; give its cluster file"
+                )
             }
             return (previous, nil)
         case .spec(let spec):

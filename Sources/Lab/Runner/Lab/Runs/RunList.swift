@@ -1,5 +1,6 @@
 import Foundation
 import Platform
+import TerminalText
 
 /// A run as `tern ls` shows it.
 package struct RunSummary: Codable, Sendable, Hashable {
@@ -28,16 +29,12 @@ package struct RunSummary: Codable, Sendable, Hashable {
     }
 
     /// How wide a line of the list is at most, in letters.
-    static let lineMax = 100
+    static let lineMax = TextWrap.standardWidth
 
     /// The run in one line, which ends where the verdict's sentence becomes too long for it.
     package var line: String {
         let whole = "\(self.id)  \(self.sentence.isEmpty ? self.verdict : self.sentence)"
-        guard whole.count > Self.lineMax else { return whole }
-        let cut = whole.prefix(Self.lineMax - 1)
-        // At a blank, unless that would leave next to nothing of the sentence.
-        let blank = cut.lastIndex(of: " ").map { cut[..<$0] } ?? cut
-        return (blank.count > Self.lineMax / 2 ? blank : cut) + "…"
+        return TextWrap.truncated(whole, to: Self.lineMax)
     }
 }
 
@@ -56,8 +53,8 @@ package enum RunList {
         for path in [Files.parent(of: root), root]
         where Files.exists(path) && !Files.isDirectory(path) {
             throw RunDirectory.Failure(
-                description: "\(path) is a file where the directory of the runs should be; move it"
-                    + " away, or list runs elsewhere",
+                description: "\(path) is a file, but runs are stored in a directory at that"
+                    + " path; move the file, or run the command in another directory",
                 exitCode: 64
             )
         }

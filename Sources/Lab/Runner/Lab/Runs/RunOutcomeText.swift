@@ -10,13 +10,14 @@ package enum RunOutcomeText {
         var lines = report.judgement.lines
         let rows = report.outages.map { Self.row($0, report) }
         if !rows.isEmpty {
-            let head = ["fault", "hit", "new leader", "write outage", "read outage", "outcome"]
-            lines += [""] + TextTable.lines([head] + rows).map { "  " + $0 }
+            let head = ["FAULT", "NEW LEADER", "WRITE OUTAGE", "READ OUTAGE"]
+            let table = TextTable.lines([head] + rows, wrapping: 0, to: TextWrap.standardWidth - 2)
+            lines += [""] + table.map { "  " + $0 }
         }
         let security = report.details.security
         lines += [""] + (security.isEmpty ? [] : ["security: \(security)"])
         lines += [
-            "report  \(directory.report)", "again   \(report.details.rerunCommand)",
+            "report  \(directory.report)", "rerun   \(report.details.rerunCommand)",
         ]
         return lines.joined(separator: "\n")
     }
@@ -25,23 +26,25 @@ package enum RunOutcomeText {
         let fault = report.faults[outage.fault]
         let leader =
             switch outage.leadership {
-            case .notHit: "not hit"
-            case .kept(let member): "\(member) stayed"
-            case .lost(after: 0): "no majority"
-            case .lost: "none came"
+            case .notHit: "unaffected"
+            case .kept(let member): "still \(member)"
+            case .lost(after: 0): "no quorum"
+            case .lost: "none elected"
             case .changed(let after, let member, let term):
                 "\(Self.span(after)) (\(member), term \(term))"
             }
         return [
-            fault.fault.description, Self.hit(fault), leader, Self.gap(outage.writeOutage),
-            Self.gap(outage.readOutage), fault.outcome.rawValue,
+            Self.title(fault), leader, Self.gap(outage.writeOutage), Self.gap(outage.readOutage),
         ]
     }
 
-    /// The members of a process fault, the ordered pairs of a link fault, cut where there are many.
-    private static func hit(_ fault: FaultRecord) -> String {
-        let shown = fault.resolved.prefix(2).joined(separator: " ")
-        return fault.resolved.count > 2 ? "\(shown) …" : shown
+    /// The fault with its resolved targets, and its outcome if it failed.
+    private static func title(_ fault: FaultRecord) -> String {
+        switch fault.outcome {
+        case .effective: fault.title
+        case .ineffective: "\(fault.title) (did not take effect)"
+        case .notHealed: "\(fault.title) (did not heal)"
+        }
     }
 
     private static func gap(_ gap: Silence?) -> String {

@@ -19,17 +19,17 @@ final class ProgressPrinter: Sendable {
     /// Shows a line in place of the one before it.
     func show(_ progress: RunProgress) {
         guard self.isTerminal else {
-            Self.write(progress.line() + "\n")
+            Self.write(progress.line(width: Screen.errors.width) + "\n")
             return
         }
-        Self.write("\r\u{1B}[K" + progress.line(width: Self.columns))
+        Self.write("\r\u{1B}[K" + progress.line(width: Screen.errors.width))
         self.isDrawn.withLock { $0 = true }
     }
 
     /// Leaves what was shown and begins a line of its own for a message.
     func say(_ message: String) {
         self.clear()
-        Self.write(message + "\n")
+        Self.write(Screen.errors.prose(message) + "\n")
     }
 
     func clear() {
@@ -40,14 +40,8 @@ final class ProgressPrinter: Sendable {
         if wasDrawn { Self.write("\r\u{1B}[K") }
     }
 
-    private static var columns: Int {
-        var size = winsize()
-        guard ioctl(2, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 20 else { return 80 }
-        return Int(size.ws_col)
-    }
-
     private static func write(_ text: String) {
         // Nowhere is left to report that the error output is gone.
-        try? Files.write(Array(text.utf8), to: STDERR_FILENO, path: "the error output")
+        try? Files.write(Array(text.utf8), to: STDERR_FILENO, path: "standard error")
     }
 }

@@ -1,3 +1,4 @@
+import TerminalText
 import Verdicts
 
 package struct RunProgress: Sendable, Equatable {
@@ -24,25 +25,36 @@ package struct RunProgress: Sendable, Equatable {
         self.board = board
     }
 
-    /// The line, cut to a width where one is given.
-    ///
-    /// What matters most comes first: a violation, then who leads and what is broken.
+    /// The progress line; to fit a width, it drops details first and is then truncated.
     package func line(width: Int? = nil) -> String {
+        guard let width else { return self.line(omitting: []) }
+        let lines = (0...Detail.allCases.count).map {
+            self.line(omitting: Detail.allCases.prefix($0))
+        }
+        return lines.first { $0.count <= width }
+            ?? TextWrap.truncated(lines[lines.count - 1], to: width)
+    }
+
+    /// The optional parts of the line, least important first.
+    private enum Detail: CaseIterable {
+        case noViolation, term, throughput
+    }
+
+    private func line(omitting omitted: ArraySlice<Detail>) -> String {
         let leader = self.board.leader.isEmpty ? "no leader" : "leader \(self.board.leader)"
         let active = self.board.active.map(\.title).joined(separator: ", ")
         let isViolated = self.board.violation != nil
-        let parts =
-            [
-                "\(Self.seconds(self.elapsed))/\(Self.seconds(self.duration)) \(self.board.phase)"
-            ] + (isViolated ? ["VIOLATION FOUND"] : []) + [
-                "\(leader) term \(self.board.term)",
-                active.isEmpty ? "no fault" : active,
-                "\(Int(self.operationsPerSecond.rounded())) op/s",
-                "ok \(self.counts.ok) fail \(self.counts.fail) unknown \(self.counts.info)",
-            ] + (isViolated ? [] : ["no violation"])
-        let line = parts.joined(separator: " | ")
-        guard let width, line.count > width else { return line }
-        return String(line.prefix(max(1, width - 1))) + "…"
+        let throughput = "\(Int(self.operationsPerSecond.rounded())) op/s"
+        let parts: [String?] = [
+            "\(Self.seconds(self.elapsed))/\(Self.seconds(self.duration)) \(self.board.phase)",
+            isViolated ? "VIOLATION FOUND" : nil,
+            omitted.contains(.term) ? leader : "\(leader) term \(self.board.term)",
+            active.isEmpty ? "no fault" : active,
+            omitted.contains(.throughput) ? nil : throughput,
+            "ok \(self.counts.ok) fail \(self.counts.fail) unknown \(self.counts.info)",
+            isViolated || omitted.contains(.noViolation) ? nil : "no violation",
+        ]
+        return parts.compactMap(\.self).joined(separator: " | ")
     }
 
     private static func seconds(_ nanoseconds: Int64) -> String {

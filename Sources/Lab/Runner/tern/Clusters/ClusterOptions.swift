@@ -6,7 +6,7 @@ import Lab
 struct ClusterOption: ParsableArguments {
     @Option(
         name: .shortAndLong,
-        help: "The cluster's name; may be omitted while only one is up."
+        help: "Cluster name. Optional if only one cluster is up."
     )
     var cluster: String?
 
@@ -19,7 +19,7 @@ struct ClusterOption: ParsableArguments {
 
 /// Which cluster a command that acts on whole clusters means.
 struct ClusterArgument: ParsableArguments {
-    @Argument(help: "The cluster's name; may be omitted while only one is up.")
+    @Argument(help: "Cluster name. Optional if only one cluster is up.")
     var name: String?
 }
 

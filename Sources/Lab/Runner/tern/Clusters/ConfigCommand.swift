@@ -6,13 +6,14 @@ import Lab
 struct ConfigCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "config",
-        abstract: "Prints a cluster file with everything derived: names, ports, URLs, directories.",
-        discussion: "What is printed is itself a cluster file that means the same.",
+        abstract: "Print a cluster file with all derived values.",
+        discussion:
+            "The output is an equivalent cluster file with explicit names, ports, URLs and directories.",
         example: "tern config five -o json"
     )
 
     @Argument(
-        help: "A cluster file, or the name of a cluster that was up or is shipped.",
+        help: "Cluster file, or the name of a shipped or previously started cluster.",
         completion: .file(extensions: ["yaml", "yml", "json"])
     )
     var file: String

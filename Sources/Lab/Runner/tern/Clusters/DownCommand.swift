@@ -4,20 +4,23 @@ import Lab
 struct DownCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "down",
-        abstract: "Ends a cluster and says what it removed; also after a crash.",
+        abstract: "Stop a cluster, or clean up after a crash.",
         discussion: """
-            Data and logs stay, for the next tern up, unless --volumes is given. Nothing is deleted while \
-            any process uses a member's data.
+            Data and logs are kept for the next tern up, unless --volumes is given. Nothing is \
+            deleted while any process uses a member's data.
             """,
         example: "tern down five --volumes"
     )
 
     @OptionGroup var cluster: ClusterArgument
 
-    @Flag(name: [.customShort("v"), .long], help: "Delete data, logs and everything else as well.")
+    @Flag(
+        name: [.customShort("v"), .long],
+        help: "Also delete the data, logs and all other state."
+    )
     var volumes = false
 
-    @Flag(help: "End every cluster.")
+    @Flag(help: "Stop all clusters.")
     var all = false
 
     @OptionGroup var options: OutputOptions

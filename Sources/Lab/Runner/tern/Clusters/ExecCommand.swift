@@ -6,23 +6,23 @@ import Platform
 struct ExecCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "exec",
-        abstract: "Runs a client with a cluster's endpoints and certificates.",
+        abstract: "Run a command with a cluster's client settings.",
         discussion: """
-            They stand in etcdctl's variables, as tern env prints them. The status is the
-            command's, or 127 when it cannot be run.
+            Passes the endpoints, certificates and user in etcdctl's environment variables, as \
+            tern env prints them. Exits with the command's exit code, or 127 if it cannot be run.
             """,
         example: "tern exec -- etcdctl member list"
     )
 
     @OptionGroup var cluster: ClusterOption
 
-    @Argument(parsing: .captureForPassthrough, help: "The command and its arguments.")
+    @Argument(parsing: .captureForPassthrough, help: "Command and arguments.")
     var command: [String] = []
 
     func run() async throws {
         let words = self.command.first == "--" ? self.command.dropFirst() : self.command[...]
         if ["-h", "--help"].contains(self.command.first) { throw CleanExit.helpRequest(self) }
-        guard !words.isEmpty else { throw ValidationError("name a command behind --") }
+        guard !words.isEmpty else { throw ValidationError("missing command after --") }
         let directory = try ClusterCatalog()
             .find(self.cluster.cluster, advice: "tern exec --cluster NAME -- COMMAND")
         let settings = ClientSettings(of: try await directory.runningClient().status())

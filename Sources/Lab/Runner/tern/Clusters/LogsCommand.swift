@@ -4,20 +4,20 @@ import Lab
 struct LogsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "logs",
-        abstract: "Prints what members wrote, merged in the order of time.",
+        abstract: "Print the members' logs, merged by timestamp.",
         usage: "tern logs [<members> ...] [<options>]",
         example: "tern logs --follow @leader"
     )
 
-    @Argument(help: "The members' names, or roles such as @leader; all of them when omitted.")
+    @Argument(help: "Member names, or roles such as @leader. All members by default.")
     var members: [String] = []
 
-    @Flag(name: .shortAndLong, help: "Go on printing what is written from now on.")
+    @Flag(name: .shortAndLong, help: "Keep printing new lines.")
     var follow = false
 
     @Option(
         name: [.customShort("n"), .long],
-        help: ArgumentHelp("How many of the newest lines to begin with.", valueName: "number")
+        help: ArgumentHelp("Number of recent lines to print.", valueName: "number")
     )
     var tail = 200
 
@@ -25,7 +25,7 @@ struct LogsCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     func validate() throws {
-        guard self.tail >= 0 else { throw ValidationError("--tail is at least 0 lines") }
+        guard self.tail >= 0 else { throw ValidationError("--tail must not be negative") }
     }
 
     func run() async throws {

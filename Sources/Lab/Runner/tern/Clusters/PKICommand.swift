@@ -6,16 +6,17 @@ import TLS
 struct PKICommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "pki",
-        abstract: "Makes, renews and examines certificates, under kubeadm's names.",
+        abstract: "Create, renew and inspect TLS certificates.",
+        discussion: "The files have the same names as kubeadm's.",
         example: "tern pki init --name n1 --host 10.0.0.1",
         subcommands: [Init.self, Issue.self, Rotate.self, Inspect.self, Explain.self]
     )
 
     struct Place: ParsableArguments {
-        @Option(help: "The directory that has etcd/ca.crt.", completion: .directory)
+        @Option(help: "Directory that contains etcd/ca.crt.", completion: .directory)
         var dir = "pki"
 
-        @Option(help: "How long a certificate is valid.")
+        @Option(help: "Validity of new certificates, in days.")
         var days = 365
 
         func open() throws -> PKIDirectory { try PKIDirectory(self.dir, days: self.days) }
@@ -23,110 +24,166 @@ struct PKICommand: ParsableCommand {
 
     struct Init: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Makes what is missing of an authority and one member's certificates.",
+            abstract: "Create a CA and one member's certificates, if missing.",
             usage: "tern pki init [<options>]",
             example: "tern pki init --name n1 --host 10.0.0.1"
         )
 
-        @Option(help: "The member's name, which is its certificates' common name.")
+        @Option(help: "Member name, used as the certificates' common name.")
         var name = "etcd"
 
-        @Option(help: "A name or address of the member besides loopback's; may be repeated.")
+        @Option(help: "Host name or IP address of the member, in addition to loopback. Repeatable.")
         var host: [String] = []
 
         @OptionGroup var place: Place
+        @OptionGroup var options: OutputOptions
 
         func run() throws {
             let paths = try self.place.open().initialise(member: self.name, hosts: self.host)
-            if paths.isEmpty { note("nothing is missing; what is there keeps its names and hosts") }
-            for path in paths { print(path) }
+            if paths.isEmpty {
+                note("all files already exist; their names and hosts are unchanged")
+            }
+            try self.options.printFiles(paths)
         }
     }
 
     struct Issue: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Makes one more certificate.",
+            abstract: "Issue an additional certificate.",
             usage: "tern pki issue <name> [<options>]",
             example: "tern pki issue alice --days 30"
         )
 
-        @Argument(help: "The name of its files, and its common name.")
+        @Argument(help: "Base name of the files, and the common name.")
         var name: String
 
-        @Option(help: "What it may stand for; a peer is both.")
+        @Option(help: "Key usage; peer means both client and server.")
         var usage = Issuance.Usage.client
 
-        @Option(help: "A name or address that it is for; may be repeated.")
+        @Option(help: "Host name or IP address to include. Repeatable.")
         var host: [String] = []
 
         @OptionGroup var place: Place
+        @OptionGroup var options: OutputOptions
 
         func run() throws {
             let paths = try self.place.open()
                 .issue(self.name, commonName: self.name, hosts: self.host, usage: self.usage)
-            for path in paths { print(path) }
+            try self.options.printFiles(paths)
         }
     }
 
     struct Rotate: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Renews certificates; their keys and names stay.",
+            abstract: "Renew certificates, keeping their keys and names.",
+            usage: "tern pki rotate [<names> ...] [<options>]",
             example: "tern pki rotate --days 90"
         )
 
-        @Argument(help: "Which; without any, those that init makes.")
+        @Argument(help: "Certificates to renew. By default, those that init creates.")
         var names: [String] = []
 
         @OptionGroup var place: Place
+        @OptionGroup var options: OutputOptions
 
         func run() throws {
-            for path in try self.place.open().rotate(self.names) { print(path) }
+            try self.options.printFiles(self.place.open().rotate(self.names))
         }
     }
 
     struct Inspect: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Says of certificates whom they are for, and until when.",
-            discussion: "Exits with 1 when one has expired or is not yet valid.",
+            abstract: "Print the subject, hosts and expiry of certificates.",
+            discussion: "Exits with 1 if a certificate has expired or is not yet valid.",
             example: "tern pki inspect pki/etcd/server.crt"
         )
 
-        @Argument(help: "Files in PEM.", completion: .file())
+        private struct Result: Encodable {
+            let file: String
+            /// A description of each certificate in the file.
+            let certificates: [String]
+            let isValid: Bool
+        }
+
+        @Argument(help: "PEM files.", completion: .file())
         var files: [String]
+
+        @OptionGroup var options: OutputOptions
 
         func run() throws {
             let found = try PKIError.from { try self.files.map(Inspection.file) }
-            for line in found.flatMap(\.lines) { print(line) }
+            let results = zip(self.files, found).map {
+                Result(file: $0, certificates: $1.lines, isValid: $1.isTimely)
+            }
+            print(
+                try self.options.show(results, as: found.flatMap(\.lines).joined(separator: "\n"))
+            )
             guard found.allSatisfy(\.isTimely) else {
-                throw PKIError("not all are valid at this time", exitCode: 1)
+                throw PKIError("a certificate has expired or is not yet valid", exitCode: 1)
             }
         }
     }
 
     struct Explain: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shakes hands with a port, and says which certificate breaks which rule.",
-            usage: "tern pki explain <endpoint> [<options>]",
-            discussion: "Exits with 1 when the handshake fails.",
+            abstract: "Attempt a TLS handshake and explain any failure.",
+            usage: "tern pki explain <endpoints> ... [<options>]",
+            discussion: "Exits with 1 if a handshake fails.",
             example: "tern pki explain https://127.0.0.1:2379 --cacert pki/etcd/ca.crt"
         )
 
-        @Argument(help: "https://HOST:PORT, of clients, peers or metrics.")
-        var endpoint: String
+        private struct Result: Encodable {
+            let endpoint: String
+            var succeeded = true
+            var problem: String?
+        }
+
+        @Argument(
+            help: "Client, peer or metrics URLs (https://HOST:PORT), separated by commas or spaces."
+        )
+        var endpoints: [EndpointList]
 
         @OptionGroup var tls: TLSOptions
+        @OptionGroup var options: OutputOptions
 
         func run() async throws {
-            let whole = self.endpoint.contains("://") ? self.endpoint : "https://\(self.endpoint)"
+            let urls = try self.endpoints.flatMap(\.items).map(Self.url)
+            let tls = try self.tls.context()
+            var results: [Result] = []
+            for url in urls {
+                var result = Result(endpoint: "\(url)")
+                do {
+                    try await Inspection.handshake(host: url.host, port: url.port, tls)
+                    if self.options.output == .text { print("\(url): TLS handshake succeeded") }
+                } catch {
+                    (result.succeeded, result.problem) = (false, "\(error)")
+                }
+                results.append(result)
+            }
+            if self.options.output == .json { print(try results.json()) }
+            let failures = results.compactMap { result in
+                result.problem.map { "\(result.endpoint): \($0)" }
+            }
+            guard failures.isEmpty else {
+                throw PKIError(failures.joined(separator: "\n"), exitCode: 1)
+            }
+        }
+
+        private static func url(_ endpoint: String) throws -> MemberURL {
+            let whole = endpoint.contains("://") ? endpoint : "https://\(endpoint)"
             guard let url = try? MemberURL(parsing: whole, defaultPort: 2379), url.scheme == .https,
                 !url.host.isEmpty
-            else { throw PKIError("\(self.endpoint) is not https://HOST:PORT") }
-            let tls = try self.tls.context()
-            do { try await Inspection.handshake(host: url.host, port: url.port, tls) } catch {
-                throw PKIError("\(url): \(error)", exitCode: 1)
-            }
-            print("\(url): both ends accept each other")
+            else { throw PKIError("invalid endpoint \(endpoint): expected https://HOST:PORT") }
+            return url
         }
+    }
+}
+
+extension OutputOptions {
+    /// Prints the paths of the files that a command wrote.
+    fileprivate func printFiles(_ paths: [String]) throws {
+        guard self.output == .text else { return print(try ["files": paths].json()) }
+        for path in paths { print(path) }
     }
 }
 

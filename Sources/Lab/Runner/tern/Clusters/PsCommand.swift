@@ -4,11 +4,12 @@ import Lab
 struct PsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "ps",
-        abstract: "Lists clusters, also those of runs, their supervisors and members' processes.",
+        abstract: "List clusters and their processes.",
+        discussion: "Includes the clusters of running experiments.",
         example: "tern ps five"
     )
 
-    @Argument(help: "The cluster's name; all of them when omitted.")
+    @Argument(help: "Cluster name. All clusters by default.")
     var name: String?
 
     @OptionGroup var options: OutputOptions

@@ -4,11 +4,12 @@ import Lab
 struct RestartCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "restart",
-        abstract: "Stops members and starts them again, each when the one before it serves.",
+        abstract: "Restart members one at a time.",
+        discussion: "Waits for each member to serve requests before restarting the next.",
         example: "tern restart @all"
     )
 
-    @Argument(help: "The members' names, or roles such as @leader or @all.")
+    @Argument(help: "Member names, or roles such as @leader or @all.")
     var members: [String]
 
     @OptionGroup var cluster: ClusterOption

@@ -4,11 +4,11 @@ import Lab
 struct StartCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "start",
-        abstract: "Starts members that are down, and returns when they serve.",
+        abstract: "Start stopped members and wait until they serve.",
         example: "tern start n2"
     )
 
-    @Argument(help: "The members' names, or @all for everybody who is down.")
+    @Argument(help: "Member names, or @all for all members that are down.")
     var members: [String]
 
     @OptionGroup var cluster: ClusterOption

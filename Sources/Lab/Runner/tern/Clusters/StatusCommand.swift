@@ -4,14 +4,13 @@ import Lab
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Shows who leads, how far each member is, and which faults are in force.",
+        abstract: "Show the leader, the members and the active faults.",
         example: "tern status five --verbose"
     )
 
     @Flag(
         name: .shortAndLong,
-        help:
-            "Also say where members listen behind the links, and what of their units is not in force."
+        help: "Also show listen URLs, restarts, status messages and ignored unit directives."
     )
     var verbose = false
 

@@ -4,15 +4,15 @@ import Lab
 struct StopCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "stop",
-        abstract: "Stops members in an orderly way; they stay down.",
+        abstract: "Stop members gracefully.",
         discussion: """
-            They are down until tern start: this is no fault that tern heal would undo. One that ends by \
-            itself is tern kill --signal TERM --for 10s.
+            The members stay down until tern start. This is not a fault, so tern heal does not \
+            undo it. For a temporary stop, use tern kill --signal TERM --for 10s.
             """,
         example: "tern stop n2"
     )
 
-    @Argument(help: "The members' names, or roles such as @leader or @followers.")
+    @Argument(help: "Member names, or roles such as @leader or @followers.")
     var members: [String]
 
     @OptionGroup var cluster: ClusterOption

@@ -4,17 +4,17 @@ import Lab
 struct SuperviseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "supervise",
-        abstract: "Keeps one cluster; started by tern up and tern run.",
+        abstract: "Supervise one cluster. Started by tern up and tern run.",
         shouldDisplay: false
     )
 
-    @Argument(help: "The cluster's prepared directory.")
+    @Argument(help: "Prepared cluster directory.")
     var directory: String
 
-    @Option(help: "The descriptor on which to say that members have been started.")
+    @Option(help: "File descriptor on which to report that the members have started.")
     var report: Int32?
 
-    @Option(help: "The descriptor whose end of file ends everything.")
+    @Option(help: "File descriptor whose end of file stops the cluster.")
     var lifeline: Int32?
 
     func run() async throws {

@@ -6,7 +6,7 @@ import Lab
 struct UnitsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "units",
-        abstract: "Renders systemd units from a cluster file.",
+        abstract: "Render systemd units from a cluster file.",
         example: "tern units render three",
         subcommands: [Render.self]
     )
@@ -14,25 +14,25 @@ struct UnitsCommand: ParsableCommand {
     struct Render: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "render",
-            abstract: "Renders a service per member, a target and a slice.",
+            abstract: "Render one service per member, a target and a slice.",
             usage: "tern units render <file> [<options>]",
-            discussion: "Without --out the units are printed one after the other.",
+            discussion: "Without --out, the units are printed to standard output.",
             example: "tern units render my-cluster.yaml --out /etc/systemd/system"
         )
 
         @Argument(
-            help: "A cluster file, or the name of a cluster that was up or is shipped.",
+            help: "Cluster file, or the name of a shipped or previously started cluster.",
             completion: .file(extensions: ["yaml", "yml", "json"])
         )
         var file: String
 
-        @Option(help: "The directory to write the units into.", completion: .directory)
+        @Option(help: "Output directory.", completion: .directory)
         var out: String?
 
         @Option(help: "Render only this member's service.")
         var member: String?
 
-        @Option(help: "proxy or direct, instead of what the file says.")
+        @Option(help: "Link mode. Overrides the cluster file.")
         var links: LinkMode?
 
         @OptionGroup var options: OutputOptions

@@ -5,51 +5,51 @@ import Lab
 struct UpCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "up",
-        abstract: "Starts a cluster and returns when it serves through every member.",
+        abstract: "Start a cluster and wait until every member serves.",
         usage: "tern up [<file>] [<options>]",
         discussion: """
-            Without FILE it starts clusters/three.yaml, or three members when there is no such file. \
-            A supervisor stays behind and keeps the cluster; tern down ends it. Doing it again changes \
-            nothing but starts members that are down.
+            Without a file, starts clusters/three.yaml, or three members if that file does not \
+            exist. A background supervisor runs the cluster until tern down. If the cluster is \
+            already up, only starts the members that are down.
             """,
         example: "tern up five --store tern"
     )
 
     @Argument(
-        help: "A cluster file, the name of a shipped one, or of a cluster that was up before.",
+        help: "Cluster file, or the name of a shipped or previously started cluster.",
         completion: .file(extensions: ["yaml", "yml"])
     )
     var file: String?
 
     @Option(
         help: ArgumentHelp(
-            "Start this many members, 1 to 99, without a cluster file.",
+            "Number of members (1 to 99) to start without a cluster file.",
             valueName: "number"
         )
     )
     var nodes: Int?
 
-    @Option(help: "Give the cluster this name instead of the file's.")
+    @Option(help: "Cluster name. Overrides the cluster file.")
     var name: String?
 
-    @Option(help: "Run this kind of store, etcd or tern, instead of the file's.")
+    @Option(help: "Store to run; tern selects ternd. Overrides the cluster file.")
     var store: StoreKind?
 
     @Option(
         help: ArgumentHelp(
-            "How many seconds the cluster may take until it serves.",
+            "Time to wait for the cluster to serve.",
             valueName: "seconds"
         )
     )
     var timeout = 60
 
-    @Flag(name: .shortAndLong, help: "Return when the cluster is up, as it always does.")
+    @Flag(name: .shortAndLong, help: "No effect: the cluster always runs in the background.")
     var detach = false
 
     @OptionGroup var options: OutputOptions
 
     func validate() throws {
-        guard self.timeout > 0 else { throw ValidationError("--timeout is at least 1 second") }
+        guard self.timeout > 0 else { throw ValidationError("--timeout must be at least 1 second") }
     }
 
     func run() async throws {

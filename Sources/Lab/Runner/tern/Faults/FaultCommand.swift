@@ -19,10 +19,10 @@ struct FaultCommand<Verb: FaultVerb>: AsyncParsableCommand {
         parsing: .allUnrecognized,
         help: ArgumentHelp(
             """
-            Members' names, or roles of those that run: @leader, @followers, @any, @majority, @all. \
-            An end of a link may also be @clients, or one client of a run, such as c3.
+            Member names, or roles of running members: @leader, @followers, @any, @majority, @all. \
+            One end of a link can also be @clients, or a single client of a run, such as c3.
             """,
-            valueName: "words"
+            valueName: "targets"
         )
     )
     var words: [String] = []

@@ -7,7 +7,7 @@ struct FaultOptions: ParsableArguments {
     @Option(
         name: .customLong("for"),
         help: ArgumentHelp(
-            "Heal it after this time, such as 10s or 500ms; without it, until tern heal.",
+            "Heal the fault after this time, such as 10s or 500ms. By default, it lasts until tern heal.",
             valueName: "time"
         )
     )
@@ -15,7 +15,7 @@ struct FaultOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "What @any, @majority and other draws depend on; random unless given.",
+            "Seed for random choices such as @any and @majority. Random by default.",
             valueName: "number"
         )
     )
@@ -31,7 +31,7 @@ struct FaultOptions: ParsableArguments {
         let duration = try self.duration.map { try SpanText.parse($0) }
         guard duration != 0 else {
             throw ControlError(
-                "--for \(self.duration ?? ""): a fault that lasts no time does nothing",
+                "--for \(self.duration ?? ""): the duration must be greater than zero",
                 exitCode: 64
             )
         }
@@ -43,7 +43,9 @@ struct FaultOptions: ParsableArguments {
             seed: self.seed ?? .random(in: 0...9_999)
         )
         guard case .fault(let record) = try await client.send(request) else { return }
-        let text = FaultText.done(record, for: duration, cluster: directory.name)
+        let text = Screen.output.table(
+            FaultText.done(record, for: duration, cluster: directory.name)
+        )
         let scope = try directory.labClientNote(on: fault)
         print(try self.output.show([record], as: text + (scope.map { "\n\($0)" } ?? "")))
         if let scope, self.output.output == .json { note(scope) }

@@ -6,14 +6,14 @@ import Lab
 struct HealCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "heal",
-        abstract: "Ends faults, and returns when it is known whether they are gone.",
+        abstract: "Heal faults and verify that they have ended.",
         example: "tern heal --all"
     )
 
-    @Argument(help: "The faults' numbers; may be omitted while only one is active.")
+    @Argument(help: "Fault numbers. Optional if only one fault is active.")
     var ids: [Int] = []
 
-    @Flag(help: "End every fault.")
+    @Flag(help: "Heal all faults.")
     var all = false
 
     @OptionGroup var cluster: ClusterOption
@@ -21,7 +21,7 @@ struct HealCommand: AsyncParsableCommand {
 
     func validate() throws {
         guard self.ids.isEmpty || !self.all else {
-            throw ValidationError("give faults' numbers or --all, not both")
+            throw ValidationError("give fault numbers or --all, not both")
         }
     }
 
@@ -50,7 +50,7 @@ extension ControlClient {
             guard case .faults(let records) = try await self.send(.heal(id: id)) else { continue }
             healed += records
         }
-        print(try options.show(healed, as: FaultText.healed(healed)))
+        print(try options.show(healed, as: Screen.output.table(FaultText.healed(healed))))
         if let failure = FaultFailure(healed) { throw failure }
     }
 }

@@ -7,11 +7,11 @@ import Lab
 struct UnpauseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "unpause",
-        abstract: "Lets frozen members run on.",
+        abstract: "Resume paused members.",
         example: "tern unpause @all"
     )
 
-    @Argument(help: "The members' names, or @all for everybody who is frozen.")
+    @Argument(help: "Member names, or @all for all paused members.")
     var members: [String]
 
     @OptionGroup var cluster: ClusterOption

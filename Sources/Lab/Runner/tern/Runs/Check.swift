@@ -12,18 +12,18 @@ import Verdicts
 struct CheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: "Judges a recorded run or history again and says what it found.",
+        abstract: "Check a recorded run, a history or a running store.",
         usage:
-            "tern check <file> [<options>]\ntern check kubernetes --endpoint <endpoint> [<options>]",
+            "tern check <file> [<options>]\ntern check kubernetes --endpoint <endpoints> [<options>]",
         discussion: """
-            A run that tern recorded is held to what it promised, any other history to whatever it \
-            can show: linearizability, the promises of watches and leases, and the rights of users. \
-            Ends with 0 when that was kept, 1 when not, 2 when it cannot be told or nothing was \
-            answered, 64 when the file cannot be read as a history.
+            A run recorded by tern is checked against its expectations. Any other history is \
+            checked for linearizability, watch and lease guarantees, and permissions, as far as it \
+            records them. Exits with 0 if the checks pass, 1 on a violation, 2 if the result is \
+            inconclusive or no operation completed, and 64 if the file is not a readable history.
 
-            tern check kubernetes --endpoint HOST:PORT puts a running store through the calls that \
-            kube-apiserver makes instead, below a prefix of its own. Ends with 0 when all of that \
-            holds, 1 when not, 3 when nobody answers.
+            tern check kubernetes tests a running store with the calls that kube-apiserver makes, \
+            through each endpoint in turn. It writes only under its own key prefix. Exits with 0 if \
+            all requirements are met, 1 if not, and 3 if an endpoint is unreachable.
             """,
         example: "tern check .tern/runs/latest"
     )
@@ -34,51 +34,60 @@ struct CheckCommand: AsyncParsableCommand {
         case porcupineKeyValue = "porcupine-kv"
     }
 
-    enum Output: String, ExpressibleByArgument, CaseIterable {
-        case text, json
-    }
-
-    @Argument(help: "The history, or the directory of the run that recorded it: .tern/runs/latest.")
+    @Argument(help: "History file, or a run directory such as .tern/runs/latest.")
     var file: String
 
     @Option(
         help: """
-            How the history is written: tern; jepsen, the log of Jepsen's etcd tests; or \
-            porcupine-kv, the key-value histories of Porcupine's tests.
+            History format: tern, jepsen (the log of Jepsen's etcd tests) or porcupine-kv \
+            (Porcupine's key-value test histories).
             """
     )
     var format = Format.tern
 
-    @Option(name: [.customShort("o"), .long], help: "How the verdict is printed: text or json.")
-    var output = Output.text
+    @OptionGroup var options: OutputOptions
 
-    @Flag(help: "Hold serializable reads only to the state at their revision.")
+    @Flag(help: "Check serializable reads only against the state at their own revision.")
     var serializableReadsMayBeStale = false
 
-    @Option(help: "The store that `tern check kubernetes` asks, as host:port.")
-    var endpoint: String?
+    @Option(
+        name: [.customLong("endpoint"), .customLong("endpoints")],
+        help: ArgumentHelp(
+            "Comma-separated HOST:PORT list for tern check kubernetes. Repeatable.",
+            valueName: "endpoints"
+        )
+    )
+    var endpoints: [EndpointList] = []
 
     @OptionGroup(title: "For tern check kubernetes") var tls: TLSOptions
 
     func validate() throws {
         guard self.file == "kubernetes" else {
-            if self.endpoint != nil {
-                throw ValidationError("--endpoint is for tern check kubernetes")
+            if !self.endpoints.isEmpty {
+                throw ValidationError("--endpoint applies only to tern check kubernetes")
             }
             if self.tls.isGiven {
-                throw ValidationError("certificates are for tern check kubernetes")
+                throw ValidationError(
+                    "--cacert, --cert and --key apply only to tern check kubernetes"
+                )
             }
             return
         }
         // A history or a run may have that name.
-        guard self.endpoint == nil, !FileManager.default.fileExists(atPath: self.file) else {
+        guard self.endpoints.isEmpty, !FileManager.default.fileExists(atPath: self.file) else {
             return
         }
-        throw ValidationError("tern check kubernetes needs --endpoint HOST:PORT")
+        throw ValidationError("tern check kubernetes requires --endpoint HOST:PORT")
     }
 
     func run() async throws {
-        if let endpoint = self.endpoint { return try await self.tryKubernetes(endpoint) }
+        guard self.endpoints.isEmpty else {
+            let check = KubernetesCheck(
+                endpoints: self.endpoints.flatMap(\.items),
+                tls: self.tls.isGiven ? try self.tls.context() : nil
+            )
+            return try await check.run(self.options)
+        }
         switch self.format {
         case .tern: try self.judge()
         case .jepsen:
@@ -89,15 +98,6 @@ struct CheckCommand: AsyncParsableCommand {
         }
     }
 
-    private func tryKubernetes(_ endpoint: String) async throws {
-        let tls = self.tls.isGiven ? try self.tls.context() : nil
-        let contract = try await Interruption.whileWatching {
-            try await KubernetesContract(endpoint: endpoint, tls: tls)
-        }
-        print(self.output == .json ? try contract.json() : contract.text)
-        throw ExitCode(contract.holds ? 0 : 1)
-    }
-
     /// Histories with revisions: the judge of runs.
     private func judge() throws {
         var record = try Self.record(self.file)
@@ -105,7 +105,7 @@ struct CheckCommand: AsyncParsableCommand {
             record.expectations.serializableReadsMayBeStale = true
         }
         let text = CheckText(record)
-        print(self.output == .json ? text.json : text.text)
+        print(self.options.output == .json ? text.json : Screen.output.prose(text.text))
         throw ExitCode(text.judgement.status.exitCode)
     }
 
@@ -126,18 +126,17 @@ struct CheckCommand: AsyncParsableCommand {
             history = try read(saved ?? bytes)
         } catch {
             throw UnusableFile(
-                "\(self.file) is no \(self.format.rawValue) history: \(error). Is --format right?"
+                "\(self.file) is not a \(self.format.rawValue) history: \(error). Check --format."
             )
         }
         guard !history.operations.isEmpty else {
             throw UnusableFile(
-                "\(self.file) holds no operation in the format \(self.format.rawValue). Is --format"
-                    + " right?"
+                "\(self.file) contains no operations in \(self.format.rawValue) format. Check --format."
             )
         }
         let verdict = LinearizabilitySearch().check(history)
         let words = SearchVerdictText(history: history, verdict: verdict)
-        print(self.output == .json ? words.json : words.text)
+        print(self.options.output == .json ? words.json : Screen.output.prose(words.text))
         throw ExitCode(verdict.exitCode)
     }
 
@@ -151,8 +150,8 @@ struct CheckCommand: AsyncParsableCommand {
         let run = RunFiles(path: argument)
         guard run.hasHistory else {
             throw UnusableFile(
-                "\(argument) is a directory without a history.jsonl. Name a history, or the directory"
-                    + " of a run."
+                "\(argument) is a directory without a history.jsonl. Give a history file"
+                    + " or a run directory."
             )
         }
         return try run.record()

@@ -4,7 +4,8 @@ import Lab
 struct ListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "ls",
-        abstract: "Lists the runs under .tern/runs with their verdicts, the newest last.",
+        abstract: "List the runs in .tern/runs and their verdicts.",
+        discussion: "The newest run is last.",
         example: "tern ls -o json"
     )
 

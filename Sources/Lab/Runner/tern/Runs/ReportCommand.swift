@@ -7,24 +7,25 @@ import Verdicts
 struct ReportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "report",
-        abstract: "Tells a recorded run again: as one offline page, or for programs.",
+        abstract: "Regenerate the report of a recorded run.",
         usage: "tern report [<directory>] [<options>]",
         discussion: """
-            The page goes to report.html in the run's directory, whose other reports are written \
-            with it; every other form goes to the standard output, and all go where --out says. The \
-            run is judged again, and it ends as the run did: with 0 when it holds, 1 when it was \
-            violated, 2 when it does not tell.
+            Checks the run again. The HTML report is a self-contained page. It is written to \
+            report.html in the run directory, and the other reports there are updated with it. \
+            Other formats go to standard output. --out overrides either destination.
+
+            Exits with 0 for Holds, 1 for Violated and 2 for Inconclusive.
             """,
         example: "tern report latest --format md"
     )
 
-    @Argument(help: "The run: its directory, its identifier, or latest.")
+    @Argument(help: "Run directory, run ID, or latest.")
     var directory = "latest"
 
-    @Option(help: "Where to put it; - for the standard output.", completion: .file())
+    @Option(help: "Output file, or - for standard output.", completion: .file())
     var out: String?
 
-    @Option(help: "Its form: html, json, md or junit.")
+    @Option(help: "Report format.")
     var format = ReportForm.html
 
     @OptionGroup var options: OutputOptions
@@ -43,7 +44,7 @@ struct ReportCommand: ParsableCommand {
                 try RunFiles.write(report.text(as: self.format), to: target)
             }
             switch self.options.output {
-            case .text: print("\(report.sentence)\nreport  \(target)")
+            case .text: print(Screen.output.prose("\(report.sentence)\nreport  \(target)"))
             case .json: print(report.receipt(file: target))
             }
         }

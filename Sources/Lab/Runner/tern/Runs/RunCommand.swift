@@ -9,50 +9,52 @@ import Verdicts
 struct RunCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
-        abstract:
-            "Runs an experiment: starts its cluster, breaks it, and says whether it kept its word.",
+        abstract: "Run an experiment and print its verdict.",
         usage: "tern run <experiment> [<options>]",
         discussion: """
-            Ends with 0 when every expectation held, 1 when one was violated, 2 when the run does not \
-            tell, 3 when the lab failed, 130 when it was interrupted.
+            Starts the experiment's cluster, injects faults under load, and checks the history \
+            against the expectations.
+
+            Exits with 0 for Holds, 1 for Violated, 2 for Inconclusive, 3 if the lab failed, and \
+            130 if interrupted.
             """,
         example: "tern run demo --cluster five --seed 7"
     )
 
     @Argument(
-        help: "An experiment file, or the name of a shipped one, such as demo.",
+        help: "Experiment file, or the name of a shipped experiment such as demo.",
         completion: .file(extensions: ["yaml"])
     )
     var experiment: String
 
     @Option(
         help: ArgumentHelp(
-            "What everything random is drawn from; drawn itself, and printed, unless given.",
+            "Seed for all random choices. By default, a random seed is chosen and printed.",
             valueName: "number"
         )
     )
     var seed: UInt64?
 
     @Option(
-        help: "How long the clients work, such as 30s; wins over the file's.",
+        help: "Duration of the workload, such as 30s. Overrides the experiment file.",
         transform: { try SpanText.parse($0) }
     )
     var duration: Int64?
 
     @Option(
         help:
-            "Run on this cluster, a file or the name of one in clusters, instead of the experiment's.",
+            "Cluster file, or the name of one in clusters/. Overrides the experiment file.",
         completion: .file(extensions: ["yaml", "yml"])
     )
     var cluster: String?
 
-    @Option(help: "Run on this kind of store, etcd or tern, instead of the cluster file's.")
+    @Option(help: "Store to run; tern selects ternd. Overrides the cluster file.")
     var store: StoreKind?
 
-    @Option(help: "The run's directory; a fresh one under .tern/runs unless given.")
+    @Option(help: "Run directory. By default, a new directory in .tern/runs.")
     var out: String?
 
-    @Flag(help: "Keep the members' data even when nothing is wrong.")
+    @Flag(help: "Keep the members' data even if the verdict is Holds.")
     var keep = false
 
     @OptionGroup var options: OutputOptions
@@ -75,7 +77,7 @@ struct RunCommand: AsyncParsableCommand {
         print(
             self.options.output == .json
                 ? report.text(as: .json)
-                : RunOutcomeText.text(report, directory: plan.directory)
+                : Screen.output.prose(RunOutcomeText.text(report, directory: plan.directory))
         )
         throw ExitCode(report.status.exitCode)
     }
