@@ -45,37 +45,39 @@ private struct Accuser {
         switch kind {
         case .staleRead: self.member("answered \(self.request) with data older than \(self.known)")
         case .lostWrite:
-            self.member("answered \(self.request) as if an acknowledged write had never happened")
+            self.member("answered \(self.request) with data that lacks an acknowledged write")
         case .wrongAnswer:
-            self.member("gave \(self.request) an answer that the writes before it do not explain")
+            self.member(
+                "answered \(self.request) with a result that contradicts the preceding writes"
+            )
         case .neverWritten:
-            self.member("answered \(self.request) with a value that nobody had written there")
+            self.member("answered \(self.request) with a value never written at that revision")
         case .writeInThePast:
-            self.member("placed \(self.request) before what had been answered when it was called")
-        case .unexplainedRevision: self.member("showed a change that no client had asked for")
-        case .duplicateRevision: Charge("Two acknowledged writes", "were given the same revision")
-        case .failedTookEffect: Charge("A request that had surely failed", "took effect")
+            self.member("ordered \(self.request) before an operation that had already returned")
+        case .unexplainedRevision: self.member("returned a revision that no request created")
+        case .duplicateRevision: Charge("Two acknowledged writes", "have the same revision")
+        case .failedTookEffect: Charge("A request that definitely failed", "took effect")
         case .duplicateExecution: Charge("One request", "took effect twice")
-        case .watchDiffers: self.watch("told of something else than the answers to clients did")
-        case .watchFilter: self.watch("told of something that it had been asked to leave out")
-        case .watchOrdered: self.watch("told of an earlier change after a later one")
-        case .watchUnique: self.watch("told of the same change twice")
-        case .watchAtomic: self.watch("told of only a part of what had changed at once")
-        case .watchReliable: self.watch("left out a change between two that it told of")
-        case .watchResumable: self.watch("did not begin where it had been asked to")
-        case .watchBookmarkable: self.watch("said that it had told everything, and had not")
-        case .watchPrevious: self.watch("was wrong about what had been there before a change")
-        case .leaseEarly: Charge("A lease", "ended before its time")
-        case .leaseOutlived: Charge("A key", "outlived the lease that it was attached to")
-        case .leaseSplit: Charge("The keys of a lease", "were not all deleted at once")
-        case .leaseRevived: Charge("A lease", "was kept alive after its end")
+        case .watchDiffers: self.watch("delivered an event that contradicts the reads and writes")
+        case .watchFilter: self.watch("delivered an event that its filter excludes")
+        case .watchOrdered: self.watch("delivered events out of order")
+        case .watchUnique: self.watch("delivered the same event twice")
+        case .watchAtomic: self.watch("delivered only part of a revision in one message")
+        case .watchReliable: self.watch("skipped an event")
+        case .watchResumable: self.watch("did not start at the requested revision")
+        case .watchBookmarkable: self.watch("sent a progress notification ahead of its events")
+        case .watchPrevious: self.watch("delivered a wrong previous key-value")
+        case .leaseEarly: Charge("A lease", "expired before its TTL had elapsed")
+        case .leaseOutlived: Charge("A key", "outlived its lease")
+        case .leaseSplit: Charge("The keys of a lease", "were not deleted atomically")
+        case .leaseRevived: Charge("A lease", "was renewed after it had ended")
         case .answeredWithoutRight:
             self.member(
-                "answered \(self.request) though its user had "
-                    + (self.witness.count > 1 ? "lost the right" : "never had the right")
+                "served \(self.request) although its user "
+                    + (self.witness.count > 1 ? "had lost the permission" : "never had permission")
             )
         case .refusedDespiteRight:
-            self.member("denied \(self.request) though its user had the right")
+            self.member("denied \(self.request) although its user had permission")
         }
     }
 
@@ -117,7 +119,7 @@ private struct Accuser {
     private var known: String {
         guard let first = self.witness.first.map({ self.history.operations[$0] }),
             Classification.wrote(first, of: self.history)
-        else { return "what had been answered before" }
+        else { return "an earlier response" }
         return "an acknowledged write"
     }
 }

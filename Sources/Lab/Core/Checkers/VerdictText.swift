@@ -20,8 +20,7 @@ package struct VerdictText: Sendable {
         switch self.report.verdict {
         case .valid where self.isTruncated:
             lines.append(
-                "valid as far as it goes: the last line was cut short; the history before it is "
-                    + "linearizable."
+                "valid up to the truncated last line: the history before it is linearizable."
             )
         case .valid:
             lines.append("valid: the history is linearizable.")
@@ -33,7 +32,7 @@ package struct VerdictText: Sendable {
             lines += self.witnesses(violation.witness)
         case .unknown(let undecided):
             lines.append("unknown: \(undecided.sentence)\(self.cut)")
-            lines += self.named("cluster", undecided.operations)
+            lines += self.named("undecided", undecided.operations)
         }
         lines += self.guaranteeLines
         lines.append(self.counts)
@@ -41,7 +40,7 @@ package struct VerdictText: Sendable {
     }
 
     private var cut: String {
-        self.isTruncated ? " (The last line was cut short and left out.)" : ""
+        self.isTruncated ? " (The last line is truncated and was skipped.)" : ""
     }
 
     /// One object with the same content, and with more fields.
@@ -79,7 +78,7 @@ package struct VerdictText: Sendable {
     package var counts: String {
         "\(self.report.operations) operations: \(self.report.ok) ok, \(self.report.failed) failed, "
             + "\(self.report.unknown) unknown; highest revision \(self.report.highestRevision), "
-            + "of which \(self.report.gaps) made by operations of unknown outcome."
+            + "with \(self.report.gaps) created by operations with an unknown outcome."
     }
 
     /// A line for each violation and each doubt, or one that says that all is well.
@@ -91,9 +90,9 @@ package struct VerdictText: Sendable {
             lines += report.undecided.map { "unknown (\(name)): \($0.sentence)" }
             let kept =
                 switch name {
-                case "watch": "watches kept their promises"
-                case "lease": "leases kept their promises"
-                default: "requests were answered or denied as their users' rights were"
+                case "watch": "watches met their guarantees"
+                case "lease": "leases met their guarantees"
+                default: "requests were served or denied according to their users' permissions"
                 }
             return lines.isEmpty ? ["valid: \(report.judged) \(kept)."] : lines
         }

@@ -17,7 +17,7 @@ struct Wording: Sendable {
     func operation(_ id: OperationID) -> String {
         let operation = self.history.operations[id]
         if let lease = self.history.leaseEnded(by: operation) { return "the end of lease \(lease)" }
-        var parts = ["process \(operation.process)"]
+        var parts = [self.process(operation.process)]
         if operation.user != 0 { parts[0] += " as \(self.history.labels[Int(operation.user)])" }
         if operation.member >= 0 {
             parts[0] += " through \(self.history.members[Int(operation.member)])"
@@ -34,6 +34,13 @@ struct Wording: Sendable {
         return "operation \(id) (\(self.request(operation)); \(parts.joined(separator: ", ")))"
     }
 
+    /// A process, with its client if the header gives the number of clients.
+    func process(_ process: Int32) -> String {
+        if process >= History.firstFinalReadProcess { return "final read" }
+        let client = self.history.client(ofProcess: process)
+        return "process \(process)" + (client.map { " of client c\($0 + 1)" } ?? "")
+    }
+
     func request(_ operation: Operation) -> String {
         if operation.kind == .compaction { return "compaction to \(operation.argument)" }
         if let call = self.history.leaseCall(of: operation) { return self.request(call.request) }
@@ -41,7 +48,8 @@ struct Wording: Sendable {
         let branch = Classification.branch(operation)
         var words = branch.prefix(Self.stepsMax).map { self.step(self.history.steps[$0]) }
         if branch.count > Self.stepsMax {
-            words.append("\(branch.count - Self.stepsMax) more steps")
+            let more = branch.count - Self.stepsMax
+            words.append("\(more) more \(more == 1 ? "step" : "steps")")
         }
         if operation.compares.isEmpty { return words.joined(separator: ", ") }
         let keys = operation.compares.prefix(Self.stepsMax).map {
@@ -49,7 +57,7 @@ struct Wording: Sendable {
         }
         let took = operation.succeeded || operation.outcome != .ok ? "then" : "else"
         let actions = words.isEmpty ? "nothing" : words.joined(separator: ", ")
-        return "if \(keys.joined(separator: ", ")) as expected \(took) \(actions)"
+        return "compare \(keys.joined(separator: ", ")), \(took) \(actions)"
     }
 
     private func request(_ request: LeaseRequest) -> String {
@@ -57,14 +65,14 @@ struct Wording: Sendable {
         case .grant: "grant of lease \(request.id) for \(request.ttl) s"
         case .revoke: "revocation of lease \(request.id)"
         case .keepAlive: "keep-alive of lease \(request.id)"
-        case .timeToLive: "time to live of lease \(request.id)"
+        case .timeToLive: "TTL query of lease \(request.id)"
         case .list: "list of leases"
         }
     }
 
     /// A key or value, shortened.
     func text(_ symbol: Symbol) -> String {
-        let text = self.history.symbols.text(of: symbol)
+        let text = self.history.symbols.unpaddedText(of: symbol)
         let isPlain =
             !text.isEmpty
             && text.unicodeScalars.allSatisfy { $0.value > 0x20 && $0 != "\"" && $0 != "," }
@@ -86,7 +94,7 @@ struct Wording: Sendable {
                 ? "\(self.text(key)) had never been written"
                 : "\(self.text(key)) had been deleted at revision \(state.mod)"
         }
-        return "it was "
+        return "the expected state is "
             + self.keyValue(
                 KeyValue(
                     key: key,

@@ -35,7 +35,7 @@ extension HistoryReader {
         }
         guard let action = AccessChange.Action(rawValue: action),
             let use = KeyPermission.Use(rawValue: use)
-        else { throw Malformed("changes a role in a way that no version of the format knows") }
+        else { throw Malformed("has an unknown role operation") }
         if key == nil, action == .grantPermission || action == .revokePermission {
             throw Malformed("has a permission without a key")
         }

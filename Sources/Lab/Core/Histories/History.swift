@@ -76,12 +76,28 @@ public struct History: Sendable {
     ///
     /// A text with a port or an address in it could otherwise make a new label for each error.
     private static let labelsMax = 65_536
-    private static let labelBeyondMax = "(one label too many)"
+    private static let labelBeyondMax = "(too many labels)"
 
     /// The times that a history can tell of, so that whoever reads one may add and subtract any two.
     package static let times = -(Int64.max / 4)...(Int64.max / 4)
 
+    /// The process number of the first final read.
+    package static let firstFinalReadProcess: Int32 = 1_000_000_000
+    /// Process numbers from this one on belong to the lab or the simulator, not to a client.
+    private static let firstReservedProcess: Int32 = 1_000_000
+
     public init() {}
+
+    /// The client, from 0, that a process belongs to: a process is `client + n * clients`.
+    ///
+    /// Nil if the header has no client count or the process is not a client's.
+    package func client(ofProcess process: Int32) -> Int? {
+        let clients = self.header.first { $0.name == "clients" }.flatMap { Int($0.value) }
+        guard let clients, clients > 0, (0..<Self.firstReservedProcess).contains(process) else {
+            return nil
+        }
+        return Int(process) % clients
+    }
 
     /// The position of a label, new or known.
     public mutating func label(_ text: String) -> UInt16 {

@@ -58,7 +58,9 @@ extension HistoryReader {
     /// Takes in the request for a watch.
     mutating func watching(_ line: HistoryLine) throws {
         let (process, watch) = try Self.watch(of: line)
-        guard let key = line.opening.key else { throw Malformed("asks for a watch of no key") }
+        guard let key = line.opening.key else {
+            throw Malformed("has a watch request without a key")
+        }
         self.history.open(
             watch: WatchOpening(
                 process: process,
@@ -100,7 +102,7 @@ extension HistoryReader {
         of line: HistoryLine
     ) throws -> (process: Int32, watch: Int32) {
         guard let process = Int32(exactly: line.process), let watch = Int32(exactly: line.watch)
-        else { throw Malformed("has a process or watch that does not fit 32 bits") }
+        else { throw Malformed("has a process or watch that does not fit in 32 bits") }
         return (process, watch)
     }
 
@@ -184,7 +186,7 @@ extension HistoryReader {
         case .keepAlive: return .keepAlive
         case .timeToLive: return .timeToLive
         case .list: return .list
-        default: throw Malformed("asks something of a lease that no version of the format knows")
+        default: throw Malformed("has an unknown lease operation")
         }
     }
 }

@@ -76,7 +76,7 @@ public struct HistoryReader: Sendable {
             }
         } catch let error as JSONError {
             let what =
-                "cannot be read: expected \(error.expected) at column \(error.offset - start + 1)"
+                "cannot be parsed: expected \(error.expected) at column \(error.offset - start + 1)"
             throw HistoryError(line: self.line, what: what)
         } catch {
             throw HistoryError(line: self.line, what: "\(error)")
@@ -132,7 +132,7 @@ extension HistoryReader {
         let type = try self.type()
         // A later version may mean something else by the same lines, so none is read unversioned.
         if self.version == nil, type != nil, type != .header {
-            throw Malformed("stands where the header with the format's version belongs")
+            throw Malformed("is not a header; a history must start with one")
         }
         switch type {
         case .header: try self.header()
@@ -143,7 +143,7 @@ extension HistoryReader {
         case .info: try self.complete(try self.fields(), as: .info)
         case .watching: try self.watching(try self.fields())
         case .watch: try self.watch(try self.fields())
-        default: throw Malformed("has a type that no version of the format knows")
+        default: throw Malformed("has an unknown record type")
         }
     }
 
@@ -152,11 +152,11 @@ extension HistoryReader {
         guard let version = fields.first(where: { $0.name == "version" })?.value else {
             throw Malformed("is a header without a version")
         }
-        let known = HistoryWriter.formatVersion...HistoryWriter.formatVersionWithUsers
+        let known = HistoryWriter.formatVersion...HistoryWriter.formatVersionMax
         guard let number = Int64(version), known.contains(number) else {
             throw Malformed(
-                "has version \(version) of the format, and only versions \(known.lowerBound) and "
-                    + "\(known.upperBound) are known here"
+                "has format version \(version), but only versions \(known.lowerBound) to "
+                    + "\(known.upperBound) are supported"
             )
         }
         self.version = number
@@ -183,7 +183,7 @@ extension HistoryReader {
     private mutating func fields() throws -> HistoryLine {
         var line = HistoryLine()
         // In version 1 these names are anybody's.
-        let hasUsers = self.version == HistoryWriter.formatVersionWithUsers
+        let hasUsers = self.version ?? 0 >= HistoryWriter.formatVersionWithUsers
         try self.eachField { reader, name in
             switch name {
             case .id: line.id = try reader.json.int64()
@@ -216,11 +216,11 @@ extension HistoryReader {
     private mutating func invoke(_ line: HistoryLine) throws {
         if line.id != Int64(self.history.operations.count) {
             throw Malformed(
-                "has id \(line.id) where \(self.history.operations.count) comes next"
+                "has id \(line.id) instead of the next id, \(self.history.operations.count)"
             )
         }
         guard let process = Int32(exactly: line.process) else {
-            throw Malformed("has process \(line.process), which does not fit 32 bits")
+            throw Malformed("has process \(line.process), which does not fit in 32 bits")
         }
         if let action = line.lease.action {
             _ = self.history.invoke(
@@ -262,12 +262,14 @@ extension HistoryReader {
         let id = Int(line.id)
         let time = try Self.time(line)
         guard self.history.operations.indices.contains(id) else {
-            throw Malformed("ends operation \(line.id), which has not begun")
+            throw Malformed("completes operation \(line.id), which was not invoked")
         }
         let operation = self.history.operations[id]
-        if !operation.isOpen { throw Malformed("ends operation \(id), which has ended before") }
+        if !operation.isOpen { throw Malformed("completes operation \(id) a second time") }
         if outcome != .info, time < operation.call {
-            throw Malformed("ends operation \(id) at \(time), before its call at \(operation.call)")
+            throw Malformed(
+                "completes operation \(id) at \(time), before its call at \(operation.call)"
+            )
         }
         if outcome == .ok, operation.kind == .transaction {
             let branch = line.succeeded ? operation.success : operation.failure
@@ -302,7 +304,7 @@ extension HistoryReader {
             default: event.fields.append(Self.unprefixed(field))
             }
         }
-        guard let time else { throw Malformed("has no time in whole nanoseconds") }
+        guard let time else { throw Malformed("has no integer time in nanoseconds") }
         event.time = try Self.possible(time)
         self.history.events.append(event)
     }
@@ -369,7 +371,7 @@ extension HistoryReader {
         }
         if comparison.key.index == .max { throw Malformed("has a comparison without a key") }
         if comparison.target == .value, comparison.value == nil {
-            throw Malformed("has a comparison with a value that is not there")
+            throw Malformed("has a value comparison without a value")
         }
         return comparison
     }
@@ -433,7 +435,7 @@ extension HistoryReader {
         case .put:
             guard let value else { throw Malformed("has a put without a value") }
             return .put(key: range.key, value: value, lease: lease, wantsPrevious: wantsPrevious)
-        default: throw Malformed("has a step that is no range, put or delete")
+        default: throw Malformed("has a step with an unknown op")
         }
     }
 
@@ -512,7 +514,7 @@ extension HistoryReader {
                 try reader.json.skip()
             }
         }
-        guard let bytes else { throw Malformed("has a key or value whose base 64 is none") }
+        guard let bytes else { throw Malformed("has a key or value with invalid base64") }
         return self.history.symbols.intern(bytes)
     }
 

@@ -33,13 +33,20 @@ public struct HistoryWriter: Sendable {
     public static let formatVersion: Int64 = 1
     /// The version in which requests have users and change roles.
     public static let formatVersionWithUsers: Int64 = 2
+    /// The newest version; see "Versions" in `docs/reference/history-format.md`.
+    public static let formatVersionMax: Int64 = 3
 
     public init() {}
 
     /// Appends the first line: facts about the run.
-    public mutating func header(_ fields: [LabEvent.Field], hasUsers: Bool = false) {
+    public mutating func header(
+        _ fields: [LabEvent.Field],
+        hasUsers: Bool = false,
+        versionMin: Int64 = Self.formatVersion
+    ) {
         self.begin("header")
-        self.number("version", hasUsers ? Self.formatVersionWithUsers : Self.formatVersion)
+        let needed = hasUsers ? Self.formatVersionWithUsers : Self.formatVersion
+        self.number("version", max(needed, versionMin))
         for field in fields { self.field(field) }
         self.endLine()
     }

@@ -103,7 +103,7 @@ extension History {
     }
 
     public mutating func complete(_ id: OperationID, with answer: LeaseAnswer, at time: Int64) {
-        precondition(self.operations[id].kind == .lease, "operation \(id) asks about no lease")
+        precondition(self.operations[id].kind == .lease, "operation \(id) is not a lease request")
         self.leaseCalls[Int(self.operations[id].argument)].answer = answer
         self.operations[id].isOpen = false
         self.operations[id].outcome = .ok

@@ -19,7 +19,7 @@ struct ClientDrawing: Sendable {
         self.written += 1
         var bytes = Array("\(self.client).\(self.written)".utf8)
         if bytes.count < self.valueSize {
-            bytes += [UInt8](repeating: UInt8(ascii: "~"), count: self.valueSize - bytes.count)
+            bytes += [UInt8](repeating: SymbolTable.padding, count: self.valueSize - bytes.count)
         }
         return symbols.intern(bytes)
     }
@@ -40,7 +40,7 @@ struct ActionTable<Action: Sendable>: Sendable {
     init(_ entries: [(action: Action, weight: Int)]) {
         self.entries = entries.filter { $0.weight > 0 }
         self.total = self.entries.reduce(0) { $0 + $1.weight }
-        precondition(self.total > 0, "a workload whose weights are all 0 has nothing to do")
+        precondition(self.total > 0, "all weights of the workload are 0")
     }
 
     func draw(_ random: inout SeededRandom) -> Action {
@@ -49,6 +49,6 @@ struct ActionTable<Action: Sendable>: Sendable {
             if rest < entry.weight { return entry.action }
             rest -= entry.weight
         }
-        preconditionFailure("a draw below \(self.total) left \(rest) after the last weight")
+        preconditionFailure("a random number below \(self.total) exceeds the weights by \(rest)")
     }
 }

@@ -32,7 +32,7 @@ struct WatchSlots: Sendable {
 
     mutating func resume(_ slot: Int) -> WatchRequest {
         guard var request = self.slots[slot]?.request else {
-            preconditionFailure("slot \(slot) holds no watch that could be resumed")
+            preconditionFailure("slot \(slot) has no watch to resume")
         }
         request.startRevision = self.slots[slot]?.next ?? 0
         return self.open(request)

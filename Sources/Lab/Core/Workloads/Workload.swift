@@ -129,7 +129,7 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         if self.watchers < 1 { return "watchers must be at least 1, not \(self.watchers)" }
         if self.ttl < 1 { return "ttl must be at least 1, not \(self.ttl)" }
         if self.resolvedWeights.allSatisfy({ $0.weight <= 0 }) {
-            return "every weight of the workload is 0"
+            return "at least one weight of the workload must be above 0"
         }
         return nil
     }

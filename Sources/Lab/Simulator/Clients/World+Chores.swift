@@ -249,7 +249,7 @@ extension World {
         case .compact:
             guard let response = try? call.message.response(call.answer),
                 let answer = response.answer(symbols: &self.history.symbols)
-            else { return self.fail(.answers, "a compaction was answered with what is no answer") }
+            else { return self.fail(.answers, "a compaction got an invalid response") }
             self.history.complete(call.operation, with: answer, at: self.now)
             if case .compact = call.message { self.readForgotten(call.node) }
         case .reconfigure:

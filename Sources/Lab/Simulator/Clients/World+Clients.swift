@@ -183,7 +183,7 @@ extension World {
             return
         }
         guard var request = try? call.message.decoded() else {
-            return self.fail(.answers, "a request cannot be decoded that was encoded before")
+            return self.fail(.answers, "cannot decode an encoded request")
         }
         if self.options.sabotage == .staleReads, case .range(var range) = request {
             range.serializable = true
@@ -326,7 +326,7 @@ extension World {
             else {
                 return self.fail(
                     .answers,
-                    "n\(call.node + 1) answers \(call.message.shape.name) with what is no answer"
+                    "n\(call.node + 1) sent an invalid response to \(call.message.shape.name)"
                 )
             }
             self.history.complete(call.operation, with: answer, at: self.now)
@@ -350,7 +350,7 @@ extension World {
         else {
             return self.fail(
                 .answers,
-                "n\(call.node + 1) answers \(call.message.shape.name) with what is no answer"
+                "n\(call.node + 1) sent an invalid response to \(call.message.shape.name)"
             )
         }
         let answer = reply.answer(to: request, symbols: &self.history.symbols)

@@ -106,7 +106,8 @@ extension World {
             }
             self.streams[stream].member = .isGone
             self.streams.settle(stream)
-        case .response, .lost, .late: preconditionFailure("a member was sent what is a client's")
+        case .response, .lost, .late:
+            preconditionFailure("a member received a message meant for a client")
         }
         self.planTurn(node)
     }
@@ -118,7 +119,7 @@ extension World {
         _ core: ReplicaCore<MemoryBackend>
     ) {
         guard let request = try? EtcdAPI.WatchRequest(decoding: bytes).requestUnion else {
-            return self.fail(.answers, "a watch cannot be decoded that was encoded before")
+            return self.fail(.answers, "cannot decode an encoded watch request")
         }
         if case .createRequest(let creation) = request {
             guard self.streams[stream].member == .comes else { return }
@@ -223,8 +224,9 @@ extension World {
         case .lost(let reason): self.lose(stream, because: reason)
         case .late:
             guard self.streams[stream].watchID == nil else { return }
-            self.lose(stream, because: "no answer came on the stream in time")
-        case .request, .room, .closed: preconditionFailure("a client was sent what is a member's")
+            self.lose(stream, because: "timed out waiting for a response on the stream")
+        case .request, .room, .closed:
+            preconditionFailure("a client received a message meant for a member")
         }
     }
 
@@ -233,11 +235,11 @@ extension World {
             response.created == (self.streams[stream].watchID == nil)
         else {
             let member = "n\(self.streams[stream].node + 1)"
-            return self.fail(.answers, "\(member) tells a watcher what is no message for it")
+            return self.fail(.answers, "\(member) sent a watcher an invalid message")
         }
         if response.created, response.canceled {
             let reason = response.cancelReason
-            return self.lose(stream, because: reason.isEmpty ? "the watch was refused" : reason)
+            return self.lose(stream, because: reason.isEmpty ? "the watch was rejected" : reason)
         }
         if response.created { self.streams[stream].watchID = response.watchID }
         let isNews = response.created || response.canceled || !response.events.isEmpty

@@ -68,6 +68,29 @@ import Testing
         )
     }
 
+    @Test(
+        arguments: [
+            (22, "process 22 of client c5 "), (1_000_001, "process 1000001 "),
+            (1_000_000_002, "final read "),
+        ] as [(Int32, String)]
+    )
+    func `a witness names the client of its process and hides padding`(process: Int32, name: String)
+    {
+        var history = History()
+        history.header = [.init("clients", "6")]
+        let (key, value) = (history.symbols.intern("k~"), history.symbols.intern("4.17~~~~"))
+        let write = Step.put(key: key, value: value, lease: 0, wantsPrevious: false)
+        let id = history.invoke(
+            process: process,
+            member: history.member(Self.member),
+            label: 0,
+            transaction: Transaction(success: [write]),
+            at: 0
+        )
+        let text = VerdictText(history: history, report: SweepReport(verdict: .valid))
+        #expect(text.witnesses([id])[0].contains("(write k~ = 4.17; \(name)through n1,"))
+    }
+
     /// At most 25 words, the first one capital or a member, and no number but a member's.
     private static func expectPlain(_ sentence: String) {
         let words = sentence.split(separator: " ")

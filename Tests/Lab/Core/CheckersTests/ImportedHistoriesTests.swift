@@ -81,7 +81,7 @@ import Testing
     }
 
     @Test func `of Jepsen are refused at the line that makes no sense`() {
-        #expect(throws: ImportError(line: 2, problem: "process 0 already has a call open")) {
+        #expect(throws: ImportError(line: 2, problem: "process 0 already has an open call")) {
             try self.jepsen(["0\t:invoke\t:read\tnil", "0\t:invoke\t:read\tnil"])
         }
         #expect(throws: ImportError(line: 1, problem: "unknown function :pop")) {
@@ -91,10 +91,10 @@ import Testing
 
     @Test func `of Porcupine are refused at the line that makes no sense`() {
         let text = "{:process 0, :type :ok, :f :get, :key \"a\", :value \"\"}\n"
-        #expect(throws: ImportError(line: 1, problem: "process 0 has no call open")) {
+        #expect(throws: ImportError(line: 1, problem: "process 0 has no open call")) {
             try ValueHistory.porcupineKeyValue(Array(text.utf8))
         }
-        #expect(throws: ImportError(line: 1, problem: "not a map of names and values")) {
+        #expect(throws: ImportError(line: 1, problem: "not an EDN map")) {
             try ValueHistory.porcupineKeyValue(Array("hello\n".utf8))
         }
     }

@@ -103,13 +103,13 @@ private struct Story {
         #expect(story.right() == .lacks)
         story.give()
         let denial = try #require(story.judge({ $0.read("b") }, isAnswered: false))
-        #expect(denial.sentence == "n1 denied a read though its user had the right.")
+        #expect(denial.sentence == "n1 denied a read although its user had permission.")
         #expect(denial.witness == [2, 3])
         story.change(taking)
         #expect(story.right() == .lacks)
         let answer = try #require(story.judge({ $0.write("b") }, isAnswered: true))
-        #expect(answer.sentence == "n1 answered a write though its user had lost the right.")
-        #expect(answer.detail.contains("ann had lost the right to write b by operation 3"))
+        #expect(answer.sentence == "n1 served a write although its user had lost the permission.")
+        #expect(answer.detail.contains("ann had lost permission to write b through operation 3"))
         #expect(answer.witness == [3, 4])
         #expect(story.judge({ $0.read("b") }, isAnswered: true, isSerializable: true) == nil)
     }
@@ -178,7 +178,7 @@ private struct Story {
         var story = Story()
         story.give(keys: ("x", "y"))
         let violation = story.judge({ $0.read("b") }, isAnswered: true, isSerializable: true)
-        #expect(violation?.sentence.hasSuffix("though its user had never had the right.") == true)
+        #expect(violation?.sentence.hasSuffix("although its user never had permission.") == true)
     }
 
     @Test func `a history shows nothing until a right that stands and one that lacks were tried`() {
@@ -186,13 +186,14 @@ private struct Story {
         story.give()
         story.ask({ $0.read("z") }, isAnswered: false)
         #expect(
-            story.doubt == "No request was answered or denied while its user surely had its rights."
+            story.doubt
+                == "No request was served or denied while its user definitely had permission."
         )
         story.ask({ $0.read("b") }, isAnswered: true)
         #expect(RightsCheck.check(story.history).verdict == .valid)
     }
 
-    @Test(arguments: [("root", "where root is"), ("old", "The role old is older")])
+    @Test(arguments: [("root", "user or role root"), ("old", "The role old predates")])
     func `rights that the history does not tell of convict nobody`(role: String, doubt: String) {
         var story = Story()
         story.change(.addRole, role, ending: .fail, error: "role name already exists")

@@ -132,13 +132,13 @@ extension HistoryFileTests {
     @Test(
         arguments: [
             (
-                "{\"type\":\"header\",\"version\":3}",
-                "has version 3 of the format, and only versions 1 and 2 are known here"
+                "{\"type\":\"header\",\"version\":4}",
+                "has format version 4, but only versions 1 to 3 are supported"
             ),
             ("{\"type\":\"header\",\"seed\":2}", "is a header without a version"),
             (
                 "{\"type\":\"event\",\"time\":2,\"event\":\"note\"}",
-                "stands where the header with the format's version belongs"
+                "is not a header; a history must start with one"
             ),
         ]
     )
@@ -150,31 +150,34 @@ extension HistoryFileTests {
 
     @Test(
         arguments: [
-            ("{\"type\":\"ok\",\"id\":0,\"time\":1}", "ends operation 0, which has not begun"),
+            (
+                "{\"type\":\"ok\",\"id\":0,\"time\":1}",
+                "completes operation 0, which was not invoked"
+            ),
             ("{\"id\":0}", "has no type"),
-            ("{\"type\":\"invoke\",\"id\":7,\"time\":1}", "has id 7 where 0 comes next"),
+            ("{\"type\":\"invoke\",\"id\":7,\"time\":1}", "has id 7 instead of the next id, 0"),
             ("{\"type\":\"invoke\",\"id\":0}", "has no time"),
             (
                 "{\"type\":\"event\",\"time\":9223372036854775807,\"event\":\"note\"}",
                 "has time 9223372036854775807, more than 73 years from the run's start"
             ),
-            ("[]", "cannot be read: expected an object at column 1"),
+            ("[]", "cannot be parsed: expected an object at column 1"),
             (
                 "{\"type\":\"invoke\",\"id\":1.5}",
-                "cannot be read: expected a whole number of 64 bits at column 23"
+                "cannot be parsed: expected a whole number of 64 bits at column 23"
             ),
             (
                 #"{"type":"ok","id":9223372036854775808}"#,
-                "cannot be read: expected a whole number of 64 bits at column 19"
+                "cannot be parsed: expected a whole number of 64 bits at column 19"
             ),
             (
                 #"{"type":"ok","succeeded":null}"#,
-                "cannot be read: expected true or false at column 26"
+                "cannot be parsed: expected true or false at column 26"
             ),
-            (#"{"type":"ok","#, "cannot be read: expected a name in quotes at column 14"),
+            (#"{"type":"ok","#, "cannot be parsed: expected a name in quotes at column 14"),
             (
                 #"{"type":"event","time":1} {}"#,
-                "cannot be read: expected the end of the line at column 27"
+                "cannot be parsed: expected the end of the line at column 27"
             ),
         ]
     )
@@ -199,7 +202,7 @@ extension HistoryFileTests {
         #expect(
             throws: HistoryError(
                 line: 2,
-                what: "cannot be read: expected no deeper nesting at column 1297"
+                what: "cannot be parsed: expected no deeper nesting at column 1297"
             )
         ) {
             try HistoryReader.read(Array(text.utf8))

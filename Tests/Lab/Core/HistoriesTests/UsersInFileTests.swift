@@ -39,7 +39,7 @@ import Testing
     @Test(arguments: [
         (
             #""use":"write""#, #""use":"all""#,
-            "changes a role in a way that no version of the format knows"
+            "has an unknown role operation"
         ),
         (#""key":"u/a","#, "", "has a permission without a key"),
     ])

@@ -118,7 +118,7 @@ private func puts(_ operations: [WorkloadOperation]) -> [Symbol] {
         ),
         (
             WorkloadOptions(weights: WorkloadOptions().resolvedWeights.map { .init($0.action, 0) }),
-            "every weight of the workload is 0"
+            "at least one weight of the workload must be above 0"
         ),
     ])
     func `unusable options are named in one sentence`(options: WorkloadOptions, problem: String) {

@@ -50,8 +50,8 @@ public enum RightsCheck {
             report.judged = lacks + grants
         }
         guard lacks == 0 || grants == 0 else { return }
-        let what = grants == 0 ? "had its rights" : "lacked a right"
-        throw .init(sentence: "No request was answered or denied while its user surely \(what).")
+        let what = grants == 0 ? "had permission" : "lacked permission"
+        throw .init(sentence: "No request was served or denied while its user definitely \(what).")
     }
 }
 
@@ -131,13 +131,13 @@ private struct Trial {
     func violation(lacking lack: (need: Need, revocation: OperationID?)) -> Violation {
         let wording = Wording(history: self.history)
         let keys = wording.keys(lack.need.key, lack.need.rangeEnd)
-        let right = "the right to \(lack.need.writes ? "write" : "read") \(keys)"
+        let right = "permission to \(lack.need.writes ? "write" : "read") \(keys)"
         let cause =
-            lack.revocation.map { "had lost \(right) by \(wording.operation($0))" }
-            ?? "had never been given \(right)"
+            lack.revocation.map { "had lost \(right) through \(wording.operation($0))" }
+            ?? "had never been granted \(right)"
         return Violation(
             .answeredWithoutRight,
-            "\(wording.operation(self.id)) was answered, and \(self.user) \(cause).",
+            "\(wording.operation(self.id)) was served, but \(self.user) \(cause).",
             witness: [lack.revocation, self.id].compactMap(\.self),
             in: self.history
         )
@@ -147,7 +147,7 @@ private struct Trial {
         let wording = Wording(history: self.history)
         return Violation(
             .refusedDespiteRight,
-            "\(wording.operation(self.id)) was denied, and \(self.user) had every right that it needs"
+            "\(wording.operation(self.id)) was denied, but \(self.user) had all required permissions"
                 + " since \(wording.operation(grant)).",
             witness: [grant, self.id],
             in: self.history

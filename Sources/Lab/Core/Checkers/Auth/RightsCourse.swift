@@ -76,7 +76,7 @@ struct RightsCourse {
     private mutating func spend(_ work: Int) throws(Doubt) {
         self.work -= work
         guard self.work < 0 else { return }
-        throw Doubt(sentence: "Too many permissions overlap for users' rights to be worked out.")
+        throw Doubt(sentence: "Too many permissions overlap to compute each user's access.")
     }
 
     /// Root needs no permissions, and those of a role that is older than the history are not in it.
@@ -89,13 +89,13 @@ struct RightsCourse {
             let role = history.accessChange(of: operation)?.role
             if role == "root" || history.labels[Int(operation.user)] == "root" {
                 throw Doubt(
-                    sentence: "Users' rights are not judged where root is a user or a role."
+                    sentence: "Permissions are not checked in a history with the user or role root."
                 )
             }
             if let role, operation.outcome == .ok, !added.contains(role) {
                 throw Doubt(
                     sentence:
-                        "The role \(role) is older than the history, so its rights are unknown."
+                        "The role \(role) predates the history, so its permissions are unknown."
                 )
             }
         }

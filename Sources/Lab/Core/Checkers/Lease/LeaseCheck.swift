@@ -61,7 +61,7 @@ public enum LeaseCheck {
 
     private static func doubt(_ sentence: String, _ operations: [OperationID]) -> Undecided {
         Undecided(
-            sentence: "When leases deleted their keys cannot be told: \(sentence)",
+            sentence: "Cannot determine when leases deleted their keys: \(sentence)",
             operations: operations
         )
     }

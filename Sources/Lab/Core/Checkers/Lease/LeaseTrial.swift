@@ -63,12 +63,12 @@ struct LeaseTrial {
         else { return }
         let shower =
             ending.operation.map { self.wording.name($0) }
-            ?? "a watch told so at \(Wording.seconds(ending.shown))"
+            ?? "a watch event at \(Wording.seconds(ending.shown))"
         self.violated(
             .leaseEarly,
-            "had to live until \(Wording.seconds(bound.end)), by "
-                + "\(self.wording.name(bound.renewal.operation)), and nobody revoked it, but "
-                + "its keys were deleted at revision \(ending.revision): \(shower)",
+            "was valid until \(Wording.seconds(bound.end)) according to "
+                + "\(self.wording.name(bound.renewal.operation)) and was not revoked, but "
+                + "its keys were deleted at revision \(ending.revision), as \(shower) shows",
             witness: [bound.renewal.operation] + (ending.operation.map { [$0] } ?? []),
             messages: ending.message.map { [$0] } ?? []
         )
@@ -83,9 +83,9 @@ struct LeaseTrial {
             else { continue }
             self.violated(
                 .leaseEarly,
-                "had to live until \(Wording.seconds(bound.end)), by "
-                    + "\(self.wording.name(bound.renewal.operation)), and nobody revoked it, "
-                    + "but \(self.wording.name(id)) was told that there is no such lease",
+                "was valid until \(Wording.seconds(bound.end)) according to "
+                    + "\(self.wording.name(bound.renewal.operation)) and was not revoked, "
+                    + "but \(self.wording.name(id)) did not find the lease",
                 witness: [bound.renewal.operation, id]
             )
         }
@@ -104,7 +104,7 @@ struct LeaseTrial {
             witness = ending.operation.map { [$0] } ?? []
             how =
                 ending.operation.map { self.wording.name($0) }
-                ?? "a watch at \(Wording.seconds(ending.shown))"
+                ?? "a watch event at \(Wording.seconds(ending.shown))"
         }
         if gone == .max { return }
         self.judgeReads(after: gone, witness, how)
@@ -113,8 +113,8 @@ struct LeaseTrial {
         for renewal in self.course.renewals where !renewal.isGrant && renewal.call > gone {
             self.violated(
                 .leaseRevived,
-                "was gone, by \(how), and after that "
-                    + "\(self.wording.name(renewal.operation)) was told that it lives",
+                "had ended according to \(how), but "
+                    + "\(self.wording.name(renewal.operation)) renewed it later",
                 witness: witness + [renewal.operation]
             )
         }
@@ -130,7 +130,7 @@ struct LeaseTrial {
             guard isLater || isAbove, !self.isBeforeItsOwnWrite(operation) else { continue }
             self.violated(
                 .leaseOutlived,
-                "was gone, by \(how), and yet \(self.wording.name(sight.operation)) saw "
+                "had ended according to \(how), but \(self.wording.name(sight.operation)) saw "
                     + "\(self.wording.text(sight.key)) attached to it",
                 witness: witness + [sight.operation]
             )
@@ -156,7 +156,7 @@ struct LeaseTrial {
             guard operation.call > gone || isAbove else { continue }
             self.violated(
                 .leaseOutlived,
-                "was gone, by \(how), and yet \(self.wording.name(id)) attached a key to it",
+                "had ended according to \(how), but \(self.wording.name(id)) attached a key to it",
                 witness: witness + [id]
             )
         }

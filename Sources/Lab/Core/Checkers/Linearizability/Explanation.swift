@@ -17,19 +17,19 @@ struct Explanation: Sendable {
     func violation(_ mismatch: Mismatch) -> Violation {
         let id = mismatch.operation
         switch mismatch.detail {
-        case .shape: return self.wrong(id, "returned results that do not fit its steps")
+        case .shape: return self.wrong(id, "returned results that do not match its steps")
         case .futureRead:
-            return self.wrong(id, "was answered about a revision above its own")
+            return self.wrong(id, "read at a revision above its header revision")
         case .branch: return self.wrongBranch(id, mismatch.revision)
         case .count(let expected, let got):
             return self.wrong(
                 id,
-                "counted \(got) keys where there were \(expected) at revision \(mismatch.revision)"
+                "counted \(got) keys instead of \(expected) at revision \(mismatch.revision)"
             )
         case .more(let expected):
             return self.wrong(
                 id,
-                expected ? "said that there were no more keys" : "said that there were more keys"
+                expected ? "omitted the flag for more keys" : "wrongly set the flag for more keys"
             )
         case .missing(let rank, let expected): return self.missing(id, rank, expected, mismatch)
         case .extra(let position, let expected), .differs(let position, let expected):
@@ -51,7 +51,7 @@ struct Explanation: Sendable {
             + "written at revision \(revision)"
         let shown =
             witness < 0
-            ? "a watch showed \(seen)" : "\(self.wording.name(witness)) showed \(seen)"
+            ? "a watch delivered \(seen)" : "\(self.wording.name(witness)) returned \(seen)"
         let showing = witness < 0 ? [] : [witness]
         let kind: Violation.Kind = witness < 0 ? .watchDiffers : .neverWritten
         guard let writer = self.writer(of: key, value) else {
@@ -66,8 +66,8 @@ struct Explanation: Sendable {
         return self.violation(
             outcome == .fail ? .failedTookEffect : kind,
             outcome == .fail
-                ? "\(shown), but the only request that could have, \(names), surely failed."
-                : "\(shown), but \(names) wrote it, and not at that revision.",
+                ? "\(shown), but the only request with that value, \(names), definitely failed."
+                : "\(shown), but \(names), which writes that value, did not create that revision.",
             witness: [writer] + showing.filter { $0 != writer }
         )
     }
@@ -76,7 +76,7 @@ struct Explanation: Sendable {
     func duplicate(_ first: OperationID, _ second: OperationID) -> Violation {
         self.violation(
             .duplicateRevision,
-            "Two writes took revision \(self.history.operations[first].revision): "
+            "Two writes have revision \(self.history.operations[first].revision): "
                 + "\(self.wording.name(first)) and \(self.wording.name(second)).",
             witness: [first, second]
         )
@@ -88,18 +88,18 @@ struct Explanation: Sendable {
         let first = self.history.operations[earlier]
         let second = self.history.operations[breach.second]
         var kind: Violation.Kind = wrote ? .writeInThePast : .staleRead
-        var ending = "shows the store as it was before that"
-        if wrote { ending = "wrote at a revision that is not above it" }
+        var ending = "returned an older revision"
+        if wrote { ending = "wrote at the same or an older revision" }
         if Classification.wrote(first, of: self.history), second.revision < first.revision,
             !self.isKnownLater(first.revision, than: second.call)
         {
             kind = .lostWrite
-            ending += ", and nothing called later knows that write"
+            ending += ", and no later operation observed that write"
         }
         return self.violation(
             kind,
-            "\(self.wording.name(earlier)) had returned before "
-                + "\(self.wording.name(breach.second)) was called, which \(ending).",
+            "\(self.wording.name(earlier)) returned before "
+                + "\(self.wording.name(breach.second)) was called, but the latter \(ending).",
             witness: [earlier, breach.second]
         )
     }
@@ -126,7 +126,7 @@ struct Explanation: Sendable {
             return self.violation(
                 .leaseSplit,
                 "\(self.wording.name(operation)) deleted keys at revision "
-                    + "\(self.log.gaps[first]) and more of them at revision "
+                    + "\(self.log.gaps[first]) and more keys at revision "
                     + "\(self.log.gaps[second]).",
                 witness: []
             )
@@ -142,11 +142,11 @@ struct Explanation: Sendable {
     /// A revision that no request can have made.
     func unexplained(_ revision: Int) -> Violation {
         let shower = self.shower(of: revision)
-        let seen = shower.map { "\(self.wording.name($0)) shows" } ?? "A watch shows"
+        let seen = shower.map { "\(self.wording.name($0))" } ?? "A watch"
         return self.violation(
             .unexplainedRevision,
-            "\(seen) that revision \(revision) had been made, "
-                + "and no request called before that can have made it.",
+            "\(seen) shows that revision \(revision) exists, "
+                + "but no request called by then can have created it.",
             witness: shower.map { [$0] } ?? []
         )
     }
@@ -157,7 +157,7 @@ struct Explanation: Sendable {
         return self.violation(
             .writeInThePast,
             "\(self.wording.name(operation)) took effect at revision \(revision), "
-                + "but \(self.wording.name(shower)) had returned before it was called.",
+                + "but \(self.wording.name(shower)) had observed that revision before the request was called.",
             witness: [shower, operation]
         )
     }
@@ -187,7 +187,7 @@ extension Explanation {
 
     private func wrongBranch(_ id: OperationID, _ revision: Int) -> Violation {
         let operation = self.history.operations[id]
-        let said = operation.succeeded ? "held" : "did not hold"
+        let said = operation.succeeded ? "true" : "false"
         var writer: OperationID?
         if let first = operation.compares.first {
             let key = self.history.comparisons[first].key
@@ -198,8 +198,8 @@ extension Explanation {
         let after = writer.map { " after \(self.wording.name($0))" } ?? ""
         return self.wrong(
             id,
-            "said that its guard \(said), but at revision \(revision) it "
-                + (operation.succeeded ? "did not" : "did") + after,
+            "reported its comparison as \(said), but at revision \(revision) it was "
+                + (operation.succeeded ? "false" : "true") + after,
             because: writer
         )
     }
@@ -213,7 +213,7 @@ extension Explanation {
         let key = self.keySpace.keys[rank]
         let writer = self.knownWriter(at: expected.mod)
         let what =
-            "did not return \(self.wording.text(key)) at revision \(mismatch.revision), though "
+            "did not return \(self.wording.text(key)) at revision \(mismatch.revision), but "
             + self.wording.state(key, expected)
         guard let writer else { return self.wrong(id, what) }
         return self.wrong(
@@ -237,7 +237,7 @@ extension Explanation {
         if let claimed, !self.puts(claimed, got.key, got.value) {
             return self.wrong(
                 id,
-                "\(what); revision \(got.modRevision) was made by "
+                "\(what); revision \(got.modRevision) was created by "
                     + self.wording.name(claimed),
                 because: claimed,
                 as: .neverWritten
@@ -249,7 +249,7 @@ extension Explanation {
         let isLost = expected.exists && expected.mod > got.modRevision
         return self.wrong(
             id,
-            "\(what) by \(self.wording.name(writer))",
+            "\(what), written by \(self.wording.name(writer))",
             because: writer,
             as: isLost ? .lostWrite : .wrongAnswer
         )
@@ -262,10 +262,10 @@ extension Explanation {
             event.isDelete
             ? "the deletion of \(self.wording.text(got.key)) at revision \(got.modRevision)"
             : self.wording.keyValue(got)
-        let made = writer.map { ", made by \(self.wording.name($0))" } ?? ""
+        let made = writer.map { ", written by \(self.wording.name($0))" } ?? ""
         return self.violation(
             .watchDiffers,
-            "A watch showed \(shown), but by the answers to reads and writes "
+            "A watch delivered \(shown), but according to the reads and writes "
                 + "\(self.wording.state(got.key, expected)) at that revision\(made).",
             witness: writer.map { [$0] } ?? []
         )

@@ -97,7 +97,7 @@ private struct Sweep {
                 let named = Wording(history: self.history).name(Int(id))
                 return Violation(
                     .wrongAnswer,
-                    "\(named) was answered with revision \(revision), which no store gives.",
+                    "\(named) returned the invalid revision \(revision).",
                     witness: [Int(id)],
                     in: self.history
                 )
@@ -165,8 +165,8 @@ private struct Sweep {
                 return .invalid(
                     Violation(
                         .unexplainedRevision,
-                        "\(wording.name(Int(id))) shows revision \(revision), but "
-                            + "all requests together can have made no more than \(most) by then.",
+                        "\(wording.name(Int(id))) returned revision \(revision), but "
+                            + "all requests together can reach at most revision \(most).",
                         witness: [Int(id)],
                         in: self.history
                     )
@@ -176,8 +176,8 @@ private struct Sweep {
         return .invalid(
             Violation(
                 .watchDiffers,
-                "A watch showed revision \(self.report.highestRevision), which is more "
-                    + "than all requests together can have made.",
+                "A watch reported revision \(self.report.highestRevision), which is higher "
+                    + "than all requests together can reach.",
                 in: self.history
             )
         )
@@ -390,9 +390,9 @@ private struct Sweep {
         let violation = explanation.violation(mismatch)
         let named = chosen.map { String($0) }.joined(separator: ", ")
         return Undecided(
-            sentence: "No explanation was found within \(self.options.searchStepsMax) steps for "
-                + "what the operations of unknown outcome did around revision "
-                + "\(mismatch.revision) (tried last: \(named)). The obstacle: "
+            sentence: "The search could not determine within \(self.options.searchStepsMax) steps "
+                + "which operations with an unknown outcome took effect near revision "
+                + "\(mismatch.revision) (last tried: \(named)). Remaining mismatch: "
                 + violation.detail,
             operations: chosen + violation.witness.filter { !chosen.contains($0) }
         )

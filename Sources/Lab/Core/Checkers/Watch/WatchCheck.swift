@@ -67,13 +67,13 @@ public enum WatchCheck {
         case .valid: nil
         case .invalid(let violation):
             Undecided(
-                sentence: "What the watches left out cannot be told, because the answers to "
-                    + "requests contradict each other: \(violation.detail)",
+                sentence: "Cannot check the watches for missing events, because the "
+                    + "responses contradict each other: \(violation.detail)",
                 operations: violation.witness
             )
         case .unknown(let undecided):
             Undecided(
-                sentence: "What the watches left out cannot be told: \(undecided.sentence)",
+                sentence: "Cannot check the watches for missing events: \(undecided.sentence)",
                 operations: undecided.operations
             )
         }

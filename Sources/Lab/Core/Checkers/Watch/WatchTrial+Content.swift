@@ -9,7 +9,7 @@ extension WatchTrial {
             self.violated(
                 .watchPrevious,
                 message,
-                "told what was there before \(self.text(event)), which it was not asked"
+                "delivered an unrequested previous key-value with \(self.text(event))"
             )
         }
         guard let order = self.order else { return }
@@ -31,7 +31,7 @@ extension WatchTrial {
     ) {
         guard self.checks(.event) else { return }
         let revision = event.keyValue.modRevision
-        let what = "told of \(self.text(event)), which did not happen at that revision"
+        let what = "delivered \(self.text(event)), which did not happen at that revision"
         let isKnown = revision > 1 && revision <= Int64(order.highest)
         let changes = isKnown ? Array(order.changes(at: Int(revision))) : []
         if !isKnown || changes.contains(where: { !$0.isCertain }) {
@@ -62,7 +62,7 @@ extension WatchTrial {
             self.violated(
                 .watchDiffers,
                 message,
-                "told of \(self.text(event)) before the request for it was called",
+                "delivered \(self.text(event)) before that write was called",
                 writer: writer
             )
         }
@@ -72,7 +72,7 @@ extension WatchTrial {
             : !change.isDelete && Self.agrees(event.keyValue, change.after)
         if agrees { return }
         let what =
-            "told of \(self.text(event)), but \(self.wording.state(change.key, change.after))"
+            "delivered \(self.text(event)), but \(self.wording.state(change.key, change.after))"
         if change.isCertain, change.isBeforeCertain {
             self.violated(.watchDiffers, message, what, writer: writer)
         } else {
@@ -92,11 +92,11 @@ extension WatchTrial {
             event.previous.map { change.before.exists && Self.agrees($0, change.before) }
             ?? !change.before.exists
         if agrees { return }
-        let said = event.previous.map { self.wording.keyValue($0) } ?? "nothing"
+        let said = event.previous.map { self.wording.keyValue($0) } ?? "no key-value"
         let was =
             change.before.exists
-            ? self.wording.state(change.key, change.before) : "there was nothing"
-        let what = "said that before \(self.text(event)) there was \(said), but \(was)"
+            ? self.wording.state(change.key, change.before) : "the key did not exist"
+        let what = "reported \(said) as the state before \(self.text(event)), but \(was)"
         let isCertain = change.isBeforeCertain && !self.isInterchangeable(event, change.before)
         if isCertain || self.isImpossible(event, change.before) {
             self.violated(
@@ -176,7 +176,7 @@ extension WatchTrial {
         writer: Int32 = -1,
         after: Int? = nil
     ) {
-        let made = writer >= 0 ? ", made by \(self.wording.name(Int(writer)))" : ""
+        let made = writer >= 0 ? ", written by \(self.wording.name(Int(writer)))" : ""
         let time = Wording.seconds(self.history.watchBatches[message].time)
         self.report.add(
             Violation(
@@ -192,7 +192,8 @@ extension WatchTrial {
     mutating func undecided(_ what: String) {
         self.report.add(
             Undecided(
-                sentence: "\(self.name) \(what); other requests of unknown outcome may have made "
+                sentence:
+                    "\(self.name) \(what); other requests with an unknown outcome may have created "
                     + "that revision.",
                 operations: []
             )
@@ -200,7 +201,7 @@ extension WatchTrial {
     }
 
     private var name: String {
-        var name = "Watch \(self.opening.watch) of process \(self.opening.process)"
+        var name = "Watch \(self.opening.watch) of \(self.wording.process(self.opening.process))"
         if self.opening.member >= 0 {
             name += " through \(self.history.members[Int(self.opening.member)])"
         }

@@ -164,22 +164,26 @@ extension WatchTrial {
         let revision = event.keyValue.modRevision
         let rank = self.keySpace.rank(event.keyValue.key)
         if self.checks(.range), !self.ranks.contains(rank) {
-            self.violated(.watchFilter, message, "told of \(self.text(event)), outside its range")
+            self.violated(.watchFilter, message, "delivered \(self.text(event)), outside its range")
         }
         if self.checks(.eventKind), !self.opening.filter.passes(isDelete: event.isDelete) {
-            self.violated(.watchFilter, message, "told of \(self.text(event)), which it left out")
+            self.violated(
+                .watchFilter,
+                message,
+                "delivered \(self.text(event)), which its filter excludes"
+            )
         }
         if self.checks(.notBeforeStart), let start = self.start, revision < start {
             self.violated(
                 .watchResumable,
                 message,
-                "told of \(self.text(event)), before its first revision \(start)"
+                "delivered \(self.text(event)), before its start revision \(start)"
             )
         }
         let isNew = self.told.insert(Told(revision: revision, rank: rank)).inserted
         if !isNew {
             if self.checks(.unique) {
-                self.violated(.watchUnique, message, "told of \(self.text(event)) twice")
+                self.violated(.watchUnique, message, "delivered \(self.text(event)) twice")
             }
         } else {
             self.judgePlace(event, message, toldBefore: toldBefore)
@@ -202,7 +206,7 @@ extension WatchTrial {
             self.violated(
                 .watchBookmarkable,
                 message,
-                "told of \(self.text(event)) after it had said that it had come to revision "
+                "delivered \(self.text(event)) after a progress notification for revision "
                     + "\(bookmark.revision)",
                 after: bookmark.message
             )
@@ -211,7 +215,7 @@ extension WatchTrial {
             self.violated(
                 .watchOrdered,
                 message,
-                "told of \(self.text(event)) after revision \(last.revision)",
+                "delivered \(self.text(event)) after revision \(last.revision)",
                 after: last.message
             )
         }
@@ -219,7 +223,7 @@ extension WatchTrial {
             self.violated(
                 .watchAtomic,
                 message,
-                "told of \(self.text(event)) in another message than the rest of that revision",
+                "delivered \(self.text(event)) in a different message from the rest of that revision",
                 after: toldBefore.message
             )
         }
@@ -239,12 +243,12 @@ extension WatchTrial {
         else { return }
         let isFirst = self.covered < self.start ?? 0
         guard self.checks(isFirst ? .fromStart : .reliable) else { return }
-        let what = "told of revision \(revision) and never of \(self.text(change, at: missing))"
+        let what = "delivered revision \(revision) but skipped \(self.text(change, at: missing))"
         self.missed(
             isFirst ? .watchResumable : .watchReliable,
             message,
             change,
-            isFirst ? "\(what), though it begins at revision \(self.start ?? 0)" : what,
+            isFirst ? "\(what), although it starts at revision \(self.start ?? 0)" : what,
             at: missing,
             after: toldBefore?.message
         )
@@ -259,7 +263,7 @@ extension WatchTrial {
                 .watchAtomic,
                 message,
                 change,
-                "told of revision \(revision) without \(self.text(change, at: revision))",
+                "delivered revision \(revision) without \(self.text(change, at: revision))",
                 at: revision
             )
         }
@@ -274,7 +278,7 @@ extension WatchTrial {
                 .watchBookmarkable,
                 message,
                 change,
-                "said that it had come to revision \(revision) and had not told of "
+                "reported progress to revision \(revision) without having delivered "
                     + self.text(change, at: missing),
                 at: missing
             )
@@ -296,15 +300,15 @@ extension WatchTrial {
             self.violated(
                 .watchResumable,
                 message,
-                "was closed because of a compaction to revision \(compacted), which nobody had "
-                    + "asked for"
+                "was cancelled for a compaction to revision \(compacted), which no client had "
+                    + "requested"
             )
         } else if compacted <= next {
             self.violated(
                 .watchResumable,
                 message,
-                "was closed because of a compaction to revision \(compacted), which left "
-                    + "everything that it wanted, from revision \(next) on"
+                "was cancelled for a compaction to revision \(compacted), which kept "
+                    + "all of its pending events, from revision \(next) on"
             )
         }
     }

@@ -7,7 +7,7 @@ package struct LoadPace: Sendable, Hashable {
 
     /// A pace with all its fields; the interval is positive.
     package init(start: Int64, interval: Int64, end: Int64) {
-        precondition(interval > 0, "a client cannot begin operations every \(interval) ns")
+        precondition(interval > 0, "invalid interval between operations: \(interval) ns")
         self.start = start
         self.interval = interval
         self.end = end

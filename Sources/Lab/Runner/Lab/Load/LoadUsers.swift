@@ -35,7 +35,7 @@ struct LoadUsers: Sendable {
                 if error.etcdError == .userAlreadyExist { return }
                 guard attempt < Self.attemptsMax else {
                     throw Refused(
-                        description: "the workload's user \(user.name) cannot be added: \(error)"
+                        description: "cannot add the workload's user \(user.name): \(error)"
                     )
                 }
             }

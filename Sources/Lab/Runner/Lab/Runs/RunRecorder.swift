@@ -65,12 +65,15 @@ package final class RunRecorder: Sendable {
     private let state: Mutex<State>
 
     /// Creates the history file, which must not exist, and writes its header.
+    ///
+    /// The file has format version `formatVersionMin`, or a later one if the workload needs it.
     package init(
         path: String,
         clock: RunClock,
         header: [LabEvent.Field],
         members: [String],
-        workload: any Workload
+        workload: any Workload,
+        formatVersionMin: Int64 = HistoryWriter.formatVersion
     ) throws(WriteError) {
         let descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0o644)
         guard descriptor >= 0 else {
@@ -84,7 +87,11 @@ package final class RunRecorder: Sendable {
         var state = State(workload: workload)
         state.history.header = header
         for member in members { _ = state.history.member(member) }
-        state.writer.header(header, hasUsers: workload is UsersWorkload)
+        state.writer.header(
+            header,
+            hasUsers: workload is UsersWorkload,
+            versionMin: formatVersionMin
+        )
         self.state = Mutex(state)
         self.state.withLock { self.flush(&$0) }
     }
@@ -131,7 +138,9 @@ package final class RunRecorder: Sendable {
     func answered(_ id: OperationID, client: Int, lease: LeaseReply, at time: Int64) {
         self.state.withLock { state in
             guard let call = state.history.leaseCall(of: state.history.operations[id]) else {
-                preconditionFailure("operation \(id) was answered about a lease, and asks for none")
+                preconditionFailure(
+                    "operation \(id) got a lease response but is not a lease request"
+                )
             }
             let answer = lease.answer(to: call.request, symbols: &state.history.symbols)
             state.history.complete(id, with: answer, at: time)
@@ -152,7 +161,7 @@ package final class RunRecorder: Sendable {
     ) -> TransactionAnswer? {
         self.state.withLock { state in
             guard let answer = response.answer(symbols: &state.history.symbols) else {
-                let error = "answer without a header"
+                let error = "response without a header"
                 self.ended(id, client: client, outcome: .info, error, at: time, in: &state)
                 return nil
             }

@@ -24,7 +24,7 @@ package struct SearchVerdictText: Sendable {
             lines.append("unknown: \(Self.givenUp)")
             lines.append("  \(self.detail(key, states))")
         }
-        lines.append("\(self.history.operations.count) operations were considered.")
+        lines.append("\(self.history.operations.count) operations were checked.")
         return lines.joined(separator: "\n")
     }
 
@@ -50,25 +50,25 @@ package struct SearchVerdictText: Sendable {
         return JSONText.object(fields).compact()
     }
 
-    private static let noOrder = "The answers about a key fit no order of the requests."
+    private static let noOrder = "No order of the operations on a key explains their results."
     private static let givenUp =
-        "The search was given up before it found an order of the requests, or that there is none."
+        "The search reached its limit before it could decide whether a valid order exists."
 
     private func detail(_ witness: SearchWitness) -> String {
         let blocked = self.history.operations[witness.blocked]
         let key = self.history.symbols.text(of: witness.key)
-        return "The longest order of the operations on \(key) places"
-            + " \(witness.longest.count) of them and then has no room for line \(blocked.source),"
-            + " \(self.action(blocked)), before it returned."
+        return "The longest valid order of the operations on \(key) has"
+            + " \(witness.longest.count) of them and cannot be extended with line \(blocked.source),"
+            + " \(self.action(blocked)), before that operation returns."
     }
 
     private func detail(_ key: Symbol, _ states: Int) -> String {
-        "It was at the operations on \(self.history.symbols.text(of: key)) and had seen \(states)"
+        "It stopped at key \(self.history.symbols.text(of: key)) after \(states)"
             + " states."
     }
 
     private func words(_ operation: ValueOperation) -> String {
-        let end = operation.ret == .max ? "never answered" : "answered in line \(operation.ret)"
+        let end = operation.ret == .max ? "no response" : "response in line \(operation.ret)"
         return
             "line \(operation.source), process \(operation.process): \(self.action(operation)), \(end)"
     }
@@ -90,7 +90,7 @@ package struct SearchVerdictText: Sendable {
         switch answer {
         case .matched: "matched"
         case .mismatched: "did not match"
-        case .unknown: "has no answer"
+        case .unknown: "has an unknown outcome"
         }
     }
 }

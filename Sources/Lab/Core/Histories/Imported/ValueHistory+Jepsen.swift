@@ -57,7 +57,7 @@ private struct JepsenLogReader {
         number: Int
     ) throws(ImportError) {
         guard self.open[process] == nil else {
-            throw ImportError(line: number, problem: "process \(process) already has a call open")
+            throw ImportError(line: number, problem: "process \(process) already has an open call")
         }
         let action: ValueAction
         switch function {
@@ -96,7 +96,7 @@ private struct JepsenLogReader {
         number: Int
     ) throws(ImportError) {
         guard let open = self.open.removeValue(forKey: process) else {
-            throw ImportError(line: number, problem: "process \(process) has no call open")
+            throw ImportError(line: number, problem: "process \(process) has no open call")
         }
         let position = open.position
         // After `:info` nobody knows; the operation keeps its open end.

@@ -22,7 +22,7 @@ extension ValueHistory {
                 try history.appendPorcupine(fields, process: process, line: number)
             case ":ok":
                 guard let position = open.removeValue(forKey: process) else {
-                    throw ImportError(line: number, problem: "process \(process) has no call open")
+                    throw ImportError(line: number, problem: "process \(process) has no open call")
                 }
                 history.operations[position].ret = Int64(number)
                 if case .read = history.operations[position].action {
@@ -87,7 +87,7 @@ private struct EDNFields {
             }
         }
         guard rest.first == "}", tokens.count.isMultiple(of: 2) else {
-            throw ImportError(line: line, problem: "not a map of names and values")
+            throw ImportError(line: line, problem: "not an EDN map")
         }
         for pair in stride(from: 0, to: tokens.count, by: 2) {
             self.fields.append((tokens[pair], tokens[pair + 1]))
