@@ -69,10 +69,16 @@ struct LeaseTests {
     @Test
     func `cancelling the task stops keeping a lease alive`() async throws {
         let client = try await SharedCluster.one().client()
-        let lease = try await client.leaseGrant(LeaseGrantRequest(ttl: 60))
-        let keeper = Task { try await client.keepAlive(lease.id) }
-        try await Task.sleep(for: .milliseconds(50))
+        let lease = try await client.leaseGrant(LeaseGrantRequest(ttl: 4))
+        let renewals = Renewals()
+        let keeper = Task {
+            try await client.keepAlive(lease.id) { _ in renewals.count.add(1, ordering: .relaxed) }
+        }
+        try await eventually("the first renewal") { renewals.count.load(ordering: .relaxed) > 0 }
         keeper.cancel()
+        try await eventually("the expiry of the lease") {
+            try await client.leaseTimeToLive(LeaseTimeToLiveRequest(id: lease.id)).ttl == -1
+        }
         try await keeper.value
         await client.shutdown()
     }

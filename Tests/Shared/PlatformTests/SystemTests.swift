@@ -1,10 +1,25 @@
 import Glibc
 import Platform
+import TestSupport
 import Testing
 
 @Suite struct `Journal, signals and clock` {
-    @Test func `An entry for the journal is accepted, with or without a journal`() throws {
-        try Journal.send([("MESSAGE", "n2 leads"), ("TERN_MEMBER", "n2")])
+    @Test(.enabled(if: geteuid() == 0, "a mount namespace requires root"))
+    func `An entry reaches the journal's socket, and a missing journal is no error`() async {
+        await #expect(processExitsWith: .success) {
+            // An empty /run in a private mount namespace hides the machine's journal.
+            try SmallDisk.mount(at: "/run", bytes: 1 << 20)
+            try Journal.send([("MESSAGE", "dropped")])
+
+            try #require(mkdir("/run/systemd", 0o755) == 0)
+            try #require(mkdir("/run/systemd/journal", 0o755) == 0)
+            let journal = try bindDatagramSocket(at: "/run/systemd/journal/socket")
+            try Journal.send([("MESSAGE", "n2 leads"), ("TERN_MEMBER", "n2")])
+            var entry = [UInt8](repeating: 0, count: 4096)
+            let count = recv(journal, &entry, 4096, Int32(MSG_DONTWAIT))
+            let text = String(decoding: entry.prefix(max(count, 0)), as: UTF8.self)
+            #expect(text.hasPrefix("MESSAGE=n2 leads\nTERN_MEMBER=n2\n"))
+        }
     }
 
     @Test func `Signals arrive as values`() async throws {
@@ -28,4 +43,18 @@ import Testing
         #expect(MonotonicClock.now() >= before)
         #expect(before > 0)
     }
+}
+
+private func bindDatagramSocket(at path: String) throws -> Int32 {
+    let descriptor = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue), 0)
+    var address = sockaddr_un()
+    address.sun_family = sa_family_t(AF_UNIX)
+    withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: path.utf8) }
+    let result = withUnsafePointer(to: address) { pointer in
+        pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+            bind(descriptor, $0, socklen_t(MemoryLayout<sockaddr_un>.size))
+        }
+    }
+    guard result == 0 else { throw FixtureError("cannot bind \(path): error \(errno)") }
+    return descriptor
 }

@@ -47,10 +47,29 @@ struct DamageTests {
         #expect(errors > 200 && same > 500 && others > 500, "\(errors), \(same), \(others)")
     }
 
-    @Test func `a number that is not the page's is noticed wherever it stands`() throws {
+    @Test func `a wrong page number is detected in every branch and leaf`() throws {
+        let whole = file(Self.buckets)
+        let audit = PageAudit(whole)
+        // Overflow pages have no header. The flags of a branch are 1, and those of a leaf 2.
+        let pages = (3..<(whole.count / 4096)).filter {
+            audit.number($0 * 4096, 8) == $0 && [1, 2].contains(audit.number($0 * 4096 + 8, 2))
+        }
+        try #require(pages.count >= 4)
+        for page in pages {
+            for byte in 0..<8 {
+                var bytes = whole
+                bytes[page * 4096 + byte] ^= 1
+                #expect(throws: BoltError.self, "byte \(byte) of page \(page)") {
+                    try contents(MemorySource(bytes: bytes))
+                }
+            }
+        }
+    }
+
+    @Test func `random bytes in a page's header and elements never crash the reader`() {
         let whole = file(Self.buckets)
         var random = SeededRandom(seed: 23)
-        // Every structural field of every page that is read, with arbitrary contents.
+        var errors = 0
         for page in 3..<(whole.count / 4096) {
             for _ in 0..<600 {
                 var bytes = whole
@@ -58,10 +77,11 @@ struct DamageTests {
                 for byte in 0..<min(1 + random.below(8), bytes.count - offset) {
                     bytes[offset + byte] = UInt8(random.below(256))
                 }
-                // What counts is that it neither traps nor goes on for ever.
-                _ = try? contents(MemorySource(bytes: bytes))
+                if (try? contents(MemorySource(bytes: bytes))) == nil { errors += 1 }
             }
         }
+        // Damage to keys, values and unused space is not detectable.
+        #expect(errors > 600)
     }
 
     @Test func `a file cut anywhere is refused`() {

@@ -200,20 +200,31 @@ import Testing
         #expect(try Self.read("", ["ETCD_VERSION": "3.5.30", "ETCD_NAME": "a"]).name == "a")
     }
 
-    @Test func `no number, however large, is too much for the reader`() throws {
-        let names = [
+    @Test func `a number is a parse error exactly when the flag's type cannot hold it`() {
+        let unsigned = [
             "snapshot-count", "snapshot-catchup-entries", "heartbeat-interval", "election-timeout",
-            "max-snapshots", "max-wals", "quota-backend-bytes", "backend-batch-limit",
-            "max-txn-ops",
-            "max-request-bytes", "max-concurrent-streams", "max-learners", "bcrypt-cost",
-            "auto-compaction-retention",
+            "max-snapshots", "max-wals", "max-txn-ops", "max-request-bytes", "bcrypt-cost",
+        ]
+        let types: [(names: [String], holds: (String) -> Bool)] = [
+            (unsigned, { UInt64($0) != nil }),
+            (["quota-backend-bytes", "backend-batch-limit", "max-learners"], { Int64($0) != nil }),
+            (["max-concurrent-streams"], { UInt32($0) != nil }),
         ]
         let numbers = [
             "0", "-1", "\(UInt32.max)", "\(Int64.max)", "\(Int64.min)", "\(UInt64.max)",
             "1\(UInt64.max)",
         ]
-        for name in names {
-            for number in numbers { _ = Self.sentence("--\(name)=\(number)") }
+        for number in numbers {
+            for (names, holds) in types {
+                for name in names {
+                    let sentence = Self.sentence("--\(name)=\(number)")
+                    let isRefused = sentence.hasPrefix("invalid value \"\(number)\" for flag")
+                    #expect(isRefused != holds(number), "--\(name)=\(number): \(sentence)")
+                }
+            }
+            // This flag is text: a number of hours, of which only 0 fits in 64 bits of nanoseconds.
+            let retention = Self.sentence("--auto-compaction-retention=\(number)")
+            #expect((retention == "taken") == (number == "0"), "\(number): \(retention)")
         }
     }
 
