@@ -91,13 +91,14 @@ class ClientVerdict(Verdict):
         super().compare(name, *([Record(one.label, classes(one.text)) for one in side] for side in (left, right)))
 
 
-def arrange(left, right, work, name):
+def arrange(left, right, work, name, etcdctl=None):
     """Gives each side its client for a scene; ternctl goes by the name under which it adds nothing.
 
     For API v2 it is held to etcdctl 3.4: 3.5 changed exit statuses that tutorials and scripts were written for.
     """
     is_old = name.startswith("v2ctl-")
-    left.client = find("etcdctl") if is_old else str(pathlib.Path(find("etcd-3.5")).with_name("etcdctl"))
+    etcdctl = "etcdctl" if is_old else etcdctl
+    left.client = find(etcdctl) if etcdctl else str(pathlib.Path(find("etcd-3.5")).with_name("etcdctl"))
     right.client = str(work / "etcdctl")
     work.mkdir(parents=True, exist_ok=True)
     pathlib.Path(right.client).unlink(missing_ok=True)
