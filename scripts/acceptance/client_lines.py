@@ -24,7 +24,7 @@ def permutations(line: str, *flags: str) -> Iterator[str]:
         for spelled in itertools.product(*map(spellings, order)):
             for places in itertools.combinations_with_replacement(range(len(words) + 1), len(flags)):
                 result = list(words)
-                for place, flag in reversed(list(zip(places, spelled))):
+                for place, flag in reversed(list(zip(places, spelled, strict=True))):
                     result.insert(place, flag)
                 yield " ".join(result)
 
