@@ -358,7 +358,7 @@ let package = Package(
         tests("Lab/Core/HistoriesTests", ["Basics", "CheckerSupport", "Histories"]),
         tests("Lab/Core/CheckersTests", ["Basics", "Checkers", "CheckerSupport", "Histories"]),
         tests("Lab/Core/FaultsTests", ["Basics", "Faults"]),
-        tests("Lab/Core/VerdictsTests", ["Checkers", "Faults", "Histories", "Verdicts"]),
+        tests("Lab/Core/VerdictsTests", ["Basics", "Checkers", "Faults", "Histories", "Verdicts"]),
         tests("Lab/Core/WorkloadsTests", ["Histories", "Workloads"]),
         tests("Store/Core/StoreBasicsTests", ["Basics", "StoreBasics"]),
         tests("Lab/Runner/LabPlatformTests", ["LabPlatform", "Platform", "StorePlatform"]),

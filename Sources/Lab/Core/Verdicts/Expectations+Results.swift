@@ -3,26 +3,24 @@ import Faults
 import Histories
 
 extension Expectations {
-    func results(
-        verdict: Verdict,
-        watch: Verdict,
-        lease: Verdict,
-        users: GuaranteeReport?,
-        lost: LostWrites?,
-        course: RunCourse
-    ) -> [ExpectationResult] {
+    func results(of checks: CheckerResults, course: RunCourse) -> [ExpectationResult] {
+        func guarantee(_ name: String) -> ExpectationResult {
+            Self.promise(name, checks.reports[name]?.verdict ?? .valid)
+        }
         var results: [ExpectationResult] = []
-        if self.linearizable { results.append(Self.promise("linearizable", verdict)) }
-        if self.watch { results.append(Self.promise("watch", watch)) }
-        if self.lease { results.append(Self.promise("lease", lease)) }
-        if self.users, let users {
+        if self.linearizable { results.append(Self.promise("linearizable", checks.order)) }
+        if self.watch { results.append(guarantee("watch")) }
+        if self.lease { results.append(guarantee("lease")) }
+        if self.users, let users = checks.reports["users"] {
             var result = Self.promise("users", users.verdict)
             if result.status == .holds {
                 result.observed += ", in \(Figures.quantity(users.judged, "request"))"
             }
             results.append(result)
         }
-        if let limit = self.lostAcks { results.append(Self.losses(lost, limit, course.history)) }
+        if let limit = self.lostAcks {
+            results.append(Self.losses(checks.lost, limit, course.history))
+        }
         var timed: [ExpectationResult] = []
         if let limit = self.newLeaderWithin { timed.append(Self.newLeader(limit, course)) }
         if let limit = self.writeOutage { timed.append(Self.outage(limit, course)) }

@@ -4,9 +4,21 @@ import Histories
 extension FaultRecord {
     /// The time it is held responsible for: from its effective (else requested) start to its
     /// effective (else requested) end, or to `end`, the run's, when it never ended.
+    ///
+    /// A cluster operation acts from its request on.
     package func window(until end: Int64) -> Range<Int64> {
-        self.start..<max(self.start, self.end ?? end)
+        let start = self.isOperation ? self.requestedStart : self.start
+        return start..<max(start, self.end ?? end)
     }
+
+    /// Whether it is a cluster operation, such as an upgrade, and not a failure.
+    package var isOperation: Bool {
+        self.fault.isInstant && self.fault.kind != .restart && self.fault.kind != .reset
+    }
+
+    package var isRestore: Bool { self.fault.kind.rawValue == "restore" }
+
+    var isLeaderTransfer: Bool { self.fault.kind.rawValue == "move-leader" }
 
     /// The fault with whom it hit: `kill @leader → n1`; just the fault when it names them itself.
     package var title: String {
@@ -43,8 +55,15 @@ extension FaultRecord {
 }
 
 extension FaultRecord {
+    /// Reads a `fault` event; nil for any other event, or an invalid one.
+    init?(_ event: LabEvent) {
+        guard event.name == "fault" else { return nil }
+        self.init(fields: event.fields.map { (name: $0.name, value: $0.value) })
+        guard self.isPossible else { return nil }
+    }
+
     /// Whether its times are those of a history, whatever an event says.
-    fileprivate var isPossible: Bool {
+    private var isPossible: Bool {
         let times = [
             self.requestedStart, self.requestedEnd, self.effectiveStart, self.effectiveEnd,
         ]
@@ -57,10 +76,8 @@ extension History {
     /// numbers.
     package var faults: [FaultRecord] {
         var records: [Int: FaultRecord] = [:]
-        for event in self.events where event.name == "fault" {
-            let fields = event.fields.map { (name: $0.name, value: $0.value) }
-            guard let record = FaultRecord(fields: fields), record.isPossible else { continue }
-            records[record.id] = record
+        for event in self.events {
+            if let record = FaultRecord(event) { records[record.id] = record }
         }
         return records.values.sorted { $0.id < $1.id }
     }

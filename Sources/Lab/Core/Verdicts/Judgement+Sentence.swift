@@ -67,7 +67,7 @@ extension Judgement {
             case 2: "Both faults took effect and were healed."
             case let count: "All \(Figures.count(count)) faults took effect and were healed."
             }
-        return "\(checks) \(faults)"
+        return [checks, faults, self.restores.summary].filter { !$0.isEmpty }.joined(separator: " ")
     }
 }
 

@@ -20,6 +20,8 @@ package struct Judgement: Sendable {
     package let sweep: SweepReport
     /// What the checkers of watches, leases and rights say.
     package let guarantees: Guarantees
+    /// The cost of each restore, in order of time.
+    package let restores: [RestoreOutcome]
     package let outcome: CheckOutcome
     package let results: [ExpectationResult]
     package let status: RunStatus
@@ -38,46 +40,43 @@ package struct Judgement: Sendable {
         effort: Effort = .full
     ) {
         let course = RunCourse(of: history)
-        let verdicts = Guarantees.all(
-            of: history,
-            sweep: SweepOptions(expectations, effort),
-            lease: LeaseOptions(expectations),
-            isPatient: effort == .full
-        )
-        var report = verdicts.sweep
-        report.verdict = report.verdict.told(in: course)
-        var sweep = report.verdict
-        // Nobody else speaks for what the watches say of reads and writes.
-        if !expectations.watch, let contradiction = verdicts.contradiction {
-            sweep = .invalid(contradiction)
-        }
-        let guarantees = verdicts.guarantees
+        var (checks, restores) = Self.check(course, held: expectations, effort: effort)
+        checks.sweep.verdict = checks.sweep.verdict.told(in: course)
+        checks.order = checks.order.told(in: course)
         var outcome = known
         if let complaint = course.delay?.complaint { outcome.doubt(complaint) }
         outcome.addRecorded(in: history)
-        if expectations.linearizable { outcome.add(sweep) }
-        if expectations.watch { outcome.add(guarantees.watch) }
-        if expectations.lease { outcome.add(guarantees.lease) }
-        if expectations.users { outcome.add(guarantees.users) }
+        checks.add(to: &outcome)
         if history.isTruncated, expectations.agreement {
             outcome.doubt("The last line of the history is truncated and was ignored.")
         }
+        for epoch in course.epochs.all.dropLast() {
+            let earlier = MemberAgreement(in: history, after: epoch.start, until: epoch.end)
+            outcome.compare(earlier, isWanted: false)
+        }
         outcome.compare(course.agreement, isWanted: expectations.agreement)
-        outcome.weigh(report, least: expectations.operationsMin)
+        outcome.weigh(checks.sweep, least: expectations.operationsMin)
         self.init(
             course: course,
             outcome: outcome,
-            results: expectations.results(
-                verdict: sweep,
-                watch: guarantees.watch?.verdict ?? .valid,
-                lease: guarantees.lease?.verdict ?? .valid,
-                users: guarantees.users,
-                lost: expectations.lostAcks == nil ? nil : LostWrites(history),
-                course: course
-            ),
-            sweep: report,
-            guarantees: guarantees
+            results: expectations.results(of: checks, course: course),
+            sweep: checks.sweep,
+            guarantees: checks.guarantees,
+            restores: restores
         )
+    }
+
+    private static func check(
+        _ course: RunCourse,
+        held expectations: Expectations,
+        effort: Effort
+    ) -> (CheckerResults, [RestoreOutcome]) {
+        guard course.epochs.all.count > 1 else {
+            return (CheckerResults(of: course.history, held: expectations, effort: effort), [])
+        }
+        let likely = PlacedHistory(course.history, course.epochs)
+        let (results, placed) = CheckerResults.search(likely, held: expectations, effort: effort)
+        return (results, RestoreOutcome.all(of: placed, course: course))
     }
 
     /// A judgement made up of its parts; the word follows from them.
@@ -89,13 +88,15 @@ package struct Judgement: Sendable {
         outcome: CheckOutcome,
         results: [ExpectationResult] = [],
         sweep: SweepReport = SweepReport(verdict: .valid),
-        guarantees: Guarantees = Guarantees()
+        guarantees: Guarantees = Guarantees(),
+        restores: [RestoreOutcome] = []
     ) {
         self.course = course
         self.outcome = outcome
         self.results = results
         self.sweep = sweep
         self.guarantees = guarantees
+        self.restores = restores
         var status = outcome.status
         for result in results { status = status.combined(with: result.status) }
         for fault in course.faults where fault.outcome != .effective {
@@ -126,24 +127,5 @@ extension Verdict {
         }
         if isCutOff { violation.charge.circumstance = "cut off" }
         return .invalid(violation)
-    }
-}
-
-extension SweepOptions {
-    init(_ expectations: Expectations, _ effort: Judgement.Effort) {
-        self.init()
-        self.serializableReadsAreLinearizable = !expectations.serializableReadsMayBeStale
-        guard effort == .brief else { return }
-        // Many short searches find more than a few long ones.
-        self.searchStepsMax = 20_000
-        // One history in a hundred would else take longer than all others together.
-        self.planWorkMax = 5_000_000
-    }
-}
-
-extension LeaseOptions {
-    fileprivate init(_ expectations: Expectations) {
-        self.init()
-        self.clockDriftMax = expectations.clockDriftMax
     }
 }

@@ -1,4 +1,5 @@
 import Checkers
+import Faults
 package import Histories
 
 /// Looks for violations in a history that is still growing.
@@ -8,6 +9,10 @@ package import Histories
 package struct OnlineCheck: Sendable {
     private let expectations: Expectations
     private var sweep: OnlineSweep
+    /// The number of events that were searched for a restore.
+    private var eventsSeen = 0
+    /// The number of operations at which the epochs are checked next; nil before the first restore.
+    private var nextEpochCheck: Int?
 
     package init(held expectations: Expectations) {
         var expectations = expectations
@@ -20,7 +25,28 @@ package struct OnlineCheck: Sendable {
     /// Checks linearizability, at a cost that grows with the operations since the last call.
     package mutating func checkOrder(_ history: History) -> Finding? {
         guard self.expectations.linearizable else { return nil }
-        return self.sweep.advance(history).map(Finding.init)
+        if self.nextEpochCheck == nil,
+            history.events[self.eventsSeen...].contains(where: Self.isRestore)
+        {
+            self.nextEpochCheck = 0
+        }
+        self.eventsSeen = history.events.count
+        guard let due = self.nextEpochCheck else {
+            return self.sweep.advance(history).map(Finding.init)
+        }
+        // The incremental sweep needs rising revisions. Checking everything whenever the history has
+        // grown by an eighth costs a constant factor.
+        guard history.operations.count >= due else { return nil }
+        self.nextEpochCheck = history.operations.count * 9 / 8 + 1
+        let likely = PlacedHistory(history, Epochs(of: history, faults: history.faults))
+        let placed = likely.with(likely.placement.relaxed)
+        let results = CheckerResults(epochsOf: placed, held: self.expectations, effort: .brief)
+        guard case .invalid(let violation) = results.order else { return nil }
+        return Finding(violation)
+    }
+
+    private static func isRestore(_ event: LabEvent) -> Bool {
+        event.name == RestoreEvent.eventName || FaultRecord(event)?.isRestore == true
     }
 
     /// Checks watches, leases and permissions, at a cost that grows with the whole history.

@@ -20,6 +20,19 @@ extension History {
         return operation.isSerializable ? .serializableRead : .read
     }
 
+    /// Whether an operation was acknowledged and created a revision.
+    func wrote(_ operation: Operation) -> Bool {
+        guard operation.outcome == .ok else { return false }
+        let steps = self.steps[operation.succeeded ? operation.success : operation.failure]
+        return zip(steps, self.results[operation.results]).contains { step, result in
+            switch step {
+            case .put: true
+            case .delete: result.count > 0
+            case .range: false
+            }
+        }
+    }
+
     private func writes(_ range: Range<Int>) -> Bool {
         for position in range {
             switch self.steps[position] {

@@ -16,9 +16,10 @@ package struct RunCourse: Sendable {
     package let reads: Acknowledgements
     /// What each fault cost, in the order of `faults`.
     package let outages: [FaultOutage]
-    /// The final comparison of the members; nil when there was none.
+    /// The final comparison of the members; nil when there was none after the last restore.
     package let agreement: MemberAgreement?
     package let lateness: LabLateness
+    let epochs: Epochs
 
     /// Works it out; the faults are those of the history's events unless others are given.
     package init(of history: History, faults: [FaultRecord]? = nil) {
@@ -30,7 +31,18 @@ package struct RunCourse: Sendable {
         let duration = Self.duration(history)
         let timeline = RunTimeline(of: history, until: duration)
         let loadEnd = timeline.phases.first { $0.name == "final" }?.time ?? .max
-        let majority = MajorityTime(of: timeline.voters, under: faults, until: duration)
+        let planned = PlannedDowntime(
+            history: history,
+            timeline: timeline,
+            faults: faults,
+            end: duration
+        )
+        let majority = MajorityTime(
+            of: timeline.voters,
+            under: faults.filter { !$0.isOperation } + planned.stops,
+            excluding: planned.restores,
+            until: duration
+        )
         let seen = [OperationClass.write, .read].map {
             Acknowledgements(of: $0, in: history, before: loadEnd, while: majority)
         }
@@ -50,7 +62,8 @@ package struct RunCourse: Sendable {
             reads: seen[1],
             end: duration
         ).rows()
-        self.agreement = MemberAgreement(in: history)
+        self.epochs = Epochs(of: history, faults: faults)
+        self.agreement = MemberAgreement(in: history, after: timeline.restores.last ?? .min)
         self.lateness = LabLateness(in: history)
     }
 

@@ -19,36 +19,91 @@ package struct RunTimeline: Sendable {
     /// Who led when, without gaps from the first observation on.
     package var leaders: [LeaderSpan] = []
     /// What each member's process did, in the order of `History.members`.
+    ///
+    /// A member has no span while it is absent from the roster.
     package var members: [(name: String, spans: [MemberSpan])] = []
     package var phases: [(name: String, time: Int64)] = []
     /// Who had a vote from when on, ascending; the first also before.
     package var voters: [(time: Int64, members: [String])] = []
     /// For each member, the times at which its process ended, ascending.
     private var deaths: [String: [Int64]] = [:]
+    /// The times of the restores, ascending.
+    ///
+    /// Each begins a new epoch, in which terms start again.
+    package var restores: [Int64] = []
+    /// Nil if the history records no roster.
+    private let roster: [String: [RoleSpan]]?
 
-    /// Reads the `leader`, `member`, `phase` and `voters` events of a history that ends at `end`.
+    /// Reads the events of a history that ends at `end`.
     package init(of history: History, until end: Int64) {
+        self.roster = RoleSpan.all(in: history, until: end)
+        let hasVoters = history.events.contains { $0.name == "voters" }
         for event in history.events where event.time <= end {
             switch event.name {
             case "phase": self.phases.append((event["name"] ?? "", event.time))
             case "voters":
                 let names = (event["members"] ?? "").split(separator: ",").map(String.init)
                 self.voters.append((max(event.time, self.voters.last?.time ?? .min), names))
+            case RosterEvent.eventName where !hasVoters:
+                let names = RosterEvent(event)?.voters ?? []
+                self.voters.append((max(event.time, self.voters.last?.time ?? .min), names))
+            case RestoreEvent.eventName: self.restores.append(event.time)
             default: continue
             }
         }
-        for name in Self.memberNames(history) {
+        self.restores.sort()
+        for name in Self.memberNames(history, roster: self.roster) {
             let spans = Self.spans(of: name, in: history, until: end)
-            self.members.append((name, spans))
+            self.members.append((name, self.whilePresent(name, spans)))
             self.deaths[name] = spans.filter { $0.state == .down }.map(\.time.lowerBound)
         }
-        self.leaders = LeaderSpan.all(in: history.events, deaths: self.deaths, end: end)
+        self.leaders = LeaderSpan.all(
+            in: history.events,
+            deaths: self.deaths,
+            restores: self.restores,
+            end: end
+        )
         // Where nothing else is said, everybody has a vote for the whole run.
         if self.voters.isEmpty { self.voters = [(0, self.members.map(\.name))] }
     }
 
     func voters(at time: Int64) -> [String] {
         (self.voters.last { $0.time <= time } ?? self.voters.first)?.members ?? []
+    }
+
+    /// A member's roles and stores over time, without the times in which it is absent.
+    ///
+    /// Empty if the history records no roster.
+    package func roles(of member: String) -> [RoleSpan] { self.roster?[member] ?? [] }
+
+    /// Whether a member is in the roster at a time, as a voter or a learner.
+    package func isPresent(_ member: String, at time: Int64) -> Bool {
+        guard self.roster != nil else { return self.members.contains { $0.name == member } }
+        return self.roles(of: member).contains {
+            $0.time.contains(time) || $0.time.upperBound == time
+        }
+    }
+
+    /// The number of restores before a time.
+    func epoch(at time: Int64) -> Int { self.restores.countInFront { $0 < time } }
+
+    func spans(of member: String) -> [MemberSpan] {
+        self.members.first { $0.name == member }?.spans ?? []
+    }
+
+    /// The times in a period at which a member's process was started.
+    func starts(of member: String, in time: Range<Int64>) -> [Int64] {
+        let spans = self.spans(of: member)
+        return spans[spans.countInFront { $0.time.lowerBound < time.lowerBound }...]
+            .prefix { $0.time.lowerBound <= time.upperBound }
+            .filter { $0.state == .starting }
+            .map(\.time.lowerBound)
+    }
+
+    func dies(_ member: String, in time: Range<Int64>) -> Bool {
+        let times = self.deaths[member] ?? []
+        return times[times.countInFront { $0 < time.lowerBound }...].first.map(time.contains)
+            ?? false
     }
 
     /// Whether a member's process ended at exactly that time.
@@ -72,8 +127,23 @@ package struct RunTimeline: Sendable {
         self.leaders[self.leaders.countInFront { $0.time.lowerBound < time }...]
     }
 
-    private static func memberNames(_ history: History) -> [String] {
+    private func whilePresent(_ member: String, _ spans: [MemberSpan]) -> [MemberSpan] {
+        guard self.roster != nil else { return spans }
+        var periods: [Range<Int64>] = []
+        for role in self.roles(of: member) {
+            let continues = periods.last?.upperBound == role.time.lowerBound
+            let start = continues ? periods.removeLast().lowerBound : role.time.lowerBound
+            periods.append(start..<role.time.upperBound)
+        }
+        return periods.flatMap { period in
+            spans.filter { $0.time.overlaps(period) }
+                .map { MemberSpan(time: $0.time.clamped(to: period), state: $0.state) }
+        }
+    }
+
+    private static func memberNames(_ history: History, roster: [String: [RoleSpan]]?) -> [String] {
         var names = history.members.filter { !$0.isEmpty }
+        names += (roster ?? [:]).keys.filter { !names.contains($0) }
         for event in history.events where event.name == "member" {
             guard let name = event["member"], !name.isEmpty, !names.contains(name) else { continue }
             names.append(name)

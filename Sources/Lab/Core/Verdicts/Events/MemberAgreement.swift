@@ -39,11 +39,12 @@ package struct MemberAgreement: Sendable, Hashable {
         self.entries = entries
     }
 
-    /// The last comparison that a history tells of; nil without any.
-    package init?(in history: History) {
-        guard let event = history.events.last(where: { $0.name == Self.eventName }) else {
-            return nil
+    /// The last comparison in a period of a history; nil without any.
+    package init?(in history: History, after start: Int64 = .min, until end: Int64 = .max) {
+        let last = history.events.last {
+            $0.name == Self.eventName && $0.time > start && $0.time <= end
         }
+        guard let event = last else { return nil }
         self.revision = event["revision"] ?? "?"
         self.entries = event.fields.filter { $0.name != "revision" }.map(Entry.init)
     }

@@ -4,7 +4,7 @@ package import Histories
 /// What one fault cost: a row of the outage table.
 package struct FaultOutage: Sendable, Hashable {
     package enum Leadership: Sendable, Hashable {
-        /// The fault did not hit whoever led.
+        /// The fault did not hit whoever led, or it is a restore, which replaces the whole cluster.
         case notHit
         /// It hit the leader, who stayed.
         case kept(member: String)
@@ -53,6 +53,11 @@ package struct FaultOutage: Sendable, Hashable {
     /// Nil when it was not seen before the load ended or the next fault came, or the fault never
     /// ended.
     package var recovery: Int64?
+    /// The time from the fault's end until the last member that it affected had caught up.
+    ///
+    /// For a restart or a cluster operation it is the longest time from the start of a member's
+    /// process. Nil when a member was not seen to catch up before another fault disabled it.
+    package var catchUp: Int64?
     /// How many terms were begun between the fault's start and the end of its reach.
     package var termsBurnt: Int64
     /// The errors of operations called from one second, the lab's request timeout, before the window

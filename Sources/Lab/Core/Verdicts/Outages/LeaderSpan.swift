@@ -9,6 +9,10 @@ package struct LeaderSpan: Sendable, Hashable {
     package var member: String
     /// The term; 0 when unknown.
     package var term: Int64
+    /// The number of restores before it.
+    ///
+    /// Terms are comparable only within one epoch.
+    package var epoch = 0
 }
 
 extension LeaderSpan {
@@ -20,9 +24,50 @@ extension LeaderSpan {
     /// - Parameters:
     ///   - events: The events of a history, in order.
     ///   - deaths: For each member, the times at which its process ended, ascending.
+    ///   - restores: The times of the restores, ascending.
     ///   - end: The end of the run.
     /// - Returns: The spans, ascending.
-    static func all(in events: [LabEvent], deaths: [String: [Int64]], end: Int64) -> [LeaderSpan] {
+    static func all(
+        in events: [LabEvent],
+        deaths: [String: [Int64]],
+        restores: [Int64],
+        end: Int64
+    ) -> [LeaderSpan] {
+        let reported = Self.reported(in: events, end: end)
+        var spans: [LeaderSpan] = []
+        for (epoch, (start, stop)) in zip([.min] + restores, restores + [.max]).enumerated() {
+            var own = reported.filter { $0.time.overlaps(start..<stop) }
+            if epoch > 0 { Self.clearOldReports(in: &own, restoredAt: start, after: spans) }
+            for index in own.indices { own[index].time = own[index].time.clamped(to: start..<stop) }
+            spans += Self.resolved(own, deaths: deaths).map {
+                LeaderSpan(time: $0.time, member: $0.member, term: $0.term, epoch: epoch)
+            }
+        }
+        return spans
+    }
+
+    /// Clears the reports at the start of an epoch that still describe the previous one.
+    private static func clearOldReports(
+        in reports: inout [LeaderSpan],
+        restoredAt time: Int64,
+        after earlier: [LeaderSpan]
+    ) {
+        let old = earlier.last { !$0.member.isEmpty }
+        for index in reports.indices {
+            let report = reports[index]
+            let next = reports[(index + 1)...].first { !$0.member.isEmpty }
+            // The lab reports the old term until a majority agrees on a lower one.
+            let isOld =
+                report.member == old?.member && report.term == old?.term
+                && next?.term ?? .max < report.term
+            guard report.member.isEmpty || report.time.lowerBound <= time || isOld else { return }
+            (reports[index].member, reports[index].term) = ("", 0)
+        }
+    }
+
+    /// The leaders of one epoch.
+    private static func resolved(_ reports: [LeaderSpan], deaths: [String: [Int64]]) -> [LeaderSpan]
+    {
         var spans: [LeaderSpan] = []
         func add(_ member: String, _ term: Int64, from start: Int64, to stop: Int64) {
             guard start < stop else { return }
@@ -34,7 +79,7 @@ extension LeaderSpan {
         }
         // The newest term with a leader, and the end of that leader's process.
         var newest = (member: "", term: Int64.min, death: Int64.max)
-        for span in Self.reported(in: events, end: end) {
+        for span in reports {
             let (start, stop) = (span.time.lowerBound, span.time.upperBound)
             if !span.member.isEmpty, span.term > newest.term || span.term == 0 {
                 let times = deaths[span.member] ?? []

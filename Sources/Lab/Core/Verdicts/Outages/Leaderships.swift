@@ -8,15 +8,29 @@ import Histories
 /// There are two kinds of evidence: the members' status, which the lab polls, and the term in the
 /// header of a write or a linearizable read, which needs a leader with a quorum.
 struct Leaderships {
+    /// A Raft term.
+    ///
+    /// Terms start again after a restore, so they are ordered by epoch first.
+    struct Term: Hashable, Comparable {
+        var epoch: Int
+        var number: Int64
+
+        static func < (one: Term, other: Term) -> Bool {
+            (one.epoch, one.number) < (other.epoch, other.number)
+        }
+    }
+
     /// One member's time as the leader of one term.
     struct Leadership {
         var member: String
-        var term: Int64
+        var term: Term
         /// From its first sighting to the end of its last.
         var seen: Range<Int64>
         /// From its loss to the first evidence of its successor, or to the end of the run; nil when
         /// it leads to the end.
         var vacancy: Range<Int64>?
+        /// The number of the `move-leader` operation that ended it; nil if it ended otherwise.
+        var transfer: Int?
     }
 
     /// How long a leader has to outlast a fault for a later election not to be due to that fault, in
@@ -38,7 +52,7 @@ struct Leaderships {
     /// For each member, the times in which the faults kept it from a majority, ascending.
     private var disabled: [String: [Range<Int64>]] = [:]
     /// For each term, the latest call of a request that a quorum served in it.
-    private var lastServed: [Int64: Int64] = [:]
+    private var lastServed: [Term: Int64] = [:]
 
     init(history: History, timeline: RunTimeline, faults: [FaultRecord], end: Int64) {
         self.history = history
@@ -51,27 +65,37 @@ struct Leaderships {
         }
         self.noteDisabled(under: faults)
         for operation in history.operations where self.needsQuorum(operation) {
-            self.lastServed[Int64(clamping: operation.term)] = operation.call
+            self.lastServed[self.term(of: operation)] = operation.call
         }
         for span in timeline.leaders where !span.member.isEmpty {
-            if let last = self.all.last, last.member == span.member, last.term == span.term {
+            let term = Term(epoch: span.epoch, number: span.term)
+            if let last = self.all.last, last.member == span.member, last.term == term {
                 self.all[self.all.count - 1].seen = last.seen.lowerBound..<span.time.upperBound
             } else {
-                self.all.append(Leadership(member: span.member, term: span.term, seen: span.time))
+                self.all.append(Leadership(member: span.member, term: term, seen: span.time))
             }
         }
         for index in self.all.indices { self.all[index].vacancy = self.vacancy(after: index) }
+        for fault in faults where fault.isLeaderTransfer { self.noteTransfer(fault) }
     }
 
-    /// The position of the leadership that a fault hit; nil when it hit no leader.
+    /// The positions of the leaderships that a fault hit, ascending.
     ///
     /// Every leader between the request and the effect counts: a graceful stop hands leadership over
-    /// before it takes effect, and a fault that is aimed at the leader waits for one.
-    func index(hitBy fault: FaultRecord) -> Int? {
+    /// before it takes effect, and a fault that is aimed at the leader waits for one. Of these only
+    /// the first is hit, but a cluster operation can hit one leader after the other.
+    func indices(hitBy fault: FaultRecord) -> [Int] {
         let first = self.all.countInFront { $0.seen.upperBound < fault.requestedStart }
+        let last = fault.isOperation ? fault.window(until: self.end).upperBound : fault.start
+        let candidates = self.all[first...].prefix { $0.seen.lowerBound <= last }.indices
+        if fault.isLeaderTransfer,
+            let index = candidates.first(where: { self.all[$0].transfer == fault.id })
+        {
+            return [index]
+        }
         let hit = fault.hit
-        return self.all[first...].prefix { $0.seen.lowerBound <= fault.start }
-            .firstIndex { hit.contains($0.member) }
+        let indices = candidates.filter { hit.contains(self.all[$0].member) }
+        return fault.isOperation ? indices : Array(indices.prefix(1))
     }
 
     /// The first request for a fault at or after a time.
@@ -101,6 +125,28 @@ struct Leaderships {
                 self.disabled[member, default: []].append(start..<stop)
             }
         }
+    }
+
+    private mutating func noteTransfer(_ fault: FaultRecord) {
+        let window = fault.window(until: self.end)
+        let first = self.all.countInFront { $0.seen.upperBound < window.lowerBound }
+        for index in self.all.indices.dropFirst(first).dropLast() {
+            let leader = self.all[index]
+            guard leader.seen.lowerBound <= window.upperBound else { return }
+            // The loss is known only to within one poll.
+            guard let vacancy = leader.vacancy, vacancy.upperBound >= window.lowerBound,
+                vacancy.lowerBound <= window.upperBound, self.fatalFault(of: leader) == nil,
+                !self.timeline.dies(leader.member, at: leader.seen.upperBound)
+            else { continue }
+            self.all[index].transfer = fault.id
+            self.all[index].vacancy =
+                max(vacancy.lowerBound, window.lowerBound)..<vacancy.upperBound
+            return
+        }
+    }
+
+    private func term(of operation: Operation) -> Term {
+        Term(epoch: self.timeline.epoch(at: operation.ret), number: operation.term)
     }
 
     private func needsQuorum(_ operation: Operation) -> Bool {
@@ -147,12 +193,12 @@ struct Leaderships {
     }
 
     /// The first response of a quorum in a higher term to a request of that time, or the time's end.
-    private func firstService(above term: Int64, within time: Range<Int64>) -> Int64 {
+    private func firstService(above term: Term, within time: Range<Int64>) -> Int64 {
         var first = time.upperBound
         let operations = self.history.operations
         for operation in operations[operations.countInFront { $0.call < time.lowerBound }...] {
             guard operation.call < first else { break }
-            if operation.term > term, self.needsQuorum(operation) {
+            if self.term(of: operation) > term, self.needsQuorum(operation) {
                 first = max(time.lowerBound, min(first, operation.ret))
             }
         }

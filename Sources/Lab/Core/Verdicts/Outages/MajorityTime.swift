@@ -3,15 +3,16 @@ import Faults
 
 /// When a majority of the members ran and heard each other: only then can a store be held to answers.
 package struct MajorityTime: Sendable {
-    /// The times in which none did, ascending.
+    /// The times in which none did or a restore was in progress, ascending.
     package let gaps: [Range<Int64>]
 
     init(
         of voters: [(time: Int64, members: [String])],
         under faults: [FaultRecord],
+        excluding restores: [Range<Int64>],
         until end: Int64
     ) {
-        var gaps: [Range<Int64>] = []
+        var found = restores.filter { !$0.isEmpty }
         // Where nobody says who the members are, nothing is known against them.
         for (index, span) in voters.enumerated() where !span.members.isEmpty {
             let begin = index == 0 ? .min : span.time
@@ -19,12 +20,15 @@ package struct MajorityTime: Sendable {
             for gap in MajorityGap.all(members: span.members, under: faults) {
                 let start = max(gap.start, begin)
                 let stop = min(gap.end ?? finish, finish)
-                guard start < stop else { continue }
-                if let last = gaps.last, last.upperBound == start {
-                    gaps[gaps.count - 1] = last.lowerBound..<stop
-                } else {
-                    gaps.append(start..<stop)
-                }
+                if start < stop { found.append(start..<stop) }
+            }
+        }
+        var gaps: [Range<Int64>] = []
+        for gap in found.sorted(by: { $0.lowerBound < $1.lowerBound }) {
+            if let last = gaps.last, last.upperBound >= gap.lowerBound {
+                gaps[gaps.count - 1] = last.lowerBound..<max(last.upperBound, gap.upperBound)
+            } else {
+                gaps.append(gap)
             }
         }
         self.gaps = gaps

@@ -6,6 +6,7 @@ struct OutageTable {
     private let history: History
     private let timeline: RunTimeline
     private let leaderships: Leaderships
+    private let catchUps: CatchUps
     private let faults: [FaultRecord]
     /// When the faults took effect, ascending.
     private let starts: [Int64]
@@ -37,7 +38,8 @@ struct OutageTable {
             end: end
         )
         self.faults = faults
-        self.starts = faults.map(\.start).sorted()
+        self.catchUps = CatchUps(history: history, timeline: timeline, faults: faults)
+        self.starts = faults.map { $0.window(until: end).lowerBound }.sorted()
         self.unacknowledged = faults.isEmpty ? [] : history.operations.filter { $0.outcome != .ok }
         self.end = end
         self.writes = writes
@@ -81,6 +83,7 @@ struct OutageTable {
             leadership: leadership,
             vacancy: vacancy,
             recovery: self.recovery(of: fault, window: window, reach: reach),
+            catchUp: self.catchUps.time(after: fault, reach: reach.upperBound),
             termsBurnt: self.termsBurnt(within: reach),
             errors: self.errors(within: window)
         )
@@ -98,24 +101,36 @@ struct OutageTable {
         of fault: FaultRecord,
         window: Range<Int64>
     ) -> (FaultOutage.Leadership, vacancy: Range<Int64>?) {
-        guard let index = self.leaderships.index(hitBy: fault) else { return (.notHit, nil) }
-        let leader = self.leaderships.all[index]
+        if fault.isRestore { return (.notHit, nil) }
+        let hit = self.leaderships.indices(hitBy: fault)
+        guard let first = hit.first else { return (.notHit, nil) }
         // A loss from the request for the next fault on is that fault's.
         let next = self.leaderships.nextRequest(from: max(window.upperBound, window.lowerBound + 1))
-        guard let vacancy = leader.vacancy, vacancy.lowerBound < next ?? .max else {
-            return (.kept(member: leader.member), nil)
+        // An operation returns when its result is true, so a later loss is not due to it.
+        let limit = fault.isOperation ? window.upperBound + LeaderTracker.pollInterval : .max
+        let losses = hit.compactMap { index -> (index: Int, time: Range<Int64>, length: Int64)? in
+            let leader = self.leaderships.all[index]
+            guard let vacancy = leader.vacancy, vacancy.lowerBound < min(next ?? .max, limit),
+                leader.transfer ?? fault.id == fault.id
+            else { return nil }
+            return (index, vacancy, self.majority.length(within: vacancy))
         }
-        let length = self.majority.length(within: vacancy)
-        guard let successor = self.leaderships.all[(index + 1)...].first else {
-            return (.lost(after: length), vacancy)
+        // The last loss has no successor if any has none.
+        if let last = losses.last, last.index == self.leaderships.all.count - 1 {
+            return (.lost(after: last.length), last.time)
         }
-        return (.changed(after: length, member: successor.member, term: successor.term), vacancy)
+        guard let worst = losses.max(by: { $0.length < $1.length }) else {
+            return (.kept(member: self.leaderships.all[first].member), nil)
+        }
+        let successor = self.leaderships.all[worst.index + 1]
+        let term = successor.term.number
+        return (.changed(after: worst.length, member: successor.member, term: term), worst.time)
     }
 
     private func termsBurnt(within reach: Range<Int64>) -> Int64 {
         guard let before = self.timeline.lastLeader(upTo: reach.lowerBound) else { return 0 }
         let highest = self.timeline.leaders(from: reach.lowerBound)
-            .prefix { $0.time.lowerBound < reach.upperBound }
+            .prefix { $0.time.lowerBound < reach.upperBound && $0.epoch == before.epoch }
             .map(\.term)
             .max()
         return max(0, (highest ?? before.term) - before.term)
@@ -133,7 +148,9 @@ struct OutageTable {
             else { return nil }
             recovered = moment
         }
-        for member in fault.hit {
+        // A learner or a removed member gets no requests.
+        let voters = self.timeline.voters(at: healed)
+        for member in fault.hit where voters.contains(member) {
             guard let index = self.history.members.firstIndex(of: member) else { continue }
             guard
                 let moment = self.firstAnswer(through: Int16(index), from: healed, reach.upperBound)

@@ -1,0 +1,206 @@
+import Faults
+import Histories
+import Testing
+import Verdicts
+
+/// A cluster of n1, n2 and n3, of which n1 leads in term 5.
+///
+/// Times are milliseconds.
+private struct Run {
+    static let millisecond: Int64 = 1_000_000
+
+    private var history = History()
+    private var faults = 0
+
+    init() {
+        for name in ["n1", "n2", "n3", "n4"] { _ = self.history.member(name) }
+        self.roster(["n1", "n2", "n3"], at: 0)
+        self.leads("n1", 5, at: 0)
+    }
+
+    mutating func event(_ name: String, _ fields: [LabEvent.Field], at time: Int64) {
+        let event = LabEvent(time: time * Self.millisecond, name: name, fields: fields)
+        self.history.events.append(event)
+    }
+
+    mutating func roster(
+        _ voters: [String],
+        learners: [String] = [],
+        upgraded: [String] = [],
+        at time: Int64
+    ) {
+        let entries = (voters + learners).map {
+            RosterEvent.Entry(
+                member: $0,
+                isLearner: learners.contains($0),
+                kind: "etcd",
+                version: upgraded.contains($0) ? "3.5.16" : "3.4.23"
+            )
+        }
+        self.event(RosterEvent.eventName, RosterEvent(entries: entries).fields, at: time)
+    }
+
+    mutating func leads(_ member: String, _ term: Int, at time: Int64) {
+        self.event("leader", [.init("member", member), .init("term", "\(term)")], at: time)
+    }
+
+    mutating func process(_ member: String, _ states: KeyValuePairs<String, Int64>) {
+        for (state, time) in states {
+            self.event("member", [.init("member", member), .init("state", state)], at: time)
+        }
+    }
+
+    mutating func caughtUp(_ member: String, at time: Int64) {
+        self.event(CatchUpEvent.eventName, CatchUpEvent(member: member).fields, at: time)
+    }
+
+    mutating func restore(at time: Int64) {
+        let restore = RestoreEvent(revision: 1, bump: 0, compacted: false, backupTime: 0)
+        self.event(RestoreEvent.eventName, restore.fields, at: time)
+    }
+
+    /// A fault as the command line spells it.
+    ///
+    /// An operation takes effect when it ends.
+    mutating func fault(_ words: String, _ resolved: [String], _ time: Range<Int64>) {
+        self.faults += 1
+        let (start, end) = (time.lowerBound * Self.millisecond, time.upperBound * Self.millisecond)
+        let record = FaultRecord(
+            id: self.faults,
+            fault: .ring,
+            resolved: resolved,
+            requestedStart: start,
+            requestedEnd: end,
+            effectiveStart: start,
+            effectiveEnd: end
+        )
+        let fields = record.fields(phase: .healed).map {
+            LabEvent.Field($0.name, $0.name == "fault" ? words : $0.value)
+        }
+        self.event("fault", fields, at: time.upperBound)
+    }
+
+    /// A write every 100 ms for 20 s, which fails during `outage`.
+    mutating func write(except outage: Range<Int64>, restoredAt restore: Int64 = .max) {
+        let key = self.history.symbols.intern("a")
+        let put = Transaction(success: [.put(key: key, value: key, lease: 0, wantsPrevious: false)])
+        var revision: Int64 = 1
+        for time in stride(from: Int64(0), to: 20_000, by: 100) {
+            let call = time * Self.millisecond
+            let id = self.history.invoke(
+                process: 0,
+                member: 1,
+                label: 0,
+                transaction: put,
+                at: call
+            )
+            revision = time == restore ? 1 : revision
+            guard !outage.contains(time) else {
+                self.history.complete(id, outcome: .fail, error: 0, at: call + 1)
+                continue
+            }
+            revision += 1
+            let answer = TransactionAnswer(revision: revision, term: 0, results: [.init()])
+            self.history.complete(id, with: answer, at: call + Self.millisecond)
+        }
+    }
+
+    /// The verdict with a limit of one second on elections and on write outages.
+    var judgement: Judgement {
+        var run = self
+        run.event("phase", [.init("name", "final")], at: 20_000)
+        run.history.events.sort { $0.time < $1.time }
+        var expectations = Expectations.unspoken
+        expectations.newLeaderWithin = 1_000 * Self.millisecond
+        expectations.writeOutage = 1_000 * Self.millisecond
+        return Judgement(of: run.history, held: expectations)
+    }
+
+    var course: RunCourse { self.judgement.course }
+
+    var catchUps: [Int64?] { self.course.outages.map { $0.catchUp.map { $0 / Self.millisecond } } }
+}
+
+extension Range<Int64> {
+    fileprivate var milliseconds: Range<Int64> {
+        self.lowerBound / Run.millisecond..<self.upperBound / Run.millisecond
+    }
+}
+
+@Suite struct RosterTests {
+    private var run = Run()
+
+    @Test mutating func `a member outside the roster is absent, not down`() {
+        self.run.roster(["n1", "n2", "n3"], learners: ["n4"], at: 1_000)
+        self.run.process("n4", ["started": 1_100, "ready": 1_500])
+        self.run.roster(["n1", "n2", "n3", "n4"], at: 2_000)
+        self.run.roster(["n1", "n2", "n4"], upgraded: ["n4"], at: 3_000)
+        self.run.process("n3", ["exited": 3_100])
+        let timeline = self.run.course.timeline
+        #expect(timeline.members[2].spans.map(\.time.milliseconds) == [0..<3_000])
+        #expect(timeline.members[3].spans.map(\.state) == [.down, .starting, .running])
+        #expect(timeline.members[3].spans.first?.time.milliseconds == 1_000..<1_100)
+        let roles = timeline.roles(of: "n4")
+        #expect(roles.map(\.time.milliseconds) == [1_000..<2_000, 2_000..<3_000, 3_000..<20_000])
+        #expect(roles.map(\.entry.isLearner) == [true, false, false])
+        #expect(roles.map(\.entry.version) == ["3.4.23", "3.4.23", "3.5.16"])
+        #expect(timeline.roles(of: "n1").count == 1)
+    }
+
+    @Test mutating func `only the current voters count towards a majority`() {
+        self.run.roster(["n1", "n2", "n3"], learners: ["n4"], at: 1_000)
+        self.run.fault("kill n3", ["n3"], 2_000..<9_000)
+        self.run.roster(["n1", "n3"], learners: ["n4"], at: 4_000)
+        self.run.roster(["n1", "n3", "n4"], at: 5_000)
+        #expect(self.run.course.majority.gaps.map(\.milliseconds) == [4_000..<5_000])
+    }
+
+    /// The lab reports the old leader with its old term until a majority agrees on a lower one.
+    @Test mutating func `elections are timed after a restore although terms fall`() {
+        self.run.restore(at: 2_000)
+        self.run.leads("", 5, at: 2_010)
+        self.run.leads("n1", 5, at: 2_950)
+        self.run.leads("n1", 2, at: 3_000)
+        self.run.fault("kill @leader", ["n1"], 5_000..<8_000)
+        self.run.leads("n2", 3, at: 5_400)
+        let course = self.run.course
+        #expect(course.timeline.leaders.map(\.term) == [5, 0, 2, 3])
+        let time = 400 * Run.millisecond
+        #expect(course.outages.map(\.leadership) == [.changed(after: time, member: "n2", term: 3)])
+        #expect(course.outages.map(\.termsBurnt) == [1])
+    }
+}
+
+@Suite struct CatchUpTests {
+    private var run = Run()
+
+    @Test mutating func `it runs from the fault's end to the last affected member`() {
+        self.run.fault("kill n2 n3", ["n2", "n3"], 1_000..<2_000)
+        self.run.caughtUp("n2", at: 2_300)
+        #expect(self.run.catchUps == [nil])
+        self.run.caughtUp("n3", at: 2_700)
+        self.run.caughtUp("n1", at: 2_900)
+        self.run.caughtUp("n3", at: 9_000)
+        #expect(self.run.catchUps == [700])
+    }
+
+    @Test mutating func `a partition affects the members on its smaller side`() {
+        self.run.fault("split n1,n2/n3", ["n1>n3", "n3>n1", "n2>n3", "n3>n2"], 1_000..<2_000)
+        self.run.caughtUp("n3", at: 2_150)
+        #expect(self.run.catchUps == [150])
+    }
+
+    @Test mutating func `a later fault of the same member gets the observation`() {
+        self.run.fault("kill n2", ["n2"], 1_000..<2_000)
+        self.run.fault("pause n2", ["n2"], 2_100..<5_000)
+        self.run.caughtUp("n2", at: 5_200)
+        #expect(self.run.catchUps == [nil, 200])
+    }
+
+    @Test mutating func `after a restart it runs from the start of the process`() {
+        self.run.fault("restart n2", ["n2"], 1_000..<2_000)
+        self.run.process("n2", ["exited": 1_200, "started": 1_300, "ready": 1_900])
+        self.run.caughtUp("n2", at: 1_950)
+        #expect(self.run.catchUps == [650])
+    }
+}
