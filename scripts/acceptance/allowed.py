@@ -164,6 +164,10 @@ ALLOWED = [
         only_beside="nodePath .* Not a file", only_for=r"^status 200$",
     ),
     Allowance(
+        "ternd", "updatedir succeeds, as in 3.4; 3.5 fails, and etcdctl reports a missing leader",
+        r"^v2ctl-keys: .* updatedir /made ", r"^(?!etcdctl).*", "", only_beside="has no leader", only_for="^exit 0$",
+    ),
+    Allowance(
         "ternd", "WebSocket is not provided",
         r"GET /v3/watch .*websocket", rf"{ANSWER}|^Access-Control.*", "",
         only_beside=r"^status 101$", only_for="WebSocket is not provided by ternd",

@@ -37,7 +37,7 @@ def keys(s):
     old("--version")
     for line in ("set /foo bar", "get /foo", "get foo --quorum --sort", "update /foo other", "get /missing",
                  "set /brief v --ttl 1000", "get /brief", "mk --in-order /queue job", "ls --sort /queue", "ls /foo",
-                 "setdir /made --ttl 1000", "updatedir /made --ttl 1000", "get /made", "mk /foo again"):
+                 "setdir /made --ttl 1000", "get /made", "mk /foo again"):
         old(line, FORMS)
     for number, form in enumerate(FORMS):
         for line in ("mk /k{} v", "rm /k{}", "mkdir /d{}", "rmdir /d{}", "set /t{}/a/b v", "rm -r /t{}",
@@ -58,6 +58,8 @@ def keys(s):
     old("set /piped", stdin="several\nlines\n")
     old("get /piped", FORMS)
     old("--no-sync --timeout 3s --total-timeout 9s get /y")
+    # The last write: it fails on etcd 3.5, so every later index would differ.
+    old("updatedir /made --ttl 1000", FORMS)
     s.ctl("--endpoints=http://127.0.0.1:1 --ca-file= ls" if s.tls else "--endpoints=http://127.0.0.1:1 ls", env=V2)
 
 
