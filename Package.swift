@@ -42,11 +42,16 @@ func core(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
 }
 
 /// A target that may touch the operating system or the network.
-func edge(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
+func edge(
+    _ path: String,
+    _ dependencies: [Target.Dependency] = [],
+    resources: [Resource]? = nil
+) -> Target {
     .target(
         name: name(of: path),
         dependencies: dependencies,
         path: "Sources/\(path)",
+        resources: resources,
         swiftSettings: strict
     )
 }
@@ -221,7 +226,8 @@ let package = Package(
         ),
         edge(
             "Lab/Runner/Reports",
-            ["Basics", "Checkers", "Faults", "Histories", "TerminalText", "Verdicts"]
+            ["Basics", "Checkers", "Faults", "Histories", "TerminalText", "Verdicts"],
+            resources: [.embedInCode("HTML/report.css"), .embedInCode("HTML/report.js")]
         ),
         edge(
             "Lab/Runner/Lab",
@@ -390,7 +396,7 @@ let package = Package(
         tests("Lab/Runner/ChaosTests", ["Chaos", "Faults", "LabPlatform", "Platform"] + nio),
         tests(
             "Lab/Runner/ReportsTests",
-            ["Basics", "Faults", "Histories", "Reports", "Verdicts"],
+            ["Basics", "Faults", "Histories", "Reports", "TerminalText", "Verdicts"],
             exclude: ["Snapshots"]
         ),
         tests(

@@ -12,7 +12,8 @@ extension Judgement {
             let words = VerdictText(history: self.course.history, report: self.sweep)
             lines += words.witnesses(finding.witness)
         }
-        return lines + self.furtherViolations + self.results.map(\.line)
+        return lines.map(LoadClock(self.course).rebased) + self.furtherViolations
+            + self.results.map(\.line)
     }
 
     /// Every kind of violation by name, when there is more than the one that the verdict describes.
@@ -20,8 +21,9 @@ extension Judgement {
         let findings = self.outcome.findings
         guard findings.count > 1 else { return [] }
         let kinds = findings.map(\.kind).joined(separator: ", ")
+        let clock = LoadClock(self.course)
         return ["  \(findings.count) violations: \(kinds)"]
-            + findings.dropFirst().map { "  \($0.kind): \($0.explanation)" }
+            + findings.dropFirst().map { "  \($0.kind): \(clock.rebased($0.explanation))" }
     }
 }
 
@@ -38,7 +40,7 @@ package struct CheckText: Sendable {
 
     /// A few lines: the verdict in a sentence, what it rests on, and the counts.
     package var text: String {
-        guard self.isHeld else { return self.bareText }
+        guard self.isHeld else { return LoadClock(self.judgement.course).rebased(self.bareText) }
         return (self.judgement.lines + [self.words.counts]).joined(separator: "\n")
     }
 

@@ -8,11 +8,6 @@ extension Figures {
         return text.hasSuffix(".0") ? String(text.dropLast(2)) : text
     }
 
-    /// A moment to the microsecond, for pictures that show single operations.
-    static func fineMoment(_ nanoseconds: Int64) -> String {
-        "\(Self.fixed(Double(nanoseconds) / 1e9, 6)) s"
-    }
-
     /// A size in bytes with a binary unit.
     static func bytes(_ value: Int) -> String {
         var amount = Double(value)

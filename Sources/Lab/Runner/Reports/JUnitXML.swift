@@ -44,9 +44,9 @@ struct JUnitXML {
                 "    <testcase classname=\"\(className)\" name=\"\(Self.escape(title))\" time=\"0\""
             switch result {
             case .passed: return "\(head)/>"
-            case .failure(let text): return Self.element(head, "failure", text)
-            case .error(let text): return Self.element(head, "error", text)
-            case .skipped(let text): return Self.element(head, "skipped", text)
+            case .failure(let text): return self.element(head, "failure", text)
+            case .error(let text): return self.element(head, "error", text)
+            case .skipped(let text): return self.element(head, "skipped", text)
             }
         }
         let lines =
@@ -57,8 +57,8 @@ struct JUnitXML {
         return lines.joined(separator: "\n")
     }
 
-    private static func element(_ head: String, _ kind: String, _ text: String) -> String {
-        let body = Self.escape(text)
+    private func element(_ head: String, _ kind: String, _ text: String) -> String {
+        let body = Self.escape(self.report.clock.rebased(text))
         return "\(head)>\n      <\(kind) message=\"\(body)\">\(body)</\(kind)>\n    </testcase>"
     }
 
@@ -85,7 +85,11 @@ struct JUnitXML {
     }
 
     private func explanation(of expectation: ExpectationResult) -> String {
-        let sentence = expectation.explanation
+        var sentence = expectation.explanation
+        // Without a sentence of its own, the explanation is already this comparison.
+        if !expectation.sentence.isEmpty {
+            sentence += " Expected \(expectation.expected), observed \(expectation.observed)."
+        }
         let rerun = self.report.details.rerunCommand
         return rerun.isEmpty ? sentence : "\(sentence)\nReproduce: \(rerun)"
     }

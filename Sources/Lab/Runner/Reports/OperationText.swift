@@ -1,10 +1,31 @@
 import Histories
+import Verdicts
 
 struct OperationText {
     let history: History
+    /// Whether values keep their padding and errors their recorded names, as in `verdict.json`.
+    var isVerbatim = false
 
     /// How many characters of a key or value are shown.
     private static let symbolLimit = 32
+
+    /// The sender of an operation: `client c3`, or `process 14` if the client is not known.
+    func sender(_ operation: Operation) -> String {
+        if operation.process >= History.firstFinalReadProcess { return "final read" }
+        let client = self.history.client(ofProcess: operation.process)
+        return client.map { "client c\($0 + 1)" } ?? "process \(operation.process)"
+    }
+
+    func member(_ operation: Operation) -> String {
+        operation.member >= 0 ? self.history.members[Int(operation.member)] : "?"
+    }
+
+    /// The sender and the member: `client c3 (process 14) → n1`.
+    func route(_ operation: Operation) -> String {
+        let isClient = self.history.client(ofProcess: operation.process) != nil
+        let process = isClient ? " (process \(operation.process))" : ""
+        return "\(self.sender(operation))\(process) → \(self.member(operation))"
+    }
 
     /// What was asked for: `write x = 17`, `read x`, `if mod(x) = 12: write x = 18`.
     func request(_ operation: Operation) -> String {
@@ -44,12 +65,12 @@ struct OperationText {
                 return answer.ttl == 0 ? "done" : "\(answer.ttl) s"
             }
             if !operation.compares.isEmpty, !operation.succeeded {
-                return "not done · r\(operation.revision)"
+                return "compare failed · r\(operation.revision)"
             }
             guard self.isRead(operation) else { return "r\(operation.revision)" }
             return "\(self.keyValues(operation, short: true)) · r\(operation.revision)"
         case .fail: return "failed"
-        case .info: return "no answer"
+        case .info: return "unknown"
         }
     }
 
@@ -58,18 +79,18 @@ struct OperationText {
         case .grant: "grant lease \(request.id) for \(request.ttl) s"
         case .revoke: "revoke lease \(request.id)"
         case .keepAlive: "keep lease \(request.id) alive"
-        case .timeToLive: "ask how long lease \(request.id) lives"
-        case .list: "list the leases"
+        case .timeToLive: "get the TTL of lease \(request.id)"
+        case .list: "list leases"
         }
     }
 
     private func answer(_ answer: LeaseAnswer, _ operation: Operation) -> String {
         switch self.history.leaseCall(of: operation)?.request.action {
         case .grant: "granted for \(answer.ttl) s"
-        case .keepAlive: answer.ttl > 0 ? "alive for \(answer.ttl) s more" : "no such lease"
+        case .keepAlive: answer.ttl > 0 ? "renewed for \(answer.ttl) s" : "no such lease"
         case .timeToLive:
             answer.grantedTTL > 0 ? "\(answer.ttl) s of \(answer.grantedTTL) s" : "no such lease"
-        case .list: "\(answer.leases.count) leases"
+        case .list: Figures.quantity(answer.leases.count, "lease")
         case .revoke, nil: "done"
         }
     }
@@ -167,7 +188,7 @@ struct OperationText {
     private func result(_ operation: Operation) -> String {
         if !operation.compares.isEmpty, !operation.succeeded {
             let seen = self.keyValues(operation, short: false)
-            return seen.isEmpty ? "guard did not hold" : "guard did not hold, \(seen)"
+            return seen.isEmpty ? "compare failed" : "compare failed, \(seen)"
         }
         guard self.isRead(operation) else { return "done" }
         return self.keyValues(operation, short: false)
@@ -199,11 +220,13 @@ struct OperationText {
 
     private func error(_ operation: Operation) -> String {
         let label = self.history.labels[Int(operation.error)]
-        return label.isEmpty ? "no answer recorded" : label
+        if label.isEmpty { return "no response recorded" }
+        return self.isVerbatim ? label : ErrorName.text(label)
     }
 
     private func symbol(_ symbol: Symbol) -> String {
-        let text = self.history.symbols.text(of: symbol)
+        let symbols = self.history.symbols
+        let text = self.isVerbatim ? symbols.text(of: symbol) : symbols.unpaddedText(of: symbol)
         if text.isEmpty { return "\"\"" }
         if text.count <= Self.symbolLimit { return text }
         return "\(text.prefix(Self.symbolLimit - 1))…"

@@ -1,3 +1,4 @@
+import Faults
 import Histories
 import Verdicts
 
@@ -5,45 +6,51 @@ import Verdicts
 struct OutageWords {
     let report: RunReport
 
-    /// A window: `12.000–14.500 s`, open at its end when it never ended.
-    func window(_ start: Int64?, _ end: Int64?) -> String {
-        guard let start else { return "never" }
-        let from = Figures.fixed(Double(start) / 1e9, 3)
-        guard let end else { return "from \(from) s" }
-        return "\(from)–\(Figures.fixed(Double(end) / 1e9, 3)) s"
+    /// A fault with its targets and, unless it took effect and was healed, its outcome.
+    static func title(_ fault: FaultRecord) -> String {
+        Self.problem(fault).map { "\(fault.title) (\($0))" } ?? fault.title
+    }
+
+    /// Nil if the fault took effect and was healed.
+    static func problem(_ fault: FaultRecord) -> String? {
+        switch fault.outcome {
+        case .effective: nil
+        case .ineffective: "did not take effect"
+        case .notHealed: "did not heal"
+        }
     }
 
     /// The time to a new leader.
     func newLeader(_ outage: FaultOutage) -> String {
         switch outage.leadership {
-        case .notHit: "leader not hit"
-        case .kept(let member): "\(member) stayed"
-        case .lost(after: 0): "no majority"
-        case .lost: "none came"
+        case .notHit: "unaffected"
+        case .kept(let member): "still \(member)"
+        case .lost(after: 0): "no quorum"
+        case .lost: "none elected"
         case .changed(let after, let member, let term):
-            "\(Figures.duration(after)) → \(member), term \(term)"
+            "\(Figures.duration(after)) (\(member), term \(term))"
         }
     }
 
     func gap(_ gap: Silence?) -> String {
-        guard let gap else { return "not asked" }
-        return gap.isClosed
-            ? Figures.duration(gap.length) : "\(Figures.duration(gap.length)), not over"
+        guard let gap else { return "not measured" }
+        return Figures.duration(gap.length) + (gap.isClosed ? "" : ", did not end")
     }
 
     func recovery(_ outage: FaultOutage) -> String {
-        outage.recovery.map { $0 == 0 ? "at once" : Figures.duration($0) } ?? "not seen"
+        outage.recovery.map { $0 == 0 ? "immediate" : Figures.duration($0) } ?? "not observed"
     }
 
     /// The errors, most frequent first.
     func errors(_ outage: FaultOutage) -> String {
         if outage.errors.isEmpty { return "none" }
-        return outage.errors.prefix(3)
-            .map { error in
-                let meaning = error.outcome == .info ? "unknown" : "failed"
-                return "\(Figures.count(error.count)) \(meaning): \(error.error)"
-            }
-            .joined(separator: "; ")
-            + (outage.errors.count > 3 ? "; \(outage.errors.count - 3) more kinds" : "")
+        var parts = outage.errors.prefix(3).map { error in
+            let meaning = error.outcome == .info ? "unknown" : "failed"
+            return "\(Figures.count(error.count)) \(meaning): \(ErrorName.text(error.error))"
+        }
+        if outage.errors.count > 3 {
+            parts.append(Figures.quantity(outage.errors.count - 3, "more error type"))
+        }
+        return parts.joined(separator: "; ")
     }
 }

@@ -1,3 +1,4 @@
+import TerminalText
 import Verdicts
 
 /// What every form of a report says about the run as a whole.
@@ -12,15 +13,20 @@ enum ReportFacts {
     static func facts(of report: RunReport) -> [Fact] {
         let details = report.details
         let counts = report.counts
-        let rate = Double(counts.ok) * 1e9 / Double(report.duration)
+        let setup = report.clock.origin
+        let duration = max(1, report.duration - setup)
+        let rate = Double(counts.ok) * 1e9 / Double(duration)
         let facts = [
             Fact(name: "seed", value: String(details.seed)),
-            Fact(name: "store", value: details.store),
+            Fact(name: "store", value: StoreName.text(details.store, release: details.lab)),
             Fact(name: "security", value: details.security),
             Fact(
                 name: "duration",
-                value: Figures.duration(report.duration),
-                note: details.startedAt
+                value: Figures.duration(duration),
+                note: [
+                    setup > 0 ? "after \(Figures.duration(setup)) of setup" : "", details.startedAt,
+                ]
+                .filter { !$0.isEmpty }.joined(separator: "; ")
             ),
             Fact(
                 name: "operations",
@@ -29,11 +35,16 @@ enum ReportFacts {
                     + "\(Figures.count(counts.info)) unknown"
             ),
             Fact(
-                name: "rate",
+                name: "throughput",
                 value: "\(Figures.count(Int(rate.rounded())))/s",
-                note: "\(Figures.count(counts.writes)) writes, \(Figures.count(counts.reads)) reads"
+                note: "\(Figures.quantity(counts.writes, "write")), "
+                    + Figures.quantity(
+                        counts.reads,
+                        counts.serializableReads > 0 ? "linearizable read" : "read"
+                    )
                     + (counts.serializableReads > 0
-                        ? ", \(Figures.count(counts.serializableReads)) serializable" : "")
+                        ? ", \(Figures.quantity(counts.serializableReads, "serializable read"))"
+                        : "")
             ),
             Fact(
                 name: "latency",
@@ -58,6 +69,6 @@ enum ReportFacts {
     }
 
     private static func answer(_ agreement: MemberAgreement) -> String {
-        agreement.agrees.map { $0 ? "yes" : "no" } ?? "cannot be told"
+        agreement.agrees.map { $0 ? "yes" : "no" } ?? "unknown"
     }
 }

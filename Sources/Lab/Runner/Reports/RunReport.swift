@@ -33,6 +33,7 @@ package struct RunReport: Sendable {
 
     package let judgement: Judgement
     package private(set) var details: RunDetails
+    let clock: LoadClock
     package let counts: Counts
     package let latency: Latency
     /// All errors, most frequent first.
@@ -42,6 +43,7 @@ package struct RunReport: Sendable {
         let history = judgement.course.history
         self.judgement = judgement
         self.details = details
+        self.clock = LoadClock(judgement.course)
         self.counts = Self.counts(history)
         self.latency = Self.latency(history)
         self.errors = ErrorTally.count(history.operations, labels: history.labels)

@@ -33,7 +33,7 @@ struct SummaryMarkdown {
             case .violated: "✘"
             case .inconclusive: "?"
             }
-        var text = "### \(sign) \(Self.escape(self.report.sentence))"
+        var text = "### \(sign) \(Self.escape(self.report.clock.rebased(self.report.sentence)))"
         let command = self.report.details.rerunCommand
         if !command.isEmpty {
             // Code ends where a line is not indented.
@@ -44,7 +44,7 @@ struct SummaryMarkdown {
     }
 
     private func violation() -> String {
-        let evidence = Self.paragraph(self.report.judgement.evidence)
+        let evidence = Self.paragraph(self.report.clock.rebased(self.report.judgement.evidence))
         guard let finding = self.report.outcome.findings.first, !finding.witness.isEmpty else {
             return evidence
         }
@@ -52,30 +52,32 @@ struct SummaryMarkdown {
         let text = OperationText(history: history)
         let rows = finding.witness.filter { history.operations.indices.contains($0) }.map { id in
             let operation = history.operations[id]
-            let member = operation.member >= 0 ? history.members[Int(operation.member)] : "?"
             return [
-                "\(id)", "\(operation.process) → \(member)", Figures.fineMoment(operation.call),
-                operation.ret == .max ? "never" : Figures.fineMoment(operation.ret),
+                "\(id)", text.route(operation), self.report.clock.moment(operation.call),
+                operation.ret == .max ? "never" : self.report.clock.moment(operation.ret),
                 text.request(operation), text.answer(operation),
             ]
         }
         return "### Witness\n\n\(evidence.isEmpty ? "" : "\(evidence)\n\n")"
             + Self.table(
-                ["operation", "client → member", "called", "returned", "request", "answer"],
+                ["operation", "route", "called", "returned", "request", "response"],
                 rows
             )
     }
 
     private func furtherViolations() -> String {
-        let rows = self.report.outcome.findings.dropFirst().map { [$0.kind, $0.explanation] }
+        let rows = self.report.outcome.findings.dropFirst().map {
+            [$0.kind, self.report.clock.rebased($0.explanation)]
+        }
         if rows.isEmpty { return "" }
-        return "### Further violations\n\n" + Self.table(["kind", "evidence"], rows)
+        return "### Other violations\n\n" + Self.table(["kind", "evidence"], rows)
     }
 
     private func doubts() -> String {
-        let doubts = self.report.doubts
+        let doubts = self.report.doubts.map(self.report.clock.rebased)
         if doubts.isEmpty { return "" }
-        return "### In doubt\n\n" + doubts.map { "- \(Self.paragraph($0))" }.joined(separator: "\n")
+        return "### Inconclusive results\n\n"
+            + doubts.map { "- \(Self.paragraph($0))" }.joined(separator: "\n")
     }
 
     private func expectations() -> String {
@@ -91,9 +93,9 @@ struct SummaryMarkdown {
         let rows = self.report.outages.map { outage in
             let fault = self.report.faults[outage.fault]
             return [
-                "\(fault.id)", fault.title,
-                self.words.window(fault.requestedStart, fault.requestedEnd),
-                self.words.window(fault.effectiveStart, fault.effectiveEnd),
+                "\(fault.id)", OutageWords.title(fault),
+                self.report.clock.window(fault.requestedStart, fault.requestedEnd),
+                self.report.clock.window(fault.effectiveStart, fault.effectiveEnd),
                 self.words.newLeader(outage), self.words.gap(outage.writeOutage),
                 self.words.gap(outage.readOutage), self.words.recovery(outage),
                 "\(outage.termsBurnt)", self.words.errors(outage),
@@ -104,7 +106,7 @@ struct SummaryMarkdown {
             + Self.table(
                 [
                     "#", "fault", "requested", "effective", "new leader", "write outage",
-                    "read outage", "recovery", "terms", "errors",
+                    "read outage", "recovery", "new terms", "errors",
                 ],
                 rows
             )
@@ -117,13 +119,16 @@ struct SummaryMarkdown {
             }
         }
         if rows.isEmpty { return "" }
-        return "### Probes that failed\n\n"
-            + Self.table(["#", "fault", "phase", "probe", "seen"], rows)
+        return "### Failed probes\n\n"
+            + Self.table(["#", "fault", "phase", "probe", "observed"], rows)
     }
 
     private func errors() -> String {
         let rows = self.report.errors.prefix(10).map {
-            [$0.error, $0.outcome == .info ? "unknown" : "failed", Figures.count($0.count)]
+            [
+                ErrorName.text($0.error), $0.outcome == .info ? "unknown" : "failed",
+                Figures.count($0.count),
+            ]
         }
         if rows.isEmpty { return "" }
         return "### Errors\n\n" + Self.table(["error", "outcome", "operations"], Array(rows))

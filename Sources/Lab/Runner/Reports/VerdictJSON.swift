@@ -93,7 +93,7 @@ enum VerdictJSON {
 
     private static func operation(_ id: Int, _ history: History) -> JSONText {
         let operation = history.operations[id]
-        let text = OperationText(history: history)
+        let text = OperationText(history: history, isVerbatim: true)
         let member = operation.member >= 0 ? history.members[Int(operation.member)] : ""
         return .object([
             ("id", .integer(id)),

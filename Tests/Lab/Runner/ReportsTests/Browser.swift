@@ -15,6 +15,8 @@ struct Browser {
         var overlaps: [String]
         var contrasts: [String]
         var lanes: [String]
+        /// The letters of the witnesses that are on the screen without scrolling sideways.
+        var witnesses: [String]
         var page: String
         var zoomed: String
         var reset: String
@@ -179,6 +181,10 @@ struct Browser {
           innerWidth, scrollWidth: document.documentElement.scrollWidth,
           overlaps: overlaps(), contrasts: contrasts(),
           lanes: all("#timeline-chart text.lane").map((e) => e.textContent),
+          witnesses: all(".knobtext").filter((e) => {
+            const r = e.getBoundingClientRect();
+            return r.height >= 9 && r.left >= 0 && r.right <= innerWidth;
+          }).map((e) => e.textContent),
           page: getComputedStyle(document.body).backgroundColor,
           edges: all(".scroll").every((e) => getComputedStyle(e).backgroundImage !== "none"),
         };

@@ -31,6 +31,7 @@ import Verdicts
         #expect(measure.requests == 0)
         #expect(measure.overlaps == [])
         #expect(measure.contrasts == [])
+        #expect(measure.witnesses == (name == "desk" ? [] : ["A", "B"]))
         #expect(measure.page == (isDark ? "rgb(17, 20, 24)" : "rgb(246, 246, 243)"))
         let lanes = [
             "leader", "n1", "n2", "n3", "faults", "clients – n1", "writes", "reads", "latency",
@@ -39,6 +40,14 @@ import Verdicts
         #expect(measure.tip.contains("leader n2, term 3"))
         #expect(measure.zoomed != measure.reset)
         #expect(measure.reset.hasPrefix("0 0 1082 "))
+    }
+
+    @Test func `witnesses far apart in time are both on a phone's screen`() throws {
+        let measure = try Self.measure(StaleReadRun.report(), "stale", 360, 740, false)
+        #expect(measure.witnesses == ["A", "B"])
+        #expect(measure.overlaps == [])
+        // The pointer is at 3.43 s of the run, and the load starts at 2.6 s.
+        #expect(measure.tip.contains("at 0.8") && measure.tip.contains("serializable reads"))
     }
 
     @Test func `a run without anything still makes a page`() throws {

@@ -108,7 +108,7 @@ import Verdicts
             details: RunDetails()
         )
         let page = report.text(as: .html)
-        #expect(page.contains("every order of the operations puts A before B.</p>"))
+        #expect(page.contains("so A must be ordered before B.</p>"))
     }
 
     @Test func `the timeline, the table and the summary say the same of an outage`() throws {
@@ -144,7 +144,7 @@ import Verdicts
         #expect(report.counts.total > 300_000)
         let text = report.text(as: .html)
         #expect(text.utf8.count < 5_000_000)
-        #expect(text.contains("those that fall on one spot are drawn once"))
+        #expect(text.contains("only the slowest operation is shown"))
     }
 
     @Test func `long texts and many rows are cut, and the cuts are named`() {
@@ -172,9 +172,9 @@ import Verdicts
         )
         let text = report.text(as: .html)
         #expect(text.utf8.count < 5_000_000)
-        #expect(text.contains("700 more rows are left out here"))
-        #expect(text.contains("25 more members are left out here"))
-        #expect(text.contains("… (cut)"))
+        #expect(text.contains("700 more rows omitted"))
+        #expect(text.contains("25 more members omitted"))
+        #expect(text.contains("… (truncated)"))
     }
 
     private static func scan(_ text: String) -> MarkupScanner {

@@ -68,7 +68,7 @@ import Verdicts
             try self.write(file, text)
         }
         let report = try RunFiles(path: self.directory.path).report()
-        #expect(report.sentence.hasPrefix("Holds: all 4 expectations were met over 94 operations"))
+        #expect(report.sentence.hasPrefix("Holds: 4 of 4 checks passed on 94 operations"))
         // A write in the new term was answered before the poll that found the leader, at 1.466s.
         #expect(report.expectations.map(\.observed) == ["yes", "0", "1.449s", "1.51s"])
         #expect(report.details.rerunCommand == "tern run small.yaml --seed 7")
@@ -93,7 +93,10 @@ import Verdicts
         try self.lay(out: SmallRun.report(.holds), header: run)
         let again = try RunFiles(path: self.directory.path).report()
         #expect(again.status == .inconclusive)
-        #expect(again.reason == "The run ended without a verdict; its history was checked now.")
+        #expect(
+            again.reason
+                == "The run ended without a verdict. Only its recorded history was checked."
+        )
 
         try self.lay(out: SmallRun.report(.violated), header: run)
         #expect(try RunFiles(path: self.directory.path).report().status == .violated)
@@ -152,7 +155,9 @@ import Verdicts
             Issue.record("nonsense was read as a history")
         } catch {
             #expect(error.exitCode == 64)
-            #expect(error.description.contains("history.jsonl is no history: its first line is no"))
+            #expect(
+                error.description.contains("history.jsonl is not a valid history: the first line")
+            )
         }
     }
 

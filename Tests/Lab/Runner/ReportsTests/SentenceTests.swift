@@ -23,7 +23,7 @@ import Verdicts
     @Test func `the sentence of a fault that did not bite says what was seen`() {
         let sentence = SmallRun.report(.inconclusive).sentence
         #expect(
-            sentence == "Inconclusive: The fault kill @leader → n1 did not bite "
+            sentence == "Inconclusive: The fault kill @leader → n1 did not take effect "
                 + "(during: process n1, still runs)."
         )
     }

@@ -29,7 +29,8 @@ struct MessageDrawing {
             <svg viewBox="0 0 \(width) \(Figures.coordinate(height))" role="img" \
             aria-labelledby="messages-title messages-desc">
             <title id="messages-title">Messages between members</title>
-            <desc id="messages-desc">\(scene.passages.count) messages \(Markup.escape(scene.reason))\
+            <desc id="messages-desc">\(Figures.quantity(scene.passages.count, "message")) \
+            \(Markup.escape(scene.reason))\
             </desc>\(drawing.axis(height))\(drawing.shapes)\(drawing.labels)</svg>
             """
     }
@@ -48,16 +49,19 @@ struct MessageDrawing {
     private func y(_ member: Int) -> Double { Self.top + Double(member) * Self.distance }
 
     private func axis(_ height: Double) -> String {
-        let (low, high) = (Double(self.scene.time.lowerBound), Double(self.scene.time.upperBound))
-        let step = Ticks.step(over: high - low, count: SVGCanvas.plot / 110)
-        return Ticks.moments(from: low, to: high, step: step).map { moment in
-            let x = self.x(Int64(moment))
+        let ticks = Ticks.all(
+            in: self.scene.time,
+            count: SVGCanvas.plot / 110,
+            clock: self.report.clock
+        )
+        return ticks.map { tick in
+            let x = self.x(tick.time)
             let isLast = x > SVGCanvas.width - 36
             let anchor = x < SVGCanvas.left + 30 ? "start" : isLast ? "end" : "middle"
             let place = Figures.coordinate(x)
             return "<path class=\"base\" d=\"M\(place) 18V\(Figures.coordinate(height))\"/>"
                 + "<text x=\"\(place)\" y=\"11\" text-anchor=\"\(anchor)\">"
-                + "\(Ticks.text(moment, step: step))</text>"
+                + "\(tick.text)</text>"
         }.joined()
     }
 
@@ -79,8 +83,8 @@ struct MessageDrawing {
             }
             for leader in self.report.timeline.leaders
             where leader.member == member.name && leader.time.overlaps(self.scene.time) {
-                let title = "\(member.name) leads in term \(leader.term)"
-                self.bar(leader.time, y, 10, "m\(place % Stylesheet.memberColours)", title)
+                let title = "\(member.name) is leader in term \(leader.term)"
+                self.bar(leader.time, y, 10, "m\(place % SVGCanvas.memberColours)", title)
             }
         }
     }
@@ -140,10 +144,10 @@ struct MessageDrawing {
     /// The style of a message's sort.
     private static func sort(_ kind: String) -> String {
         switch kind {
-        case "vote request", "vote", "poll", "poll answer", "transfer request",
-            "order to stand for election":
+        case "vote request", "vote response", "pre-vote request", "pre-vote response",
+            "leader transfer", "TimeoutNow":
             "vote"
-        case "append", "append answer", "proposal": "entry"
+        case "append", "append response", "proposal": "entry"
         case "snapshot": "whole"
         default: "beat"
         }

@@ -30,6 +30,14 @@ struct MessageScene {
     /// How few are shown over any time.
     private static let fewest = 12
 
+    /// Raft's names for the message kinds that a history records under other names.
+    private static let raftNames = [
+        "append answer": "append response", "vote": "vote response", "poll": "pre-vote request",
+        "poll answer": "pre-vote response", "heartbeat answer": "heartbeat response",
+        "transfer request": "leader transfer", "order to stand for election": "TimeoutNow",
+        "read request": "ReadIndex request", "read answer": "ReadIndex response",
+    ]
+
     /// The scene of a run; nil when it recorded no messages.
     init?(_ report: RunReport) {
         let events = report.history.events.filter { $0.name == "message" }
@@ -73,16 +81,18 @@ struct MessageScene {
             let operations = report.history.operations
             let last = finding.witness.filter { operations.indices.contains($0) }
                 .map { WitnessScene.shownSpan(operations[$0]).upperBound }.max()
-            return (last ?? report.duration, "before the first violation showed", 1)
+            return (last ?? report.duration, "before the first violation", 1)
         }
         let gap = report.timeline.leaders.dropLast().filter { $0.member.isEmpty }.max {
             $0.time.upperBound - $0.time.lowerBound < $1.time.upperBound - $1.time.lowerBound
         }
         if let gap {
-            return (gap.time.upperBound, "around the end of the longest time without a leader", 0.7)
+            return (
+                gap.time.upperBound, "around the end of the longest period without a leader", 0.7
+            )
         }
         if let last = report.timeline.leaders.dropFirst().last {
-            return (last.time.lowerBound, "around the last change of leader", 0.7)
+            return (last.time.lowerBound, "around the last leader change", 0.7)
         }
         return (report.duration, "at the end of the run", 1)
     }
@@ -93,14 +103,14 @@ struct MessageScene {
             let sent = event["sent"].flatMap({ Int64($0) }), History.times.contains(sent)
         else { return nil }
         let told = ["term", "index", "entries", "answer"].compactMap { name in
-            event[name].map { "\(name) \($0)" }
+            event[name].map { "\(name == "answer" ? "response" : name) \($0)" }
         }
         return Passage(
             from: from,
             to: to,
             sent: sent,
             ended: event.time,
-            kind: event["kind"] ?? "",
+            kind: event["kind"].map { Self.raftNames[$0] ?? $0 } ?? "",
             isLost: event["lost"] != nil,
             detail: told.joined(separator: ", ")
         )

@@ -12,6 +12,8 @@ struct SVGCanvas {
     static let plot = Self.width - Self.left - 6
     /// The width of a letter of the 11-pixel text, a little more than measured.
     static let letter = 6.3
+    /// The number of member colours in `report.css`; further members reuse them.
+    static let memberColours = 7
 
     /// Where the next lane begins.
     var y = 18.0
@@ -104,7 +106,7 @@ struct SVGCanvas {
 
     /// The name of a lane, its baseline at `y`.
     mutating func name(_ text: String, y: Double, style: String = "lane") {
-        let shown = text.count > 17 ? "\(text.prefix(16))…" : text
+        let shown = text.count > 18 ? "\(text.prefix(16))…" : text
         self.frame += "<text class=\"\(style)\" x=\"0\" y=\"\(Figures.coordinate(y))\">"
         self.frame += "\(Markup.escape(shown))</text>"
     }

@@ -51,7 +51,7 @@ extension TimelineDrawing {
                 y: top,
                 height: 22,
                 style: "\(self.colour(of: leader.member)) reign",
-                title: "\(leader.member) led in term \(leader.term) for \(length)"
+                title: "\(leader.member) was leader in term \(leader.term) for \(length)"
             )
             self.canvas.text(
                 "\(leader.member) · term \(leader.term)",
@@ -62,7 +62,7 @@ extension TimelineDrawing {
                 placement: .inside
             )
         }
-        self.noteOmission(leaders.count, Self.spanLimit, "leader span", "history.jsonl")
+        self.noteOmission(leaders.count, Self.spanLimit, "leadership periods", "history.jsonl")
         self.canvas.y += 30
     }
 
@@ -72,7 +72,7 @@ extension TimelineDrawing {
             let top = self.canvas.y
             self.canvas.name(name, y: top + 11)
             for span in spans.prefix(Self.spanLimit) { self.member(name, span, top) }
-            self.noteOmission(spans.count, Self.spanLimit, "state of \(name)", "history.jsonl")
+            self.noteOmission(spans.count, Self.spanLimit, "states of \(name)", "history.jsonl")
             for leader in self.report.timeline.leaders.prefix(Self.spanLimit)
             where leader.member == name {
                 self.canvas.box(
@@ -97,7 +97,7 @@ extension TimelineDrawing {
             y: top + 5,
             height: 5,
             style: "\(self.colour(of: name)) pale",
-            title: "\(name) ran"
+            title: "\(name) running"
         )
     }
 
@@ -152,7 +152,7 @@ extension TimelineDrawing {
             if row == rowEnds.count { rowEnds.append(end) } else { rowEnds[row] = end }
             self.fault(fault, label, asked: asked, span: span, y: top + Double(row) * 22)
         }
-        self.noteOmission(self.report.faults.count, Self.faultLimit, "fault", "verdict.json")
+        self.noteOmission(self.report.faults.count, Self.faultLimit, "faults", "verdict.json")
         self.canvas.y += Double(rowEnds.count) * 22 + 8
     }
 
@@ -163,10 +163,10 @@ extension TimelineDrawing {
         span: (from: Double, to: Double),
         y: Double
     ) {
-        let words = OutageWords(report: self.report)
+        let clock = self.report.clock
         let title =
-            "\(label); requested \(words.window(fault.requestedStart, fault.requestedEnd)), "
-            + "effective \(words.window(fault.effectiveStart, fault.effectiveEnd))"
+            "\(label); requested \(clock.window(fault.requestedStart, fault.requestedEnd)), "
+            + "effective \(clock.window(fault.effectiveStart, fault.effectiveEnd))"
         let isDud = fault.outcome == .ineffective || fault.effectiveStart == nil
         self.canvas.box(
             span,
@@ -185,9 +185,9 @@ extension TimelineDrawing {
     }
 
     private static func label(of fault: FaultRecord) -> String {
-        let isDud = fault.outcome == .ineffective || fault.effectiveStart == nil
-        let state = isDud ? " (did not bite)" : fault.outcome == .notHealed ? " (did not heal)" : ""
-        return "#\(fault.id) \(fault.title)\(state)"
+        let problem =
+            fault.effectiveStart == nil ? "did not take effect" : OutageWords.problem(fault)
+        return "#\(fault.id) \(fault.title)" + (problem.map { " (\($0))" } ?? "")
     }
 
     /// When links between clients and a member were touched, a lane for each such member.
@@ -227,30 +227,34 @@ extension TimelineDrawing {
         if !lanes.isEmpty { self.canvas.y += 8 }
     }
 
-    /// Whether writes and linearizable reads were answered.
+    /// Whether writes, linearizable reads and serializable reads succeeded.
     mutating func availability() {
-        // A bucket is 100 ms, or longer where it would be narrower than a third of a pixel.
-        let step = max(100_000_000, self.report.duration / 3_000)
-        for (name, operations) in [("writes", OperationClass.write), ("reads", .read)] {
-            let lane = AvailabilityLane(
-                of: operations,
-                in: self.report.history,
-                duration: self.report.duration,
-                step: step
-            )
-            let seen =
-                operations == .write
-                ? self.report.judgement.course.writes : self.report.judgement.course.reads
-            self.availability(name, lane, seen)
+        let course = self.report.judgement.course
+        self.availability("writes", .write, course.writes)
+        if self.report.counts.serializableReads > 0 {
+            self.availability("linearizable reads", .read, course.reads)
+            self.availability("serializable reads", .serializableRead, nil)
+        } else {
+            self.availability("reads", .read, course.reads)
         }
         self.canvas.y += 4
     }
 
+    /// Draws one lane.
+    ///
+    /// `acknowledgements` is nil for operations that need no quorum.
     private mutating func availability(
         _ name: String,
-        _ lane: AvailabilityLane,
-        _ acknowledgements: Acknowledgements
+        _ operations: OperationClass,
+        _ acknowledgements: Acknowledgements?
     ) {
+        let lane = AvailabilityLane(
+            of: operations,
+            in: self.report.history,
+            duration: self.report.duration,
+            // 100 ms, or longer where that would be narrower than a third of a pixel.
+            step: max(100_000_000, self.report.duration / 3_000)
+        )
         let top = self.canvas.y + 11
         var labelled = -Double.infinity
         self.canvas.name(name, y: top + 12)
@@ -261,19 +265,39 @@ extension TimelineDrawing {
             case .answering:
                 self.canvas.box(span, y: top + 4, height: 8, style: "up")
             case .silent:
+                guard let acknowledgements else {
+                    self.canvas.box(
+                        span,
+                        y: top + 1,
+                        height: 14,
+                        style: "none",
+                        title: "no \(name)"
+                    )
+                    continue
+                }
                 let pieces = self.report.judgement.course.majority.pieces(of: run.time)
                 if pieces != [run.time] {
-                    let title = "no \(name), and no majority that could answer them"
+                    let title = "no \(name): no quorum"
                     self.canvas.box(span, y: top + 4, height: 8, style: "starting", title: title)
                 }
                 for piece in pieces {
                     // The step shows where it was silent; how long is told to the nanosecond.
-                    let gap = acknowledgements.longestSilence(during: piece)?.time ?? piece
-                    self.silence(name, piece, of: gap.upperBound - gap.lowerBound, top, &labelled)
+                    let gap = acknowledgements.longestSilence(during: piece)
+                    // Requests that time out after the load has ended are no outage.
+                    if gap == nil, acknowledgements.moments.last ?? .min < piece.lowerBound {
+                        continue
+                    }
+                    self.silence(name, piece, of: gap?.length ?? Int64(piece.count), top, &labelled)
                 }
             }
         }
-        self.noteOmission(lane.runs.count, 2 * Self.spanLimit, "change in \(name)", "history.jsonl")
+        let limit = 2 * Self.spanLimit
+        self.noteOmission(
+            lane.runs.count,
+            limit,
+            "availability changes of \(name)",
+            "history.jsonl"
+        )
         self.canvas.y += 30
     }
 
@@ -299,11 +323,11 @@ extension TimelineDrawing {
         self.canvas.text(text, over: span, y: top - 2, style: "gapped", placement: .centre)
     }
 
-    mutating func noteOmission(_ count: Int, _ limit: Int, _ noun: String, _ file: String) {
+    mutating func noteOmission(_ count: Int, _ limit: Int, _ plural: String, _ file: String) {
         guard count > limit else { return }
         self.notes.append(
-            "Only the first \(Figures.count(limit)) of \(Figures.quantity(count, noun)) are drawn; "
-                + "\(file) has them all."
+            "Only the first \(Figures.count(limit)) of \(Figures.count(count)) \(plural) are shown. "
+                + "See \(file)."
         )
     }
 }

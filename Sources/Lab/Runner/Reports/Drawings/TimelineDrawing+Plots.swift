@@ -19,7 +19,7 @@ extension TimelineDrawing {
             infoLine: lineY
         )
         self.canvas.name("latency", y: top + height / 2)
-        self.canvas.value("no answer", y: lineY + 4)
+        self.canvas.value("no response", y: lineY + 4)
         for decade in cloud.decades {
             var length: Int64 = 1
             for _ in 0..<decade { length *= 10 }
@@ -44,9 +44,9 @@ extension TimelineDrawing {
         let dots = layers.map(\.dots).reduce(0, +)
         guard dots < operations else { return }
         self.notes.append(
-            "The \(Figures.count(operations)) operations are drawn as \(Figures.count(dots)) dots: "
-                + "those that fall on one spot are drawn once, as the slowest of them. "
-                + "history.jsonl has every operation."
+            "The \(Figures.count(operations)) operations are shown as \(Figures.quantity(dots, "dot")). "
+                + "Where dots overlap, only the slowest operation is shown. "
+                + "See history.jsonl for all operations."
         )
     }
 
@@ -127,6 +127,8 @@ extension TimelineDrawing {
         }
         return JSONText.object([
             ("d", .integer(report.duration)), ("b", .integer(step)),
+            ("o", .integer(report.clock.origin)),
+            ("s", report.counts.serializableReads > 0 ? lane(.serializableRead) : .null),
             ("w", lane(.write)), ("r", lane(.read)), ("e", .array(failed.map { .integer($0) })),
             (
                 "l",

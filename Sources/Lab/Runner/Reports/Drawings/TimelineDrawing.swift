@@ -44,7 +44,7 @@ struct TimelineDrawing {
     func colour(of member: String) -> String {
         let names = self.report.timeline.members.map(\.name)
         let index = names.firstIndex(of: member) ?? 0
-        return "m\(index % Stylesheet.memberColours)"
+        return "m\(index % SVGCanvas.memberColours)"
     }
 
     private func assembled() -> String {
@@ -72,10 +72,10 @@ struct TimelineDrawing {
 
     private var description: String {
         let leaders = self.report.timeline.leaders.filter { !$0.member.isEmpty }.count
-        return "\(Figures.duration(self.report.duration)) with "
-            + "\(Figures.quantity(leaders, "leader span")) and "
+        return "\(Figures.duration(self.report.duration - self.report.clock.origin)) with "
+            + "\(Figures.quantity(leaders, "leadership period")) and "
             + "\(Figures.quantity(self.report.faults.count, "fault")). "
-            + "The outage table tells the same in numbers."
+            + "The outage table gives the figures."
     }
 
     /// Every lane is tinted while a fault is in force.
@@ -89,26 +89,23 @@ struct TimelineDrawing {
         }.joined()
     }
 
-    private var ticks: (step: Double, moments: [Double]) {
-        let step = Ticks.step(over: Double(self.report.duration), count: 10)
-        let moments = Ticks.moments(from: 0, to: Double(self.report.duration), step: step)
-        return (step, moments)
+    private var ticks: [(time: Int64, text: String)] {
+        Ticks.all(in: 0..<self.report.duration, count: 10, clock: self.report.clock)
     }
 
     private func gridlines(_ height: Double) -> String {
-        self.ticks.moments.map {
-            "<path class=\"grid\" d=\"M\(Figures.coordinate(self.x(Int64($0)))) 18"
+        self.ticks.map {
+            "<path class=\"grid\" d=\"M\(Figures.coordinate(self.x($0.time))) 18"
                 + "V\(Figures.coordinate(height))\"/>"
         }.joined()
     }
 
     private func tickLabels() -> String {
-        let ticks = self.ticks
-        return ticks.moments.map { moment in
-            let x = self.x(Int64(moment))
+        self.ticks.map { tick in
+            let x = self.x(tick.time)
             let anchor = x < 20 ? "start" : x > SVGCanvas.plot - 24 ? "end" : "middle"
             return "<text x=\"\(Figures.coordinate(x))\" y=\"11\" text-anchor=\"\(anchor)\">"
-                + "\(Ticks.text(moment, step: ticks.step))</text>"
+                + "\(tick.text)</text>"
         }.joined()
     }
 

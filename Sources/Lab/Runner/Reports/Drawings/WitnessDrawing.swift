@@ -2,41 +2,56 @@ import Faults
 import Histories
 import Verdicts
 
-/// The picture of a violation: a lane for each client, the witness marked A and B, time to scale
+/// The picture of a violation: a lane for each process, the witness marked A and B, time to scale
 /// within each stretch.
+///
+/// A witness has a line of its own for its label, so that the label overlaps nothing.
 struct WitnessDrawing {
+    enum Layout: String, CaseIterable {
+        case wide
+        /// Fits a phone without scrolling.
+        case narrow
+    }
+
+    private typealias Pane = (time: Range<Int64>, from: Double, to: Double)
+
     private let report: RunReport
     private let scene: WitnessScene
     private let text: OperationText
+    private let width: Double
+    /// Where the plot begins.
+    private let left: Double
     private var body = ""
     private var y = 20.0
 
-    private static let width = 1200.0
-    private static let left = 112.0
-    private static let plot = Self.width - Self.left - 6
-    private static let breakWidth = 44.0
+    private static let breakWidth = 14.0
     private static let letters = ["A", "B", "C", "D", "E", "F", "G", "H"]
 
-    private init(_ report: RunReport, _ scene: WitnessScene) {
+    private init(_ report: RunReport, _ scene: WitnessScene, _ layout: Layout) {
+        let text = OperationText(history: report.history)
+        let names = (scene.witness + scene.neighbours).map {
+            text.sender(report.history.operations[$0])
+        }
         self.report = report
         self.scene = scene
-        self.text = OperationText(history: report.history)
+        self.text = text
+        self.width = layout == .wide ? SVGCanvas.width : 330
+        self.left = layout == .wide ? SVGCanvas.left : names.map(SVGCanvas.need).max() ?? 0
     }
 
-    static func draw(_ report: RunReport, _ scene: WitnessScene) -> String {
-        var drawing = WitnessDrawing(report, scene)
+    static func draw(_ report: RunReport, _ scene: WitnessScene, _ layout: Layout) -> String {
+        var drawing = WitnessDrawing(report, scene, layout)
         drawing.axis()
         drawing.leaders()
         drawing.faults()
         let top = drawing.y
         drawing.lanes()
-        let height = drawing.y + 6
         let background = drawing.background(from: top, to: drawing.y)
+        drawing.breaks()
+        let size = "\(Figures.coordinate(drawing.width)) \(Figures.coordinate(drawing.y + 6))"
         return """
-            <svg viewBox="0 0 \(Figures.coordinate(Self.width)) \(Figures.coordinate(height))" \
-            role="img" aria-labelledby="witness-title witness-desc">
-            <title id="witness-title">The first violation</title>
-            <desc id="witness-desc">\(Markup.escape(scene.finding.sentence))</desc>
+            <svg viewBox="0 0 \(size)" role="img" aria-label="First violation">
+            <desc>\(Markup.escape(report.clock.rebased(scene.finding.sentence)))</desc>
             \(background)\(drawing.body)</svg>
             """
     }
@@ -47,11 +62,13 @@ struct WitnessDrawing {
     }
 
     /// Where each stretch lies.
-    private var panes: [(time: Range<Int64>, from: Double, to: Double)] {
+    private var panes: [Pane] {
         let count = Double(self.scene.stretches.count)
-        let width = (Self.plot - Self.breakWidth * (count - 1)) / count
+        let plot = self.width - self.left - 6
+        let gap = min(Self.breakWidth, plot / count / 4)
+        let width = (plot - gap * (count - 1)) / count
         return self.scene.stretches.enumerated().map { index, time in
-            let from = Self.left + Double(index) * (width + Self.breakWidth)
+            let from = self.left + Double(index) * (width + gap)
             return (time, from, from + width)
         }
     }
@@ -59,7 +76,7 @@ struct WitnessDrawing {
     /// The part of an interval that a pane shows; nil when it shows none.
     private func place(
         _ span: Range<Int64>,
-        in pane: (time: Range<Int64>, from: Double, to: Double)
+        in pane: Pane
     ) -> (from: Double, to: Double)? {
         guard span.overlaps(pane.time) else { return nil }
         let scale = (pane.to - pane.from) / Double(pane.time.upperBound - pane.time.lowerBound)
@@ -108,58 +125,52 @@ struct WitnessDrawing {
 
     private func background(from top: Double, to bottom: Double) -> String {
         var drawn = ""
-        let low = Figures.coordinate(bottom)
-        for (index, pane) in self.panes.enumerated() {
+        for pane in self.panes {
             drawn += "<rect class=\"track\" x=\"\(Figures.coordinate(pane.from))\""
             drawn += " y=\"\(Figures.coordinate(top - 4))\""
             drawn += " width=\"\(Figures.coordinate(pane.to - pane.from))\""
             drawn += " height=\"\(Figures.coordinate(bottom - top + 4))\"/>"
-            for moment in self.ticks(pane).moments {
-                let x = Figures.coordinate(self.x(moment, in: pane))
-                drawn += "<path class=\"base\" d=\"M\(x) 18V\(low)\"/>"
-            }
-            if index > 0 {
-                let gap = pane.time.lowerBound - self.panes[index - 1].time.upperBound
-                let x = Figures.coordinate(pane.from - Self.breakWidth / 2)
-                let middle = Figures.coordinate((top + bottom) / 2)
-                drawn += "<text x=\"\(x)\" y=\"\(middle)\" text-anchor=\"middle\">⋯</text>"
-                drawn += "<text x=\"\(x)\" y=\"11\" text-anchor=\"middle\">"
-                drawn += "\(Markup.escape(Figures.duration(gap)))</text>"
+            for tick in self.ticks(pane) {
+                let line = "M\(Figures.coordinate(tick.x)) 18V\(Figures.coordinate(bottom))"
+                drawn += "<path class=\"base\" d=\"\(line)\"/>"
             }
         }
         return drawn
     }
 
-    private func x(
-        _ moment: Double,
-        in pane: (time: Range<Int64>, from: Double, to: Double)
-    ) -> Double {
-        let share =
-            (moment - Double(pane.time.lowerBound))
-            / Double(pane.time.upperBound - pane.time.lowerBound)
-        return pane.from + share * (pane.to - pane.from)
+    private func ticks(_ pane: Pane) -> [(x: Double, text: String)] {
+        let count = max(2.5, (pane.to - pane.from) / 110)
+        let scale = (pane.to - pane.from) / Double(pane.time.upperBound - pane.time.lowerBound)
+        return Ticks.all(in: pane.time, count: count, clock: self.report.clock).map {
+            (pane.from + Double($0.time - pane.time.lowerBound) * scale, $0.text)
+        }
     }
 
-    private func ticks(
-        _ pane: (time: Range<Int64>, from: Double, to: Double)
-    ) -> (step: Double, moments: [Double]) {
-        let low = Double(pane.time.lowerBound)
-        let high = Double(pane.time.upperBound)
-        let step = Ticks.step(over: high - low, count: (pane.to - pane.from) / 110)
-        return (step, Ticks.moments(from: low, to: high, step: step))
+    /// Centres each label at its position, and omits one that would overlap the previous one.
+    private mutating func labels(_ labels: [(x: Double, text: String)], y: Double) {
+        var end = 0.0
+        for (x, text) in labels {
+            let half = SVGCanvas.need(text) / 2
+            let middle = min(x, self.width - half)
+            guard middle - half >= end else { continue }
+            self.label(text, middle, y, "", anchor: "middle")
+            end = middle + half
+        }
     }
 
     private mutating func axis() {
-        for pane in self.panes {
-            let ticks = self.ticks(pane)
-            for moment in ticks.moments {
-                let x = self.x(moment, in: pane)
-                let anchor = x < pane.from + 30 ? "start" : x > pane.to - 30 ? "end" : "middle"
-                self.body += "<text x=\"\(Figures.coordinate(x))\" y=\"11\""
-                self.body += " text-anchor=\"\(anchor)\">"
-                self.body += "\(Ticks.text(moment, step: ticks.step))</text>"
-            }
+        self.labels(self.panes.flatMap(self.ticks), y: 11)
+    }
+
+    /// Labels the time that is omitted between two stretches.
+    private mutating func breaks() {
+        let gaps = zip(self.panes, self.panes.dropFirst()).map { before, after in
+            let length = Figures.duration(after.time.lowerBound - before.time.upperBound)
+            return (x: (before.to + after.from) / 2, text: "\(length) omitted")
         }
+        guard !gaps.isEmpty else { return }
+        self.y += 14
+        self.labels(gaps, y: self.y)
     }
 
     private mutating func leaders() {
@@ -170,7 +181,7 @@ struct WitnessDrawing {
                 guard let place = self.place(leader.time, in: pane) else { continue }
                 let index = names.firstIndex(of: leader.member) ?? 0
                 let style =
-                    leader.member.isEmpty ? "none" : "m\(index % Stylesheet.memberColours)"
+                    leader.member.isEmpty ? "none" : "m\(index % SVGCanvas.memberColours)"
                 self.box(place.from, place.to, self.y, 18, style)
                 let text =
                     leader.member.isEmpty ? "none" : "\(leader.member) · term \(leader.term)"
@@ -207,76 +218,64 @@ struct WitnessDrawing {
         self.y += 8
     }
 
+    /// A lane for each witness, then one for each other process.
     private mutating func lanes() {
-        let history = self.report.history
-        let shown = (self.scene.witness + self.scene.neighbours)
-            .sorted { (history.operations[$0].call, $0) < (history.operations[$1].call, $1) }
-        var processes: [Int32] = []
-        for id in self.scene.witness + shown {
-            let process = history.operations[id].process
-            if !processes.contains(process) { processes.append(process) }
-        }
-        for process in processes {
-            let operations = shown.filter { history.operations[$0].process == process }
-            self.label("client \(process)", 0, self.y + 15, "lane")
-            for (index, id) in operations.enumerated() {
-                let next = index + 1 < operations.count ? operations[index + 1] : nil
-                self.operation(id, after: index > 0 ? operations[index - 1] : nil, before: next)
-            }
-            self.y += 30
+        let operations = self.report.history.operations
+        var others = self.scene.neighbours
+        var witnesses = self.scene.witness.enumerated().map { $0 }[...]
+        while let first = witnesses.first?.element ?? others.first {
+            let witness = witnesses.popFirst()
+            let process = operations[first].process
+            let lane =
+                others.filter { operations[$0].process == process }
+                + [witness?.element].compactMap(\.self)
+            others.removeAll { operations[$0].process == process }
+            self.label(self.text.sender(operations[first]), 0, self.y + 15, "lane")
+            for pane in self.panes { self.bars(lane, in: pane, witness: witness?.element) }
+            self.y += 26
+            if let witness { self.caption(witness.element, position: witness.offset) }
         }
     }
 
-    private mutating func operation(_ id: Int, after previous: Int?, before next: Int?) {
+    /// Draws a lane's operations, and labels those other than the witness where there is space.
+    private mutating func bars(_ lane: [Int], in pane: Pane, witness: Int?) {
         let operations = self.report.history.operations
+        let bars = lane.compactMap { id in
+            self.place(WitnessScene.shownSpan(operations[id]), in: pane).map { (id: id, place: $0) }
+        }.sorted { ($0.place.from, $0.id) < ($1.place.from, $1.id) }
+        for (index, (id, place)) in bars.enumerated() {
+            let operation = operations[id]
+            let kind = operation.outcome == .ok ? "o" : operation.outcome == .info ? "i" : "f"
+            let style = "op \(kind) \(id == witness ? "w" : "dim")"
+            let full = "\(self.text.request(operation)) → \(self.text.answer(operation))"
+            self.box(place.from, place.to, self.y + 2, 19, style, title: full, radius: 3)
+            guard id != witness else { continue }
+            let words = self.summary(operation)
+            let end = (index + 1 < bars.count ? bars[index + 1].place.from : pane.to) - 4
+            let inside = min(end, place.to) - place.from - 9
+            let after = end - place.to - 5
+            let isInside = inside >= min(after, SVGCanvas.need(words))
+            let shown = self.fitted(words, isInside ? inside : after)
+            self.label(shown, (isInside ? place.from : place.to) + 5, self.y + 15.5, "ink")
+        }
+    }
+
+    /// Writes the letter and the label of a witness below its bar.
+    private mutating func caption(_ id: Int, position: Int) {
         let operation = self.report.history.operations[id]
         let span = WitnessScene.shownSpan(operation)
-        for pane in self.panes {
-            guard let place = self.place(span, in: pane) else { continue }
-            let last =
-                previous
-                .map { WitnessScene.shownSpan(operations[$0]) }
-                .flatMap { self.place($0, in: pane)?.to }
-            let limit =
-                next
-                .map { WitnessScene.shownSpan(operations[$0]) }
-                .flatMap { self.place($0, in: pane)?.from }
-            let room = (from: last ?? pane.from, to: limit ?? pane.to)
-            self.bar(id, operation, place, within: room)
-        }
+        let start = self.panes.compactMap { self.place(span, in: $0) }.first?.from ?? self.left
+        let words = self.fitted(self.summary(operation), self.width - 36)
+        let x = max(10, min(start + 9, self.width - 14 - SVGCanvas.need(words)))
+        self.body += "<circle class=\"knob\" cx=\"\(Figures.coordinate(x))\""
+        self.body += " cy=\"\(Figures.coordinate(self.y + 8))\" r=\"9\"/>"
+        self.label(Self.letter(position), x, self.y + 12, "knobtext")
+        self.label(words, x + 14, self.y + 12, "ink halo")
+        self.y += 24
     }
 
-    private mutating func bar(
-        _ id: Int,
-        _ operation: Operation,
-        _ place: (from: Double, to: Double),
-        within room: (from: Double, to: Double)
-    ) {
-        let kind = operation.outcome == .ok ? "o" : operation.outcome == .info ? "i" : "f"
-        let position = self.scene.witness.firstIndex(of: id)
-        let style = "op \(kind)\(position == nil ? " dim" : " w")"
-        let full = "\(self.text.request(operation)) → \(self.text.answer(operation))"
-        self.box(place.from, place.to, self.y + 2, 19, style, title: full, radius: 3)
-        let member =
-            operation.member >= 0 ? self.report.history.members[Int(operation.member)] : "?"
-        let words =
-            "\(self.text.shortRequest(operation)) → \(self.text.shortAnswer(operation)) · \(member)"
-        var start = place.from + 7
-        if let position {
-            self.body += "<circle class=\"knob\" cx=\"\(Figures.coordinate(place.from))\""
-            self.body += " cy=\"\(Figures.coordinate(self.y + 11.5))\" r=\"9\"/>"
-            self.label(Self.letter(position), place.from, self.y + 15.5, "knobtext")
-            start = place.from + 15
-        }
-        let need = Double(words.count) * SVGCanvas.letter
-        let y = self.y + 15.5
-        let outside = max(start, place.to + 6)
-        if need <= place.to - start - 4 {
-            self.label(words, start, y, "dark")
-        } else if need > room.to - outside - 8, need <= place.from - room.from - 22 {
-            self.label(words, place.from - 14, y, "ink halo", anchor: "end")
-        } else {
-            self.label(self.fitted(words, room.to - outside - 8), outside, y, "ink halo")
-        }
+    private func summary(_ operation: Operation) -> String {
+        "\(self.text.shortRequest(operation)) → \(self.text.shortAnswer(operation)) · "
+            + self.text.member(operation)
     }
 }

@@ -10,12 +10,13 @@ extension HTMLReport {
         let omitted = self.report.details.members.count - pages.count
         let note =
             omitted > 0
-            ? "<p class=\"note\">\(omitted) more members are left out here; see logs/ and units/.</p>"
+            ? "<p class=\"note\">\(Figures.quantity(omitted, "more member")) omitted. "
+                + "See logs/ and units/.</p>"
             : ""
         return Self.section(
             "members",
             "Members",
-            lead: "What ran, as which unit, and the last it said.",
+            lead: "The command line, systemd unit and last log lines of each member.",
             "<div class=\"panel\">\(pages.joined(separator: "\n"))\(note)</div>"
         )
     }
@@ -23,7 +24,7 @@ extension HTMLReport {
     private func member(_ page: MemberPage) -> String {
         let log = page.logTail.map { Self.text($0) }.joined(separator: "\n")
         let omitted = page.logBytesOmitted
-        let rest = omitted == 0 ? "" : ", without the first \(Figures.bytes(omitted))"
+        let rest = omitted == 0 ? "" : ", first \(Figures.bytes(omitted)) omitted"
         var content = ""
         if !page.arguments.isEmpty {
             let command = page.arguments.joined(separator: "\n    ")
@@ -49,7 +50,7 @@ extension HTMLReport {
         }
         let led = self.report.timeline.leaders.filter { $0.member == page.name }
             .map { $0.time.upperBound - $0.time.lowerBound }.reduce(0, +)
-        var parts = [led > 0 ? "led for \(Figures.duration(led))" : "never led"]
+        var parts = [led > 0 ? "leader for \(Figures.duration(led))" : "never leader"]
         if total(.down) > 0 { parts.append("down for \(Figures.duration(total(.down)))") }
         if total(.paused) > 0 { parts.append("paused for \(Figures.duration(total(.paused)))") }
         return parts.joined(separator: ", ")
@@ -61,7 +62,7 @@ extension HTMLReport {
         return Self.section(
             "experiment",
             "Experiment",
-            lead: "As it was run: every drawn value is filled in.",
+            lead: "The experiment as run, including all randomly generated values.",
             "<div class=\"panel\"><details><summary>\(Self.text(self.report.details.experimentFile))"
                 + "<span>\(Figures.bytes(text.utf8.count))</span></summary>"
                 + "<div class=\"in\"><pre tabindex=\"0\">\(Self.text(text, limit: Self.fileLimit))"

@@ -16,7 +16,7 @@ extension HTMLReport {
             <button type="button" data-act="reset">Whole run</button>
             <span id="span" aria-live="polite">whole run</span>
             <span class="hint right">Drag to zoom, double-click for the whole run</span></div>
-            \(Self.chart("Timeline picture", id: "timeline-chart", drawing.svg + "<div id=\"tip\"></div>"))
+            \(Self.chart("Timeline chart", id: "timeline-chart", drawing.svg + "<div id=\"tip\"></div>"))
             \(Self.legend)\(notes)</div>
             """
         return Self.section("timeline", "Timeline", lead: "", content)
@@ -25,9 +25,9 @@ extension HTMLReport {
     private static let legend = """
         <div class="key"><span><i style="--c:var(--ok)"></i>acknowledged</span>
         <span><i class="rimmed" style="--c:var(--fail)"></i>failed, down or unavailable</span>
-        <span><i style="--c:var(--info)"></i>unknown outcome, paused, starting, or no majority</span>
-        <span><i style="--c:var(--bar)"></i>fault in force; the bracket above it is when it was \
-        requested</span></div>
+        <span><i style="--c:var(--info)"></i>unknown outcome, paused, starting, or no quorum</span>
+        <span><i style="--c:var(--bar)"></i>fault in effect; the bracket marks the requested \
+        interval</span></div>
         """
 
     func messages() -> String {
@@ -36,12 +36,12 @@ extension HTMLReport {
             "<span><i style=\"--c:var(--\(style))\"></i>\(meaning)</span>"
         }.joined()
         let content = """
-            <div class="panel">\(Self.chart("Messages picture", MessageDrawing.draw(self.report, scene)))
-            <div class="key">\(key)<span>A line runs from when a message was sent to when it arrived; \
-            a cross ends one that was lost. A thick lane leads.</span></div></div>
+            <div class="panel">\(Self.chart("Message chart", MessageDrawing.draw(self.report, scene)))
+            <div class="key">\(key)<span>Each line is a message, from sending to arrival. \
+            A cross marks a lost message. A thick lane marks the leader.</span></div></div>
             """
-        let count = Figures.count(scene.passages.count)
-        let lead = "\(count) messages between members, \(scene.reason)."
+        let count = Figures.quantity(scene.passages.count, "message")
+        let lead = "\(count) between members, \(scene.reason)."
         return Self.section("messages", "Messages", lead: lead, content)
     }
 
@@ -49,8 +49,10 @@ extension HTMLReport {
         let findings = self.report.outcome.findings
         guard let first = findings.first else { return "" }
         var content =
-            "<div class=\"panel\"><div class=\"story\"><p>\(Self.text(first.sentence))</p>"
-        if !first.detail.isEmpty { content += "<p class=\"soft\">\(Self.text(first.detail))</p>" }
+            "<div class=\"panel\"><div class=\"story\"><p>\(self.sentence(first.sentence))</p>"
+        if !first.detail.isEmpty {
+            content += "<p class=\"soft\">\(self.sentence(first.detail))</p>"
+        }
         let scene = WitnessScene(first, in: self.report.history)
         if let scene { content += self.explanation(scene) }
         content += "</div>"
@@ -59,29 +61,36 @@ extension HTMLReport {
         if let scene { content += self.witnessTable(scene) }
         if findings.count > 1 {
             let others = findings.dropFirst().prefix(20)
-                .map { "<p>\(Self.text($0.kind)): \(Self.text($0.explanation))</p>" }.joined()
+                .map { "<p>\(Self.text($0.kind)): \(self.sentence($0.explanation))</p>" }.joined()
             let omitted = findings.count - 1 - min(20, findings.count - 1)
             let more =
                 omitted > 0 ? "<p>… and \(Figures.count(omitted)) more in verdict.json.</p>" : ""
             content +=
-                "<div class=\"panel\"><details><summary>Further violations"
+                "<div class=\"panel\"><details><summary>Other violations"
                 + "<span>\(Figures.count(findings.count - 1))</span></summary>"
                 + "<div class=\"in\">\(others)\(more)</div></details></div>"
         }
-        return Self.section("violation", "The first violation", lead: "", content)
+        return Self.section("violation", "First violation", lead: "", content)
     }
 
+    /// The witness in two layouts, of which the style sheet shows the one that fits the screen.
     private func picture(_ scene: WitnessScene) -> String {
         let omitted =
             scene.omitted > 0
-            ? "<p class=\"note\">\(Figures.quantity(scene.omitted, "further operation")) on the same "
-                + "keys within these stretches of time are left out; history.jsonl has them.</p>"
+            ? "<p class=\"note\">\(Figures.quantity(scene.omitted, "more operation")) on the same "
+                + "keys in these intervals omitted. See history.jsonl.</p>"
             : ""
+        let charts = WitnessDrawing.Layout.allCases.map { layout in
+            "<div class=\"chart witness \(layout.rawValue)\">"
+                + "\(WitnessDrawing.draw(self.report, scene, layout))</div>"
+        }
         return """
-            \(Self.chart("Witness picture", WitnessDrawing.draw(self.report, scene)))
-            <div class="key"><span>A bar runs from call to return. Framed and lettered: the witness. \
-            Paler: what else ran on the same keys. “x@12” is a value with its mod revision, “r15” \
-            the store's revision in the answer.</span></div>\(omitted)
+            \(charts.joined(separator: "\n"))
+            <div class="key"><span>Each bar is an operation, from call to return. Outlined bars with a \
+            letter are the witness. Pale bars are other operations on the same keys. An unknown \
+            outcome is drawn 20 ms long. “x@12” is value x with mod revision 12, “∅” is a missing \
+            key, and “r15” is the revision in the response header.</span></div>\
+            \(omitted)
             """
     }
 
@@ -98,12 +107,12 @@ extension HTMLReport {
         let (early, late) = isForward ? (one, other) : (other, one)
         let (first, second) = isForward ? ("A", "B") : ("B", "A")
         let distance = Figures.duration(late.call - early.ret)
-        var text = "\(first) had returned \(distance) before \(second) was called"
-        text += ", so every order of the operations puts \(first) before \(second)."
+        var text = "\(first) returned \(distance) before \(second) was called"
+        text += ", so \(first) must be ordered before \(second)."
         if early.isEvidence, late.isEvidence, late.revision < early.revision {
-            text += " \(first) was answered at revision \(early.revision), \(second) only at "
-            text += "revision \(late.revision), "
-            text += "\(Figures.count(Int(early.revision - late.revision))) older."
+            text += " \(first) returned revision \(early.revision), but \(second) returned "
+            text += "revision \(late.revision), which is "
+            text += "\(Figures.quantity(Int(early.revision - late.revision), "revision")) older."
         }
         return "<p>\(Self.text(text))</p>\(self.circumstances(early, late))"
     }
@@ -121,10 +130,12 @@ extension HTMLReport {
                 members[Int(operation.member)]
                     + (operation.term > 0 ? " (term \(operation.term))" : "")
             }
-            parts.append("The earlier was answered by \(who(early)), the later by \(who(late)).")
+            parts.append(
+                "The earlier operation was served by \(who(early)), the later by \(who(late))."
+            )
         }
         if !active.isEmpty {
-            parts.append("In force meanwhile: \(active.joined(separator: "; ")).")
+            parts.append("Active faults: \(active.joined(separator: "; ")).")
         } else if let last = self.lastFault(before: late.call) {
             parts.append(last)
         }
@@ -137,7 +148,7 @@ extension HTMLReport {
         guard let last = ended.max(by: { ($0.effectiveEnd ?? 0) < ($1.effectiveEnd ?? 0) }),
             let end = last.effectiveEnd
         else { return nil }
-        return "The last fault before, #\(last.id) \(last.title), had ended "
+        return "The previous fault, #\(last.id) \(last.title), ended "
             + "\(Figures.duration(time - end)) earlier."
     }
 
@@ -146,20 +157,19 @@ extension HTMLReport {
         let text = OperationText(history: history)
         let rows = scene.witness.enumerated().map { position, id in
             let operation = history.operations[id]
-            let member = operation.member >= 0 ? history.members[Int(operation.member)] : "?"
-            let end = operation.ret == .max ? "never" : Figures.fineMoment(operation.ret)
+            let end = operation.ret == .max ? "never" : self.report.clock.moment(operation.ret)
             return """
                 <tr><th scope="row" class="letter">\(WitnessDrawing.letter(position))</th>\
-                <td class="num">\(id)</td><td class="nw">client \(operation.process) → \
-                \(Self.text(member))</td><td class="nw">\(Figures.fineMoment(operation.call))\
-                <small>to \(end)</small></td><td class="mid">\(Self.text(text.request(operation)))</td>\
+                <td class="num">\(id)</td><td class="nw">\(Self.text(text.route(operation)))</td>\
+                <td class="nw">\(self.report.clock.moment(operation.call))\
+                <small>returned \(end)</small></td><td class="mid">\(Self.text(text.request(operation)))</td>\
                 <td class="mid">\(Self.text(text.answer(operation)))</td>\
                 <td class="num">\(operation.term)</td></tr>
                 """
         }
         let heads = [
-            ("", ""), ("Operation", "num"), ("Through", ""), ("Called", ""), ("Request", ""),
-            ("Answer", ""), ("Term", "num"),
+            ("Witness", ""), ("Operation", "num"), ("Route", ""), ("Called", ""), ("Request", ""),
+            ("Response", ""), ("Term", "num"),
         ]
         return Self.table("Witness operations", heads, rows)
             .replacingFirst("class=\"panel\"", with: "class=\"panel\" style=\"margin-top:10px\"")

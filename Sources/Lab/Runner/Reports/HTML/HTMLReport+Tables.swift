@@ -12,12 +12,12 @@ extension HTMLReport {
                 <th scope="row" class="nw">\(Self.text(expectation.name))</th>\
                 <td class="nw">\(Self.text(expectation.expected))</td>\
                 <td>\(Self.text(expectation.observed))</td>\
-                <td class="long soft">\(Self.text(sentence))</td></tr>
+                <td class="long soft">\(self.sentence(sentence))</td></tr>
                 """
         }
         if rows.isEmpty { return "" }
         let heads = [
-            ("Result", ""), ("Expectation", ""), ("Expected", ""), ("Observed", ""), ("Why", ""),
+            ("Result", ""), ("Expectation", ""), ("Expected", ""), ("Observed", ""), ("Reason", ""),
         ]
         return Self.section(
             "expectations",
@@ -30,11 +30,11 @@ extension HTMLReport {
     func doubts() -> String {
         let doubts = self.report.doubts
         if doubts.isEmpty { return "" }
-        let items = doubts.prefix(Self.rowLimit).map { "<p>\(Self.text($0))</p>" }.joined()
+        let items = doubts.prefix(Self.rowLimit).map { "<p>\(self.sentence($0))</p>" }.joined()
         return Self.section(
             "doubts",
-            "In doubt",
-            lead: "Why this run cannot speak for itself, or not wholly.",
+            "Inconclusive results",
+            lead: "These problems limit the conclusions that this run supports.",
             "<div class=\"panel story\" style=\"padding-bottom:14px\">\(items)</div>"
         )
     }
@@ -49,16 +49,17 @@ extension HTMLReport {
             self.outage(outage, longest: max(1, longest))
         }
         let heads = [
-            ("#", ""), ("Fault", ""), ("In force", ""), ("New leader", ""), ("Write outage", ""),
-            ("Read outage", ""), ("Recovery", ""), ("Terms", "num"), ("Errors", ""),
+            ("#", ""), ("Fault", ""), ("Effective", ""), ("New leader", ""), ("Write outage", ""),
+            ("Read outage", ""), ("Recovery", ""), ("New terms", "num"), ("Errors", ""),
         ]
         return Self.section(
             "outages",
-            "Faults and what they cost",
+            "Faults and outages",
             lead:
-                "An outage is the longest time without an acknowledgement that overlaps the fault or "
-                + "its recovery, counted while a majority runs and hears each other. Recovery runs from the fault's end to the first second at half the usual rate or "
-                + "better, with every member that was hit answering.",
+                "An outage is the longest interval without an acknowledged write, or a successful "
+                + "linearizable read, that overlaps the fault or its recovery. Only time with a "
+                + "running, connected quorum counts. Recovery is the time from the end of the fault "
+                + "until throughput is at least half of normal and every targeted member responds.",
             Self.table("Outage table", heads, rows, of: self.report.outages.count)
         )
     }
@@ -68,16 +69,15 @@ extension HTMLReport {
         let margin = max(500_000_000, (outage.window.upperBound - outage.window.lowerBound) / 2)
         let zoom = "\(outage.window.lowerBound - margin),\(outage.window.upperBound + margin)"
         let bad =
-            fault.outcome == .effective
-            ? ""
-            : "<small class=\"inconclusive\"><span class=\"tag\">"
-                + "\(fault.outcome == .ineffective ? "did not bite" : "did not heal")</span></small>"
+            OutageWords.problem(fault).map {
+                "<small class=\"inconclusive\"><span class=\"tag\">\($0)</span></small>"
+            } ?? ""
         return """
             <tr><td class="num">\(fault.id)</td>\
             <th scope="row"><a href="#timeline" data-zoom="\(zoom)">\(Self.text(fault.title))</a>\
             \(bad)</th>\
-            <td class="nw">\(self.words.window(fault.effectiveStart, fault.effectiveEnd))\
-            <small>requested \(self.words.window(fault.requestedStart, fault.requestedEnd))</small>\
+            <td class="nw">\(self.report.clock.window(fault.effectiveStart, fault.effectiveEnd))\
+            <small>requested \(self.report.clock.window(fault.requestedStart, fault.requestedEnd))</small>\
             </td><td class="nw">\(self.newLeader(outage))</td>\
             \(self.gap(outage.writeOutage, longest))\(self.gap(outage.readOutage, longest))\
             <td class="nw">\(self.words.recovery(outage))</td>\
@@ -117,8 +117,8 @@ extension HTMLReport {
         return Self.section(
             "probes",
             "Probes",
-            lead: "Each fault is looked at before it, while it lasts and after its end, because a "
-                + "fault that did not bite proves nothing.",
+            lead:
+                "Probes before, during and after each fault verify that it took effect and was healed.",
             Self.table("Probes", heads, rows, of: probed.count)
         )
     }
@@ -127,7 +127,7 @@ extension HTMLReport {
     private static let probeLimit = 6
 
     private static func probes(_ probes: [ProbeResult]) -> String {
-        if probes.isEmpty { return "<span class=\"soft\">not taken</span>" }
+        if probes.isEmpty { return "<span class=\"soft\">not run</span>" }
         let sorted =
             probes.filter { !$0.passed } + probes.filter { $0.passed && !$0.wasAsked }
             + probes.filter { $0.passed && $0.wasAsked }
@@ -153,14 +153,15 @@ extension HTMLReport {
             let meaning = error.outcome == .info ? "unknown" : "failed"
             return """
                 <tr><td class="num">\(Figures.count(error.count))</td><td>\(meaning)</td>\
-                <td class="long wide">\(Self.text(error.error))</td></tr>
+                <td class="long wide">\(Self.text(ErrorName.text(error.error)))</td></tr>
                 """
         }
         if rows.isEmpty { return "" }
         return Self.section(
             "errors",
             "Errors",
-            lead: "A failed operation surely did nothing; of an unknown one nobody can say.",
+            lead: "A failed operation had no effect. An operation with an unknown outcome may "
+                + "have taken effect.",
             Self.table("Errors", [("Operations", "num"), ("Outcome", ""), ("Error", "")], rows)
         )
     }
@@ -175,9 +176,9 @@ extension HTMLReport {
         if rows.isEmpty { return "" }
         return Self.section(
             "artefacts",
-            "Files of the run",
-            lead: "They lie beside this page.",
-            Self.table("Files of the run", [("File", ""), ("Size", "num")], rows)
+            "Files",
+            lead: "These files are in the same directory as this page.",
+            Self.table("Files", [("File", ""), ("Size", "num")], rows)
         )
     }
 

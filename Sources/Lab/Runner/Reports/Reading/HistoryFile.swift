@@ -23,24 +23,21 @@ package enum HistoryFile {
             let history = try reader.finish()
             if reader.version != nil { return history }
         } catch is HistoryError where !hasHeader {
-            throw UnusableFile(
-                "\(file) is no history: its first line is no history's header. Name the"
-                    + " history.jsonl of a run, or its --format if something other than tern run"
-                    + " recorded it."
-            )
+            throw Self.notAHistory(file, "the first line is not a history header")
         } catch let error as HistoryError {
-            throw UnusableFile(
-                "\(file) is no history: \(error). If something other than tern run recorded it, name"
-                    + " its --format."
-            )
+            throw Self.notAHistory(file, "\(error)")
         } catch {
-            throw UnusableFile("\(file) cannot be read: \(error).", exitCode: 3)
+            throw UnusableFile("cannot read \(file): \(error).", exitCode: 3)
         }
-        throw UnusableFile(
-            isEmpty
-                ? "\(file) is empty. Name a file that tern run recorded."
-                : "\(file) is no history: it has no whole header line. If something other than tern"
-                    + " run recorded it, name its --format."
+        throw isEmpty
+            ? UnusableFile("\(file) is empty. Give a file that tern run recorded.")
+            : Self.notAHistory(file, "the header line is incomplete")
+    }
+
+    private static func notAHistory(_ file: String, _ reason: String) -> UnusableFile {
+        UnusableFile(
+            "\(file) is not a valid history: \(reason). Give the history.jsonl of a run, or use"
+                + " --format for a file from another tool."
         )
     }
 

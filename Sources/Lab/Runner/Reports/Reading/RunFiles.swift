@@ -26,8 +26,8 @@ package struct RunFiles: Sendable {
         guard let found else {
             let hint =
                 name == "latest"
-                ? "there is no run below \(Self.root): make one with tern run"
-                : "\(name) is no run: name a directory with a history.jsonl, or latest"
+                ? "no runs found in \(Self.root): start one with tern run"
+                : "\(name) is not a run: give a directory that contains history.jsonl, or latest"
             throw UnusableFile(hint)
         }
         self = found
@@ -164,7 +164,7 @@ extension RunFiles {
             try Data(text.utf8).write(to: URL(fileURLWithPath: file), options: .atomic)
         } catch {
             throw UnusableFile(
-                "\(file) cannot be written: check that its directory exists and is yours",
+                "cannot write \(file): check that its directory exists and is writable",
                 exitCode: 3
             )
         }

@@ -21,7 +21,7 @@ package struct RunRecord: Sendable {
         self.isHeld = recorded != nil
         if let unknown = recorded?.unknown, !unknown.isEmpty {
             self.known.undecided.append(
-                "The run was held to what this version does not know: "
+                "This version does not support some of the run's expectations: "
                     + "\(unknown.joined(separator: ", "))."
             )
         }
@@ -39,7 +39,7 @@ package struct RunRecord: Sendable {
             self.known = former.known
         } else if !self.details.id.isEmpty {
             self.known.undecided.append(
-                "The run ended without a verdict; its history was checked now."
+                "The run ended without a verdict. Only its recorded history was checked."
             )
         }
     }

@@ -14,7 +14,7 @@ package struct UnusableFile: ExitCoded, Equatable {
 
     package static func unopened(_ file: String) -> UnusableFile {
         FileManager.default.fileExists(atPath: file)
-            ? UnusableFile("\(file) cannot be opened; check that it is a file you may read")
+            ? UnusableFile("cannot open \(file): check that it is a readable file")
             : UnusableFile("there is no file \(file)")
     }
 }

@@ -2,8 +2,8 @@
 <testsuites name="tern small" tests="6" failures="2" errors="0" time="6.200">
   <testsuite name="expectations" tests="3" failures="2" errors="0" skipped="0" time="6.200">
     <testcase classname="tern.small.expectations" name="linearizable every read and write" time="0">
-      <failure message="A read missed an acknowledged write.
-Reproduce: tern run small --seed 7">A read missed an acknowledged write.
+      <failure message="A read missed an acknowledged write. Expected every read and write, observed a stale read.
+Reproduce: tern run small --seed 7">A read missed an acknowledged write. Expected every read and write, observed a stale read.
 Reproduce: tern run small --seed 7</failure>
     </testcase>
     <testcase classname="tern.small.expectations" name="writeOutage at most 3 s" time="0"/>

@@ -1,0 +1,105 @@
+import Faults
+import Histories
+import Reports
+import TerminalText
+import Testing
+import Verdicts
+
+/// How recorded times, names and values are displayed, and that JSON keeps them.
+@Suite struct DisplayTests {
+    private let report = StaleReadRun.report()
+
+    @Test(arguments: [ReportForm.html, .markdown])
+    func `times count from the start of the load`(_ form: ReportForm) {
+        let text = self.report.text(as: form)
+        for shown in ["4.000–5.000 s", "4.100000 s", "4.900000 s", "after 2.60 s of setup"] {
+            #expect(text.contains(shown), "no \(shown)")
+        }
+        for recorded in ["6.600–", "6.700000 s", "7.500000 s"] { #expect(!text.contains(recorded)) }
+    }
+
+    @Test func `the terminal shows the checker's times since the start of the load`() {
+        let text = self.report.judgement.lines.joined(separator: "\n")
+        #expect(text.contains("called at 4.100000 s") && text.contains("called at 4.900000 s"))
+    }
+
+    @Test(arguments: [ReportForm.html, .markdown, .junit])
+    func `a harness delay has its time since the start of the load`(_ form: ReportForm) {
+        var history = StaleReadRun.history(isStale: false)
+        let delay = LabDelay(place: "client c1", time: 7_600_000_000, length: 700_000_000)
+        history.events.append(delay.event)
+        let text = StaleReadRun.report(history).text(as: form)
+        #expect(text.contains("700 ms at 5.000 s") && !text.contains("7.600 s"))
+    }
+
+    @Test func `durations, versions and quoted keys in a sentence are not converted`() {
+        let clock = LoadClock(self.report.judgement.course)
+        let kept = #"After 2.60 s, 1.716s and 3.100 seconds, "a 3.000 s b" is 3.141 in 3.6.140 s"#
+        #expect(clock.rebased("\(kept) (at 2.600001 s).") == "\(kept) (at 0.000001 s).")
+    }
+
+    @Test func `the timeline's axis has its zero at the start of the load`() throws {
+        let page = self.report.text(as: .html)
+        let x = Figures.fixed(2.6e9 / Double(self.report.duration) * 1082, 1)
+        #expect(page.contains("<text x=\"\(x)\" y=\"11\" text-anchor=\"middle\">0 s</text>"))
+    }
+
+    @Test(arguments: [ReportForm.html, .markdown])
+    func `names and values are displayed for people`(_ form: ReportForm) {
+        let text = self.report.text(as: form)
+        for shown in [
+            "client c5 (process 22) → n1", "deadline exceeded", "resource exhausted",
+            "ternd 0.1.0 (as etcd 3.6.14)", "write a = 1.2", "; 1 more error type",
+        ] {
+            #expect(text.contains(shown), "no \(shown)")
+        }
+        for raw in ["client 22", "deadlineExceeded", "tern 3.6.14", "1.2~", "1.2\\~", "types"] {
+            #expect(!text.contains(raw), "\(raw) is shown")
+        }
+    }
+
+    @Test func `JSON keeps the recorded times, names and values`() {
+        let text = self.report.text(as: .json)
+        for recorded in ["6600000000", "deadlineExceeded", "\"tern 3.6.14\"", "1.2~~~~"] {
+            #expect(text.contains(recorded), "no \(recorded)")
+        }
+    }
+
+    @Test func `a write that times out after the end of the load is no outage`() {
+        var history = StaleReadRun.history(isStale: false)
+        let key = history.symbols.intern("b")
+        let id = history.invoke(
+            process: 3,
+            member: 0,
+            label: 0,
+            transaction: Transaction(success: [
+                .delete(key: key, rangeEnd: nil, wantsPrevious: false)
+            ]),
+            at: 6_701_000_000
+        )
+        history.complete(id, outcome: .info, error: 0, at: 7_701_000_000)
+        #expect(!StaleReadRun.report(history).text(as: .html).contains("no writes for"))
+    }
+
+    @Test func `serializable reads have a lane when there are any`() throws {
+        let page = self.report.text(as: .html)
+        #expect(page.contains(">serializable reads</text>") && page.contains("\"s\":[0,"))
+        #expect(!SmallRun.report().text(as: .html).contains(">serializable reads</text>"))
+    }
+
+    @Test(arguments: [
+        ("tern 3.6.14", "Tern 0.2.0", "ternd 0.2.0 (as etcd 3.6.14)", "ternd 0.2.0"),
+        ("tern 3.6.14", "", "ternd (as etcd 3.6.14)", "ternd"),
+        ("tern", "Tern 0.2.0", "ternd 0.2.0", "ternd 0.2.0"),
+        ("etcd 3.5.16", "Tern 0.2.0", "etcd 3.5.16", "etcd 3.5.16"),
+    ])
+    func `a store has a long and a short name`(
+        _ recorded: String,
+        _ release: String,
+        _ long: String,
+        _ short: String
+    ) {
+        #expect(StoreName.text(recorded, release: release) == long)
+        #expect(StoreName.text(recorded, release: release, short: true) == short)
+    }
+}
