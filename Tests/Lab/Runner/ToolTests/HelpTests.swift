@@ -7,8 +7,9 @@ import Testing
         while let words = waiting.popLast() {
             let help = try await BuiltTool.tern(words + ["--help"], environment: [:]).output
             self.expectFit(help, of: (["tern"] + words).joined(separator: " "))
-            let hasResult = !help.contains("SUBCOMMANDS:") && words != ["exec"]
-            #expect(!hasResult || help.contains("-o, --output"), "\(words)")
+            // exec prints nothing of its own, and shrink takes the options of sim.
+            let isExempt = help.contains("SUBCOMMANDS:") || ["exec", "shrink"].contains(words.last)
+            #expect(isExempt || help.contains("-o, --output"), "\(words)")
             seen.append(words)
             let listed = help.split(separator: "SUBCOMMANDS:").dropFirst().joined()
             waiting += listed.matches(of: /\n  ([a-z-]+)\s/).map { words + [String($0.1)] }

@@ -45,7 +45,7 @@ import Testing
             }
             let listing = try await shell.tern("ps")
             #expect(listing.output.contains("cluster three: up, supervisor pid"))
-            #expect(listing.output.split(separator: "\n").count == 5)
+            #expect(listing.output.split(separator: "\n").count == 6)
             #expect(try await shell.tern("start", "n2").status == 0)
 
             let logs = try await shell.tern("logs", "n2", "--tail", "1000")
@@ -212,7 +212,7 @@ import Testing
             let directory = try await shell.tern("up", "/usr/bin")
             #expect(directory.status == 64)
             #expect(
-                directory.errors == "tern: /usr/bin is a directory; give a cluster file in it\n"
+                directory.errors == "tern: /usr/bin is a directory; give a cluster file\n"
             )
             let experiment = try await shell.tern("up", "demo")
             #expect(experiment.status == 64)
