@@ -21,7 +21,7 @@ import time
 from cluster import ROOT, AcceptanceError, die_with_parent, find, refuse
 
 TERN = ROOT / ".build/release/tern"
-LATE = "The lab itself was late"
+LATE = "The test harness delayed"
 OUTAGES = ("writeOutage", "readOutage")
 
 

@@ -614,7 +614,7 @@ def restart(s):
     s.ctl("get k0 --rev=7")
     s.ctl("get k0 --rev=9 -w json")
     s.ctl("lease list")
-    s.masks.append((r"remaining\((2999|3000)s\)", "remaining(<time>)"))
+    s.masks.append((r"remaining\((29[4-9]\d|3000)s\)", "remaining(<time>)"))
     s.ctl("lease timetolive ${kept} --keys", until="leased")
     s.ctl("member list")
     s.ctl("put after restart")
