@@ -60,14 +60,23 @@ extension Judgement {
             count == 0
             ? "no violation was found in \(operations)."
             : "\(count) of \(Figures.quantity(count, "check")) passed on \(operations)."
+        let changes = self.course.faults.count(where: \.isOperation)
         let faults =
-            switch self.course.faults.count {
+            switch self.course.faults.count - changes {
             case 0: "No fault was injected."
             case 1: "The fault took effect and was healed."
             case 2: "Both faults took effect and were healed."
             case let count: "All \(Figures.count(count)) faults took effect and were healed."
             }
-        return [checks, faults, self.restores.summary].filter { !$0.isEmpty }.joined(separator: " ")
+        let completed =
+            switch changes {
+            case 0: ""
+            case 1: "The cluster operation completed."
+            case 2: "Both cluster operations completed."
+            default: "All \(Figures.count(changes)) cluster operations completed."
+            }
+        return [checks, faults, completed, self.restores.summary].filter { !$0.isEmpty }
+            .joined(separator: " ")
     }
 }
 

@@ -55,7 +55,13 @@ extension CheckerResults {
         let leases = Set(run.history.leaseCalls.map(\.request.id)).subtracting([0])
         self.reports["lease"]?.judged = leases.count
         if let unknown = run.epochs.doubts.first {
-            let verdict = Verdict.unknown(Undecided(sentence: unknown, operations: []))
+            let undecided = Undecided(sentence: unknown, operations: [])
+            for name in ["watch", "lease"] where self.reports[name]?.undecided.isEmpty != false {
+                let isUsed = name == "watch" ? !run.history.watches.isEmpty : !leases.isEmpty
+                if isUsed { self.reports[name, default: GuaranteeReport()].undecided = [undecided] }
+            }
+            self.reports["users"]?.undecided.append(undecided)
+            let verdict = Verdict.unknown(undecided)
             self.order = self.order.combined(with: verdict)
             self.sweep.verdict = self.sweep.verdict.combined(with: verdict)
         }

@@ -44,10 +44,7 @@ struct EpochHistory: Sendable {
         guard let epoch = self.run.placement.operations[id] else {
             return self.adjustUnplaced(id, operation)
         }
-        if epoch == self.index {
-            if self.isRefusedAcrossBump(operation) { self.erase(id) }
-            return
-        }
+        guard epoch != self.index else { return }
         // The permissions of an earlier epoch's request were checked in that epoch.
         self.history.operations[id].user = 0
         switch self.backups[epoch]?.content(operation) ?? .excluded {
@@ -63,15 +60,6 @@ struct EpochHistory: Sendable {
         guard operation.outcome == .info else { return self.forgetOutcome(id) }
         guard let (epoch, revision) = self.run.observed[id], epoch < self.index else { return }
         if revision > self.backups[epoch]?.revision ?? 0 { self.erase(id) }
-    }
-
-    /// Whether a request failed for a revision that `map` merges with the restored store's first.
-    private func isRefusedAcrossBump(_ operation: Operation) -> Bool {
-        guard operation.outcome == .fail, operation.user == 0 else { return false }
-        return [operation.success, operation.failure].joined().contains { position in
-            guard case .range(let range) = self.history.steps[position] else { return false }
-            return range.revision < .max && self.map.isSkipped(range.revision + 1)
-        }
     }
 
     /// Makes an operation a failure that is evidence of nothing.

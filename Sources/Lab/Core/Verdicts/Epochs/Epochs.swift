@@ -27,6 +27,8 @@ struct Epochs: Sendable {
     private(set) var all = [Epoch(start: .min)]
     /// The reasons why the initial state of some epochs is unknown.
     private(set) var doubts: [String] = []
+    /// False if the history has requests whose effects `EpochHistory` cannot divide among epochs.
+    private var isDivisible = true
 
     init(of history: History, faults: [FaultRecord]) {
         var restores = history.events.filter { $0.name == RestoreEvent.eventName }
@@ -37,11 +39,16 @@ struct Epochs: Sendable {
             if restores.contains(where: { window.contains($0.time) }) { continue }
             restores.append((fault.requestedStart, nil))
         }
+        let divisible: [OperationKind] = [.transaction, .compaction, .lease, .access]
+        if !restores.isEmpty, history.operations.contains(where: { !divisible.contains($0.kind) }) {
+            self.isDivisible = false
+            self.doubts = ["Locks and elections cannot be checked in a run with a restore."]
+        }
         for (time, event) in restores.sorted(by: { $0.time < $1.time }) {
             self.all[self.all.count - 1].end = time
             let origin = event.flatMap { self.origin(of: $0, at: time, in: history) }
             self.all.append(Epoch(start: time, origin: origin))
-            guard origin == nil else { continue }
+            guard origin == nil, self.isDivisible else { continue }
             self.doubts.append(
                 "The operations after the restore at \(Figures.moment(time)) cannot be checked:"
                     + " the history does not identify its backup."
@@ -55,7 +62,9 @@ struct Epochs: Sendable {
     func index(at time: Int64) -> Int { max(0, self.all.countInFront { $0.start < time } - 1) }
 
     /// Whether the initial state of an epoch is known.
-    func isKnown(_ index: Int) -> Bool { index == 0 || self.all[index].origin != nil }
+    func isKnown(_ index: Int) -> Bool {
+        self.isDivisible && (index == 0 || self.all[index].origin != nil)
+    }
 
     /// The restores that led to an epoch, oldest first, each with the epoch that it began.
     func lineage(of index: Int) -> [(epoch: Int, origin: Origin)] {
