@@ -12,6 +12,10 @@ extension Judgement {
             let words = VerdictText(history: self.course.history, report: self.sweep)
             lines += words.witnesses(finding.witness)
         }
+        // Only the sentence of a run that holds includes the restores.
+        if self.status != .holds, !self.restores.isEmpty {
+            lines.append("  \(self.restores.summary)")
+        }
         return lines.map(LoadClock(self.course).rebased) + self.furtherViolations
             + self.results.map(\.line)
     }
@@ -53,7 +57,8 @@ package struct CheckText: Sendable {
         let others =
             findings.map { "invalid (\($0.kind)): \($0.sentence)\n  \($0.detail)" }
             + doubts.map { "unknown: \($0)" }
-        return ([text] + others).joined(separator: "\n")
+        let restores = [self.judgement.restores.summary].filter { !$0.isEmpty }
+        return ([text] + others + restores).joined(separator: "\n")
     }
 
     /// One object with the same content.
@@ -67,6 +72,9 @@ package struct CheckText: Sendable {
                 ("expectations", .array(self.judgement.results.map(VerdictJSON.expectation)))
             )
         }
+        let history = self.judgement.course.history
+        let restores = self.judgement.restores.map { VerdictJSON.restore($0, history) }
+        if !restores.isEmpty { more.append(("restores", .array(restores))) }
         return self.words.json(with: more)
     }
 

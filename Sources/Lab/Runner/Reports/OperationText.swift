@@ -159,7 +159,7 @@ struct OperationText {
         }
     }
 
-    private func span(_ key: Symbol, _ end: Symbol?) -> String {
+    func span(_ key: Symbol, _ end: Symbol?) -> String {
         guard let end else { return self.symbol(key) }
         return "[\(self.symbol(key)), \(self.symbol(end)))"
     }

@@ -15,6 +15,7 @@ struct OutageWords {
     static func problem(_ fault: FaultRecord) -> String? {
         switch fault.outcome {
         case .effective: nil
+        case _ where fault.isOperation: "failed"
         case .ineffective: "did not take effect"
         case .notHealed: "did not heal"
         }
@@ -23,7 +24,7 @@ struct OutageWords {
     /// The time to a new leader.
     func newLeader(_ outage: FaultOutage) -> String {
         switch outage.leadership {
-        case .notHit: "unaffected"
+        case .notHit: self.report.faults[outage.fault].isRestore ? "new cluster" : "unaffected"
         case .kept(let member): "still \(member)"
         case .lost(after: 0): "no quorum"
         case .lost: "none elected"
@@ -32,13 +33,26 @@ struct OutageWords {
         }
     }
 
+    /// Whether the run has any time to catch up to show.
+    var hasCatchUps: Bool { self.report.outages.contains { $0.catchUp != nil } }
+
+    func catchUp(_ outage: FaultOutage) -> String { Self.time(outage.catchUp) }
+
+    /// The interval in which a fault was in effect, or an operation in progress.
+    func effective(_ fault: FaultRecord) -> String {
+        let start = fault.isOperation ? fault.requestedStart : fault.effectiveStart
+        return self.report.clock.window(start, fault.effectiveEnd)
+    }
+
     func gap(_ gap: Silence?) -> String {
         guard let gap else { return "not measured" }
         return Figures.duration(gap.length) + (gap.isClosed ? "" : ", did not end")
     }
 
-    func recovery(_ outage: FaultOutage) -> String {
-        outage.recovery.map { $0 == 0 ? "immediate" : Figures.duration($0) } ?? "not observed"
+    func recovery(_ outage: FaultOutage) -> String { Self.time(outage.recovery) }
+
+    private static func time(_ length: Int64?) -> String {
+        length.map { $0 == 0 ? "immediate" : Figures.duration($0) } ?? "not observed"
     }
 
     /// The errors, most frequent first.

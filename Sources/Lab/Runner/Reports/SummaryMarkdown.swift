@@ -21,7 +21,8 @@ struct SummaryMarkdown {
         let parts = [
             summary.verdict(), summary.violation(), summary.furtherViolations(), summary.doubts(),
             summary.expectations(),
-            summary.outages(), summary.probes(), summary.errors(), summary.facts(),
+            summary.outages(), summary.restores(), summary.probes(), summary.errors(),
+            summary.facts(),
         ]
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
     }
@@ -90,26 +91,37 @@ struct SummaryMarkdown {
     }
 
     private func outages() -> String {
+        let hasCatchUps = self.words.hasCatchUps
         let rows = self.report.outages.map { outage in
             let fault = self.report.faults[outage.fault]
-            return [
+            var row = [
                 "\(fault.id)", OutageWords.title(fault),
                 self.report.clock.window(fault.requestedStart, fault.requestedEnd),
-                self.report.clock.window(fault.effectiveStart, fault.effectiveEnd),
+                self.words.effective(fault),
                 self.words.newLeader(outage), self.words.gap(outage.writeOutage),
                 self.words.gap(outage.readOutage), self.words.recovery(outage),
                 "\(outage.termsBurnt)", self.words.errors(outage),
             ]
+            if hasCatchUps { row.insert(self.words.catchUp(outage), at: 5) }
+            return row
         }
         if rows.isEmpty { return "" }
-        return "### Faults and outages\n\n"
-            + Self.table(
-                [
-                    "#", "fault", "requested", "effective", "new leader", "write outage",
-                    "read outage", "recovery", "new terms", "errors",
-                ],
-                rows
-            )
+        var heads = [
+            "#", "fault", "requested", "effective", "new leader", "write outage", "read outage",
+            "recovery", "new terms", "errors",
+        ]
+        if hasCatchUps { heads.insert("catch-up", at: 5) }
+        return "### Faults and outages\n\n" + Self.table(heads, rows)
+    }
+
+    private func restores() -> String {
+        self.report.restores.flatMap { words in
+            let facts = words.facts.map { [$0.name, $0.value, $0.note] }
+            let parts = ["### \(words.title)", Self.table(["", "", ""], facts)]
+            guard !words.watchers.isEmpty else { return parts }
+            let heads = RestoreWords.watcherHeads.map { $0.lowercased() }
+            return parts + [RestoreWords.watcherLead, Self.table(heads, words.watchers)]
+        }.joined(separator: "\n\n")
     }
 
     private func probes() -> String {

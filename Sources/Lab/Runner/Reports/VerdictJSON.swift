@@ -25,6 +25,18 @@ enum VerdictJSON {
             ("violations", .array(report.outcome.findings.map { Self.finding($0, report) })),
             ("undecided", .strings(report.outcome.undecided)),
             ("faults", .array(report.outages.map { Self.fault($0, report) })),
+            (
+                "restores",
+                .array(report.judgement.restores.map { Self.restore($0, report.history) })
+            ),
+            (
+                "roster",
+                .array(
+                    report.timeline.members.flatMap { report.timeline.roles(of: $0.name) }.map(
+                        Self.role
+                    )
+                )
+            ),
             ("errors", .array(report.errors.map(Self.error))),
             ("agreement", report.agreement.map(Self.agreement) ?? .null),
         ]).indented()
@@ -121,9 +133,44 @@ enum VerdictJSON {
             ("writeOutage", Self.gap(outage.writeOutage)),
             ("readOutage", Self.gap(outage.readOutage)),
             ("recovery", .optional(outage.recovery)),
+            ("catchUp", .optional(outage.catchUp)),
             ("termsBurnt", .integer(outage.termsBurnt)),
             ("errors", .array(outage.errors.map(Self.error))),
             ("probes", .array(fault.probes.map(Self.probe))),
+        ])
+    }
+
+    static func restore(_ outcome: RestoreOutcome, _ history: History) -> JSONText {
+        .object([
+            ("time", .integer(outcome.time)),
+            ("revision", .integer(outcome.restore.revision)),
+            ("bump", .integer(outcome.restore.bump)),
+            ("compacted", .boolean(outcome.restore.compacted)),
+            ("lostWrites", .integer(outcome.lostWrites.count)),
+            ("timeToResume", .optional(outcome.timeToResume)),
+            ("watchers", .integer(outcome.watchers)),
+            ("silentWatchers", .array(outcome.silentWatchers.map { Self.watcher($0, history) })),
+        ])
+    }
+
+    private static func watcher(_ watcher: SilentWatcher, _ history: History) -> JSONText {
+        let watch = watcher.watch
+        return .object([
+            ("process", .integer(Int64(watch.process))),
+            ("watch", .integer(Int64(watch.watch))),
+            ("member", .string(watch.member >= 0 ? history.members[Int(watch.member)] : "")),
+            ("reached", .integer(watcher.reached)),
+            ("rolledBackEvents", .integer(watcher.rolledBackEvents)),
+            ("skippedRevisions", .integer(watcher.skippedRevisions)),
+        ])
+    }
+
+    private static func role(_ role: RoleSpan) -> JSONText {
+        .object([
+            ("member", .string(role.entry.member)),
+            ("from", .integer(role.time.lowerBound)), ("to", .integer(role.time.upperBound)),
+            ("role", .string(role.entry.isLearner ? "learner" : "voter")),
+            ("store", .string(role.entry.kind)), ("version", .string(role.entry.version)),
         ])
     }
 

@@ -10,7 +10,7 @@ package enum RunOutcomeText {
         var lines = report.judgement.lines
         let rows = report.outages.map { Self.row($0, report) }
         if !rows.isEmpty {
-            let head = ["FAULT", "NEW LEADER", "WRITE OUTAGE", "READ OUTAGE"]
+            let head = ["FAULT", "NEW LEADER", "WRITE OUTAGE", "READ OUTAGE", "RECOVERY"]
             let table = TextTable.lines([head] + rows, wrapping: 0, to: TextWrap.standardWidth - 2)
             lines += [""] + table.map { "  " + $0 }
         }
@@ -26,7 +26,7 @@ package enum RunOutcomeText {
         let fault = report.faults[outage.fault]
         let leader =
             switch outage.leadership {
-            case .notHit: "unaffected"
+            case .notHit: fault.isRestore ? "new cluster" : "unaffected"
             case .kept(let member): "still \(member)"
             case .lost(after: 0): "no quorum"
             case .lost: "none elected"
@@ -35,15 +35,22 @@ package enum RunOutcomeText {
             }
         return [
             Self.title(fault), leader, Self.gap(outage.writeOutage), Self.gap(outage.readOutage),
+            outage.recovery.map(Self.span) ?? "-",
         ]
     }
 
     /// The fault with its resolved targets, and its outcome if it failed.
+    ///
+    /// A path cannot be wrapped, so only its last component is shown.
     private static func title(_ fault: FaultRecord) -> String {
-        switch fault.outcome {
-        case .effective: fault.title
-        case .ineffective: "\(fault.title) (did not take effect)"
-        case .notHealed: "\(fault.title) (did not heal)"
+        let title = fault.title.split(separator: " ")
+            .map { $0.first == "/" ? "…/\($0.split(separator: "/").last ?? "")" : String($0) }
+            .joined(separator: " ")
+        return switch fault.outcome {
+        case .effective: title
+        case _ where fault.isOperation: "\(title) (failed)"
+        case .ineffective: "\(title) (did not take effect)"
+        case .notHealed: "\(title) (did not heal)"
         }
     }
 

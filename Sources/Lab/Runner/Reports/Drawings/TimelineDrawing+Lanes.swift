@@ -68,6 +68,7 @@ extension TimelineDrawing {
 
     /// What each member's process did; its colour is full while it leads.
     mutating func members() {
+        let hasRosterChanges = self.hasRosterChanges
         for (name, spans) in self.report.timeline.members {
             let top = self.canvas.y
             self.canvas.name(name, y: top + 11)
@@ -85,7 +86,8 @@ extension TimelineDrawing {
             for span in spans.prefix(Self.spanLimit) where span.state != .running {
                 self.interruption(span, top)
             }
-            self.canvas.y += 18
+            if hasRosterChanges { self.roster(of: name, top: top) }
+            self.canvas.y += hasRosterChanges ? 34 : 18
         }
         self.canvas.y += 8
     }
@@ -130,11 +132,11 @@ extension TimelineDrawing {
     ///
     /// A bracket runs from when it was asked for to when its end was, a bar while it was in force.
     /// Faults that would overlap stand below each other.
-    mutating func faults() {
-        let faults = self.report.faults.prefix(Self.faultLimit)
+    mutating func faults(_ name: String, _ all: [FaultRecord]) {
+        let faults = all.prefix(Self.faultLimit)
         guard !faults.isEmpty else { return }
         let top = self.canvas.y
-        self.canvas.name("faults", y: top + 13)
+        self.canvas.name(name, y: top + 13)
         var rowEnds: [Double] = []
         for fault in faults {
             let asked = self.span(
@@ -152,7 +154,7 @@ extension TimelineDrawing {
             if row == rowEnds.count { rowEnds.append(end) } else { rowEnds[row] = end }
             self.fault(fault, label, asked: asked, span: span, y: top + Double(row) * 22)
         }
-        self.noteOmission(self.report.faults.count, Self.faultLimit, "faults", "verdict.json")
+        self.noteOmission(all.count, Self.faultLimit, name, "verdict.json")
         self.canvas.y += Double(rowEnds.count) * 22 + 8
     }
 
@@ -166,13 +168,13 @@ extension TimelineDrawing {
         let clock = self.report.clock
         let title =
             "\(label); requested \(clock.window(fault.requestedStart, fault.requestedEnd)), "
-            + "effective \(clock.window(fault.effectiveStart, fault.effectiveEnd))"
+            + "effective \(OutageWords(report: self.report).effective(fault))"
         let isDud = fault.outcome == .ineffective || fault.effectiveStart == nil
         self.canvas.box(
             span,
             y: y + 4,
             height: 14,
-            style: isDud ? "dud" : "fault",
+            style: isDud ? "dud" : fault.isOperation ? "operation" : "fault",
             title: title,
             minWidth: 2
         )
@@ -186,7 +188,8 @@ extension TimelineDrawing {
 
     private static func label(of fault: FaultRecord) -> String {
         let problem =
-            fault.effectiveStart == nil ? "did not take effect" : OutageWords.problem(fault)
+            OutageWords.problem(fault)
+            ?? (fault.effectiveStart == nil ? "did not take effect" : nil)
         return "#\(fault.id) \(fault.title)" + (problem.map { " (\($0))" } ?? "")
     }
 
@@ -277,7 +280,8 @@ extension TimelineDrawing {
                 }
                 let pieces = self.report.judgement.course.majority.pieces(of: run.time)
                 if pieces != [run.time] {
-                    let title = "no \(name): no quorum"
+                    let isRestore = self.report.timeline.restores.contains(where: run.time.contains)
+                    let title = "no \(name): \(isRestore ? "restore" : "no quorum")"
                     self.canvas.box(span, y: top + 4, height: 8, style: "starting", title: title)
                 }
                 for piece in pieces {

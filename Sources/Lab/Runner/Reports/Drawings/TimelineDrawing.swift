@@ -23,7 +23,8 @@ struct TimelineDrawing {
         drawing.phases()
         drawing.leaders()
         drawing.members()
-        drawing.faults()
+        drawing.faults("faults", report.faults.filter { !$0.isOperation })
+        drawing.faults("operations", report.faults.filter(\.isOperation))
         drawing.clientLinks()
         drawing.availability()
         drawing.latencies()
@@ -61,7 +62,7 @@ struct TimelineDrawing {
             \(self.canvas.frame)
             <svg class="zoom" \(size) viewBox="0 0 \(plot) \(tall)" preserveAspectRatio="none">\
             \(self.shades(height))<g class="gridlines">\(self.gridlines(height))</g>\
-            \(self.canvas.shapes)\(self.violationMark(height))</svg>
+            \(self.canvas.shapes)\(self.restoreMarks(height))\(self.violationMark(height))</svg>
             <svg class="labels" \(size)><g class="ticks">\(self.tickLabels())</g>\
             \(self.canvas.texts)</svg>
             <rect class="brush" x="0" y="18" width="0" height="\(Figures.coordinate(height - 18))"/>
@@ -80,8 +81,9 @@ struct TimelineDrawing {
 
     /// Every lane is tinted while a fault is in force.
     private func shades(_ height: Double) -> String {
-        self.report.faults.prefix(Self.faultLimit).filter { $0.effectiveStart != nil }.map {
-            fault in
+        self.report.faults.prefix(Self.faultLimit).filter {
+            $0.effectiveStart != nil && !$0.isOperation
+        }.map { fault in
             let span = self.span(fault.window(until: self.report.duration))
             let width = Figures.coordinate(max(1, span.to - span.from))
             return "<rect class=\"shade\" x=\"\(Figures.coordinate(span.from))\" y=\"18\""

@@ -53,6 +53,13 @@ extension HTMLReport {
         var parts = [led > 0 ? "leader for \(Figures.duration(led))" : "never leader"]
         if total(.down) > 0 { parts.append("down for \(Figures.duration(total(.down)))") }
         if total(.paused) > 0 { parts.append("paused for \(Figures.duration(total(.paused)))") }
+        let roles = self.report.timeline.roles(of: page.name)
+        let learning = roles.filter(\.entry.isLearner).reduce(0) { $0 + Int64($1.time.count) }
+        let absent = roles.reduce(self.report.duration) { $0 - Int64($1.time.count) }
+        if learning > 0 { parts.append("learner for \(Figures.duration(learning))") }
+        if !roles.isEmpty, absent > 0 {
+            parts.append("not a member for \(Figures.duration(absent))")
+        }
         return parts.joined(separator: ", ")
     }
 

@@ -17,17 +17,26 @@ extension HTMLReport {
             <span id="span" aria-live="polite">whole run</span>
             <span class="hint right">Drag to zoom, double-click for the whole run</span></div>
             \(Self.chart("Timeline chart", id: "timeline-chart", drawing.svg + "<div id=\"tip\"></div>"))
-            \(Self.legend)\(notes)</div>
+            \(self.legend)\(notes)</div>
             """
         return Self.section("timeline", "Timeline", lead: "", content)
     }
 
+    private var legend: String {
+        let operations = """
+            <span><i class="outlined" style="--c:var(--ok-wash)"></i>cluster operation; a dashed line \
+            marks a restore</span>
+            """
+        let hasOperations = self.report.faults.contains(where: \.isOperation)
+        return "<div class=\"key\">\(Self.legend)\(hasOperations ? operations : "")</div>"
+    }
+
     private static let legend = """
-        <div class="key"><span><i style="--c:var(--ok)"></i>acknowledged</span>
+        <span><i style="--c:var(--ok)"></i>acknowledged</span>
         <span><i class="rimmed" style="--c:var(--fail)"></i>failed, down or unavailable</span>
         <span><i style="--c:var(--info)"></i>unknown outcome, paused, starting, or no quorum</span>
         <span><i style="--c:var(--bar)"></i>fault in effect; the bracket marks the requested \
-        interval</span></div>
+        interval</span>
         """
 
     func messages() -> String {

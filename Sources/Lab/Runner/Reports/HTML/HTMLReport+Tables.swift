@@ -48,10 +48,18 @@ extension HTMLReport {
         let rows = self.report.outages.prefix(Self.rowLimit).map { outage in
             self.outage(outage, longest: max(1, longest))
         }
-        let heads = [
+        var heads = [
             ("#", ""), ("Fault", ""), ("Effective", ""), ("New leader", ""), ("Write outage", ""),
             ("Read outage", ""), ("Recovery", ""), ("New terms", "num"), ("Errors", ""),
         ]
+        var catchUp = ""
+        if self.words.hasCatchUps {
+            heads.insert(("Catch-up", ""), at: 4)
+            catchUp =
+                " Catch-up is the time from the end of the fault, or from a member's start in a "
+                + "cluster operation, until the member has applied the leader's commit index."
+        }
+        let restores = self.report.restores.isEmpty ? "" : " Time during a restore does not count."
         return Self.section(
             "outages",
             "Faults and outages",
@@ -59,7 +67,8 @@ extension HTMLReport {
                 "An outage is the longest interval without an acknowledged write, or a successful "
                 + "linearizable read, that overlaps the fault or its recovery. Only time with a "
                 + "running, connected quorum counts. Recovery is the time from the end of the fault "
-                + "until throughput is at least half of normal and every targeted member responds.",
+                + "until throughput is at least half of normal and every targeted member responds."
+                + catchUp + restores,
             Self.table("Outage table", heads, rows, of: self.report.outages.count)
         )
     }
@@ -72,13 +81,15 @@ extension HTMLReport {
             OutageWords.problem(fault).map {
                 "<small class=\"inconclusive\"><span class=\"tag\">\($0)</span></small>"
             } ?? ""
+        let catchUp =
+            self.words.hasCatchUps ? "<td>\(self.words.catchUp(outage))</td>" : ""
         return """
             <tr><td class="num">\(fault.id)</td>\
             <th scope="row"><a href="#timeline" data-zoom="\(zoom)">\(Self.text(fault.title))</a>\
             \(bad)</th>\
-            <td class="nw">\(self.report.clock.window(fault.effectiveStart, fault.effectiveEnd))\
+            <td class="nw">\(self.words.effective(fault))\
             <small>requested \(self.report.clock.window(fault.requestedStart, fault.requestedEnd))</small>\
-            </td><td class="nw">\(self.newLeader(outage))</td>\
+            </td><td class="nw">\(self.newLeader(outage))</td>\(catchUp)\
             \(self.gap(outage.writeOutage, longest))\(self.gap(outage.readOutage, longest))\
             <td class="nw">\(self.words.recovery(outage))</td>\
             <td class="num">\(outage.termsBurnt)</td>\

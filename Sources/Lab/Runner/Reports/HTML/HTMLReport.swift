@@ -39,6 +39,7 @@ struct HTMLReport {
     private func document() -> String {
         let sections = [
             self.header(), self.expectations(), self.violation(), self.doubts(), self.outages(),
+            self.restores(),
             self.timeline(), self.messages(), self.probes(), self.errors(), self.members(),
             self.experiment(),
             self.artefacts(),
@@ -87,7 +88,7 @@ struct HTMLReport {
             </button></div>
             <h1>\(Self.badge(status, Self.word(status))) \(self.sentence(self.headline))</h1>
             \(self.rerun())
-            \(self.facts())
+            \(Self.facts(ReportFacts.facts(of: self.report)))
             </header>
             \(self.navigation())
             """
@@ -113,8 +114,8 @@ struct HTMLReport {
             """
     }
 
-    private func facts() -> String {
-        let facts = ReportFacts.facts(of: self.report).map { fact in
+    static func facts(_ facts: [ReportFacts.Fact]) -> String {
+        let facts = facts.map { fact in
             let note = fact.note.isEmpty ? "" : "<dd class=\"n\">\(Self.text(fact.note))</dd>"
             return "<div><dt>\(Self.text(fact.name))</dt>"
                 + "<dd class=\"v\">\(Self.text(fact.value))</dd>\(note)</div>"
@@ -130,6 +131,7 @@ struct HTMLReport {
         if !self.report.outcome.findings.isEmpty { links.append(("violation", "Violation")) }
         if !self.report.doubts.isEmpty { links.append(("doubts", "Inconclusive results")) }
         if !self.report.faults.isEmpty { links.append(("outages", "Outages")) }
+        if !self.report.restores.isEmpty { links.append(("restore-1", "Restores")) }
         links.append(("timeline", "Timeline"))
         if self.report.history.events.contains(where: { $0.name == "message" }) {
             links.append(("messages", "Messages"))

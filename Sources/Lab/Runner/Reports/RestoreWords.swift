@@ -1,0 +1,72 @@
+import Histories
+import Verdicts
+
+/// The figures of one restore in words, the same in every form of the report.
+struct RestoreWords {
+    let outcome: RestoreOutcome
+    let report: RunReport
+
+    static let watcherLead =
+        "These watchers had passed the backup's revision and continued without a compaction error."
+    static let watcherHeads = [
+        "Watcher", "Keys", "Member", "Revision reached", "Events rolled back", "Revisions skipped",
+    ]
+
+    var title: String {
+        "Restore at \(Figures.moment(self.outcome.time - self.report.clock.origin))"
+    }
+
+    var facts: [ReportFacts.Fact] {
+        let restore = self.outcome.restore
+        let options = [
+            restore.bump > 0 ? "bumped by \(Figures.count(Int(restore.bump)))" : "no bump",
+            restore.compacted ? "marked compacted" : "",
+        ]
+        let resumed = self.outcome.timeToResume
+        return [
+            .init(
+                name: "backup revision",
+                value: "\(restore.revision)",
+                note: options.filter { !$0.isEmpty }.joined(separator: ", ")
+            ),
+            .init(
+                name: "writes rolled back",
+                value: Figures.count(self.outcome.lostWrites.count),
+                note: "acknowledged, but not in the backup"
+            ),
+            .init(
+                name: "service resumed",
+                value: resumed.map { "after \(Figures.duration($0))" } ?? "not observed",
+                note: "first acknowledged write"
+            ),
+            .init(
+                name: "watchers not notified",
+                value: Figures.count(self.outcome.silentWatchers.count),
+                note: "of \(Figures.count(self.outcome.watchers)) that resumed"
+            ),
+        ]
+    }
+
+    /// One row under `watcherHeads` for each watcher that silently missed the rollback.
+    var watchers: [[String]] {
+        let history = self.report.history
+        let text = OperationText(history: history)
+        return self.outcome.silentWatchers.map { watcher in
+            let watch = watcher.watch
+            let client = history.client(ofProcess: watch.process)
+            return [
+                client.map { "client c\($0 + 1)" } ?? "process \(watch.process)",
+                text.span(watch.key, watch.rangeEnd),
+                watch.member >= 0 ? history.members[Int(watch.member)] : "unknown",
+                "\(watcher.reached)", Figures.count(watcher.rolledBackEvents),
+                Figures.count(Int(watcher.skippedRevisions)),
+            ]
+        }
+    }
+}
+
+extension RunReport {
+    var restores: [RestoreWords] {
+        self.judgement.restores.map { RestoreWords(outcome: $0, report: self) }
+    }
+}
