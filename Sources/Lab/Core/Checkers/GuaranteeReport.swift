@@ -7,6 +7,8 @@ public struct GuaranteeReport: Hashable, Sendable {
     public var judged = 0
     /// How many messages of watches, or answers, that rests on.
     public var evidence = 0
+    /// An explanation of behaviour that looks wrong but is allowed.
+    public var note: String?
 
     public init() {}
 

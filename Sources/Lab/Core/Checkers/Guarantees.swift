@@ -8,6 +8,8 @@ package struct Guarantees: Hashable, Sendable {
     package private(set) var lease: GuaranteeReport?
     /// What is said of its users' requests; nil when it has none.
     package private(set) var users: GuaranteeReport?
+    /// The result for its locks and elections, which is also part of the sweep's verdict.
+    package private(set) var lock: GuaranteeReport?
 
     /// What is said about a history without any of them.
     package init() {}
@@ -33,24 +35,36 @@ package struct Guarantees: Hashable, Sendable {
             let isStrict = sweep.serializableReadsAreLinearizable
             guarantees.users = RightsCheck.check(history, judgesSerializable: isStrict)
         }
+        if !history.lockCalls.isEmpty { guarantees.lock = LockCheck.check(history, options: lease) }
         let courses = LeaseCourse.all(of: history)
         guard !history.watches.isEmpty || !courses.isEmpty else {
-            return (RevisionSweep.check(history, options: sweep), nil, guarantees)
+            return (
+                guarantees.joined(RevisionSweep.check(history, options: sweep)), nil, guarantees
+            )
         }
         let swept = SweptHistory(of: history, options: sweep, isPatient: isPatient)
         if !history.watches.isEmpty { guarantees.watch = WatchCheck.check(history, swept) }
         if !courses.isEmpty {
             guarantees.lease = LeaseCheck.check(courses, of: history, swept, options: lease)
         }
-        return (swept.report, swept.contradiction, guarantees)
+        return (guarantees.joined(swept.report), swept.contradiction, guarantees)
+    }
+
+    /// Adds the lock checker's verdict, which replaces the replay in a history with locks.
+    private func joined(_ sweep: SweepReport) -> SweepReport {
+        guard let lock = self.lock, sweep.verdict == .valid else { return sweep }
+        var sweep = sweep
+        sweep.verdict = lock.verdict
+        return sweep
     }
 
     /// What is said, by the name of what was judged.
     package var reports: [(name: String, report: GuaranteeReport)] {
-        [("watch", self.watch), ("lease", self.lease), ("users", self.users)].compactMap {
-            name,
-            report in
-            report.map { (name, $0) }
-        }
+        [("watch", self.watch), ("lease", self.lease), ("users", self.users), ("lock", self.lock)]
+            .compactMap {
+                name,
+                report in
+                report.map { (name, $0) }
+            }
     }
 }

@@ -18,6 +18,8 @@ package struct VerdictText: Sendable {
     package var text: String {
         var lines: [String] = []
         switch self.report.verdict {
+        case .valid where self.guarantees.lock != nil:
+            lines.append("valid: revisions are distinct and follow real-time order.\(self.cut)")
         case .valid where self.isTruncated:
             lines.append(
                 "valid up to the truncated last line: the history before it is linearizable."
@@ -92,9 +94,15 @@ package struct VerdictText: Sendable {
                 switch name {
                 case "watch": "watches met their guarantees"
                 case "lease": "leases met their guarantees"
+                case "lock": "lock acquisitions were exclusive, with rising fencing revisions"
                 default: "requests were served or denied according to their users' permissions"
                 }
-            return lines.isEmpty ? ["valid: \(report.judged) \(kept)."] : lines
+            if lines.isEmpty { lines = ["valid: \(report.judged) \(kept)."] }
+            // The first line of the text already has the lock checker's first result.
+            if name == "lock", report.verdict != .valid, report.verdict == self.report.verdict {
+                lines.removeFirst()
+            }
+            return lines + (report.note.map { ["  \($0)"] } ?? [])
         }
     }
 
@@ -104,10 +112,12 @@ package struct VerdictText: Sendable {
             let violations = report.violations.map { JSONText.object(Self.fields(of: $0)) }
             return (
                 name,
-                .object([
-                    ("judged", .integer(report.judged)), ("violations", .array(violations)),
-                    ("undecided", .strings(report.undecided.map(\.sentence))),
-                ])
+                .object(
+                    [
+                        ("judged", .integer(report.judged)), ("violations", .array(violations)),
+                        ("undecided", .strings(report.undecided.map(\.sentence))),
+                    ] + (report.note.map { [("note", .string($0))] } ?? [])
+                )
             )
         }
     }

@@ -28,7 +28,9 @@ struct Wording: Sendable {
             parts.append("returned at \(Self.seconds(operation.ret))")
             if operation.kind != .access { parts.append("revision \(operation.revision)") }
             if operation.term > 0 { parts.append("term \(operation.term)") }
-        case .fail: parts.append("failed")
+        case .fail:
+            let error = self.history.labels[Int(operation.error)]
+            parts.append(error.isEmpty ? "failed" : "failed: \(error)")
         case .info: parts.append("outcome unknown")
         }
         return "operation \(id) (\(self.request(operation)); \(parts.joined(separator: ", ")))"
@@ -45,19 +47,36 @@ struct Wording: Sendable {
         if operation.kind == .compaction { return "compaction to \(operation.argument)" }
         if let call = self.history.leaseCall(of: operation) { return self.request(call.request) }
         if let change = self.history.accessChange(of: operation) { return change.words(self.keys) }
+        if let call = self.history.lockCall(of: operation) { return call.words(self.text) }
+        let nesting = self.history.nestedCall(of: operation) == nil ? "" : "nested transaction: "
+        return nesting + self.transaction(operation)
+    }
+
+    private func transaction(_ operation: Operation) -> String {
         let branch = Classification.branch(operation)
+        // Without a response, either branch may be the relevant one.
+        guard operation.outcome != .ok, !operation.failure.isEmpty else {
+            return self.transaction(operation, branch)
+        }
+        return "\(self.transaction(operation, branch)), else \(self.steps(operation.failure))"
+    }
+
+    private func steps(_ branch: Range<Int>) -> String {
         var words = branch.prefix(Self.stepsMax).map { self.step(self.history.steps[$0]) }
         if branch.count > Self.stepsMax {
             let more = branch.count - Self.stepsMax
             words.append("\(more) more \(more == 1 ? "step" : "steps")")
         }
-        if operation.compares.isEmpty { return words.joined(separator: ", ") }
+        return words.isEmpty ? "nothing" : words.joined(separator: ", ")
+    }
+
+    private func transaction(_ operation: Operation, _ branch: Range<Int>) -> String {
+        if operation.compares.isEmpty { return self.steps(branch) }
         let keys = operation.compares.prefix(Self.stepsMax).map {
             self.text(self.history.comparisons[$0].key)
         }
         let took = operation.succeeded || operation.outcome != .ok ? "then" : "else"
-        let actions = words.isEmpty ? "nothing" : words.joined(separator: ", ")
-        return "compare \(keys.joined(separator: ", ")), \(took) \(actions)"
+        return "compare \(keys.joined(separator: ", ")), \(took) \(self.steps(branch))"
     }
 
     private func request(_ request: LeaseRequest) -> String {

@@ -8,6 +8,7 @@ enum FieldName: UInt8, CaseIterable {
     case watching, start, noPut, noDelete, progress, fragment, created, cancelled, broken, reason
     case ttl, granted, keys, leases, grant, revoke, keepAlive, timeToLive, list
     case user, access, role, use
+    case txn, nested, lock, name
 
     var text: String { "\(self)" }
 }

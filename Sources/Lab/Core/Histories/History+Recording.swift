@@ -33,9 +33,19 @@ public struct TransactionAnswer: Hashable, Sendable {
     public var term: Int64
     /// Which branch was taken; true without a guard.
     public var succeeded: Bool
+    /// One for each step that ran, including the steps of nested transactions.
     public var results: [Result]
+    /// Whether the guard of each nested transaction that ran held, in execution order.
+    public var nested: [Bool]
 
-    public init(revision: Int64, term: Int64, succeeded: Bool = true, results: [Result]) {
+    public init(
+        revision: Int64,
+        term: Int64,
+        succeeded: Bool = true,
+        results: [Result],
+        nested: [Bool] = []
+    ) {
+        self.nested = nested
         self.revision = revision
         self.term = term
         self.succeeded = succeeded
@@ -95,6 +105,7 @@ extension History {
         with answer: TransactionAnswer,
         at time: Int64
     ) {
+        self.resolve(id, succeeded: answer.succeeded, nested: answer.nested)
         let start = self.results.count
         for result in answer.results {
             let keyValues = self.append(contentsOf: result.keyValues, to: \.keyValues)

@@ -60,6 +60,10 @@ public struct History: Sendable {
     public var leaseCalls: [LeaseCall] = []
     /// The changes of roles, which operations refer to.
     public var accessChanges: [AccessChange] = []
+    /// The structure of the operations that have nested transactions.
+    public var nestedCalls: [NestedCall] = []
+    /// The lock and election requests, with their responses.
+    public var lockCalls: [LockCall] = []
     /// The watches, in order of the requests for them.
     public var watches: [WatchOpening] = []
     /// The messages of the watches, in order of arrival.

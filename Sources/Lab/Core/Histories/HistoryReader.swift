@@ -24,6 +24,10 @@ public struct HistoryReader: Sendable {
     /// Tells a file that is no history from one with a large response in it.
     private var lineBytesMax: Int { self.version == nil ? 16 << 20 : 1 << 30 }
 
+    private var hasNestingAndLocks: Bool {
+        self.version ?? 0 >= HistoryWriter.formatVersionWithNestingAndLocks
+    }
+
     public init() {}
 
     public static func read(_ bytes: [UInt8]) throws(HistoryError) -> History {
@@ -121,10 +125,22 @@ struct HistoryLine {
     var user: UInt16 = 0
     var access: AccessChange?
     var compares = 0..<0
-    var success = 0..<0
-    var failure = 0..<0
+    var success = BranchFields()
+    var failure = BranchFields()
     var results = 0..<0
     var events = 0..<0
+    var nested: [Bool] = []
+    var lock: LockFields?
+}
+
+/// The field `ops` or `else`.
+struct BranchFields {
+    /// All of its steps, including those of nested transactions.
+    var steps = 0..<0
+    /// Its structure; nil unless it contains a nested transaction.
+    var nestedItems: [NestedCall.Tree.Item]?
+
+    var items: [NestedCall.Tree.Item] { self.nestedItems ?? self.steps.map { .step($0) } }
 }
 
 extension HistoryReader {
@@ -206,6 +222,9 @@ extension HistoryReader {
             case .lease: line.lease = try reader.lease()
             case .user where hasUsers: line.user = try reader.label()
             case .access where hasUsers: line.access = try reader.access()
+            case .lock where reader.hasNestingAndLocks: line.lock = try reader.lock()
+            case .nested where reader.hasNestingAndLocks:
+                try reader.eachElement { line.nested.append(try $0.json.bool()) }
             case .some(let name): try reader.watchField(name, of: &line)
             case nil: try reader.json.skip()
             }
@@ -242,6 +261,21 @@ extension HistoryReader {
             )
             return
         }
+        if let lock = line.lock {
+            _ = self.history.invoke(
+                process: process,
+                member: line.member,
+                label: line.label,
+                lock: try lock.call(),
+                at: try Self.time(line)
+            )
+            return
+        }
+        try self.invokeOnKeys(line, process: process)
+    }
+
+    /// Appends a transaction or a compaction.
+    private mutating func invokeOnKeys(_ line: HistoryLine, process: Int32) throws {
         var operation = Operation(
             process: process,
             member: line.member,
@@ -253,8 +287,17 @@ extension HistoryReader {
         )
         operation.user = line.user
         operation.compares = line.compares
-        operation.success = line.success
-        operation.failure = line.failure
+        operation.success = line.success.steps
+        operation.failure = line.failure.steps
+        if line.compaction == nil,
+            line.success.nestedItems != nil || line.failure.nestedItems != nil
+        {
+            self.history.attach(
+                success: line.success.items,
+                failure: line.failure.items,
+                to: &operation
+            )
+        }
         self.history.operations.append(operation)
     }
 
@@ -272,12 +315,17 @@ extension HistoryReader {
             )
         }
         if outcome == .ok, operation.kind == .transaction {
-            let branch = line.succeeded ? operation.success : operation.failure
-            if branch.count != line.results.count {
-                throw Malformed(
-                    "has \(line.results.count) results for a branch of \(branch.count) steps"
-                )
-            }
+            try self.resolveBranch(of: id, line)
+        }
+        if outcome == .ok, operation.kind == .lock {
+            let answer = LockAnswer(
+                revision: line.revision,
+                term: line.term,
+                key: line.lock?.key,
+                createRevision: line.lock?.createRevision ?? 0
+            )
+            self.history.complete(id, with: answer, at: time)
+            return
         }
         if outcome == .ok, operation.kind == .lease {
             let answer = line.lease.answer(revision: line.revision, term: line.term)
@@ -292,6 +340,20 @@ extension HistoryReader {
         self.history.operations[id].term = line.term
         self.history.operations[id].succeeded = line.succeeded
         self.history.operations[id].results = line.results
+    }
+
+    /// Determines the steps that ran and checks that each has a result.
+    private mutating func resolveBranch(of id: OperationID, _ line: HistoryLine) throws {
+        guard self.history.resolve(id, succeeded: line.succeeded, nested: line.nested) else {
+            throw Malformed("has nested outcomes that do not match operation \(id)")
+        }
+        let operation = self.history.operations[id]
+        let branch = line.succeeded ? operation.success : operation.failure
+        if branch.count != line.results.count {
+            throw Malformed(
+                "has \(line.results.count) results for a branch of \(branch.count) steps"
+            )
+        }
     }
 
     private mutating func labEvent() throws {
@@ -397,16 +459,41 @@ extension HistoryReader {
         }
     }
 
-    private mutating func steps() throws -> Range<Int> {
+    private mutating func steps() throws -> BranchFields {
         let start = self.history.steps.count
+        var items: [NestedCall.Tree.Item]?
         try self.eachElement { reader in
-            let step = try reader.step()
-            reader.history.steps.append(step)
+            let position = reader.history.steps.count
+            let item = try reader.branchItem()
+            if items == nil, case .transaction = item {
+                items = (start..<position).map { .step($0) }
+            }
+            items?.append(item)
         }
-        return start..<self.history.steps.count
+        return BranchFields(steps: start..<self.history.steps.count, nestedItems: items)
     }
 
-    private mutating func step() throws -> Step {
+    /// Reads a step or a nested transaction, and appends its steps to the history.
+    private mutating func branchItem() throws -> NestedCall.Tree.Item {
+        var tree = NestedCall.Tree(compares: 0..<0, success: [])
+        let step = try self.step { reader, name in
+            switch name {
+            case .if where reader.hasNestingAndLocks: tree.compares = try reader.comparisons()
+            case .ops where reader.hasNestingAndLocks: tree.success = try reader.steps().items
+            case .else where reader.hasNestingAndLocks: tree.failure = try reader.steps().items
+            default: try reader.json.skip()
+            }
+        }
+        guard let step else { return .transaction(tree) }
+        guard tree.success.isEmpty, tree.failure.isEmpty else {
+            throw Malformed("has branches in a step whose op is not txn")
+        }
+        self.history.steps.append(step)
+        return .step(self.history.steps.count - 1)
+    }
+
+    /// Reads a step and passes its other fields to `other`; nil if it is a nested transaction.
+    private mutating func step(other: (inout Self, FieldName?) throws -> Void) throws -> Step? {
         var kind: FieldName?
         var range = RangeStep(key: Symbol(index: .max))
         var value: Symbol?
@@ -424,9 +511,10 @@ extension HistoryReader {
             case .value: value = try reader.symbol()
             case .lease: lease = try reader.json.int64()
             case .prev: wantsPrevious = try reader.json.bool()
-            default: try reader.json.skip()
+            default: try other(&reader, name)
             }
         }
+        if kind == .txn, self.hasNestingAndLocks { return nil }
         if range.key.index == .max { throw Malformed("has a step without a key") }
         switch kind {
         case .range: return .range(range)

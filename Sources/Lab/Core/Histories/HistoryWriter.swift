@@ -33,6 +33,8 @@ public struct HistoryWriter: Sendable {
     public static let formatVersion: Int64 = 1
     /// The version in which requests have users and change roles.
     public static let formatVersionWithUsers: Int64 = 2
+    /// The version with nested transactions and with lock and election requests.
+    public static let formatVersionWithNestingAndLocks: Int64 = 3
     /// The newest version; see "Versions" in `docs/reference/history-format.md`.
     public static let formatVersionMax: Int64 = 3
 
@@ -67,6 +69,7 @@ public struct HistoryWriter: Sendable {
         case .transaction: self.steps(operation, of: history)
         case .compaction: self.number("compact", operation.argument)
         case .lease: self.lease(history.leaseCalls[Int(operation.argument)].request)
+        case .lock: self.lock(history.lockCalls[Int(operation.argument)], of: history)
         case .access: self.access(history.accessChanges[Int(operation.argument)], of: history)
         }
         self.endLine()
@@ -102,7 +105,12 @@ public struct HistoryWriter: Sendable {
 
     /// Appends a whole history: header, records in order of time, open operations without an end.
     public mutating func write(_ history: History) {
-        self.header(history.header, hasUsers: history.hasUsers)
+        let isPlain = history.nestedCalls.isEmpty && history.lockCalls.isEmpty
+        self.header(
+            history.header,
+            hasUsers: history.hasUsers,
+            versionMin: isPlain ? Self.formatVersion : Self.formatVersionWithNestingAndLocks
+        )
         for record in HistoryRecord.ordered(of: history) {
             switch record {
             case .invoke(let id): self.invoke(id, of: history)
@@ -117,11 +125,8 @@ public struct HistoryWriter: Sendable {
 
 extension HistoryWriter {
     private mutating func steps(_ operation: Operation, of history: History) {
-        if !operation.compares.isEmpty {
-            self.list("if", history.comparisons[operation.compares]) { writer, comparison in
-                writer.comparison(comparison, of: history)
-            }
-        }
+        if let call = history.nestedCall(of: operation) { return self.tree(call.tree, of: history) }
+        self.compares(operation.compares, of: history)
         self.list("ops", history.steps[operation.success]) { writer, step in
             writer.step(step, of: history)
         }
@@ -129,6 +134,29 @@ extension HistoryWriter {
             self.list("else", history.steps[operation.failure]) { writer, step in
                 writer.step(step, of: history)
             }
+        }
+    }
+
+    private mutating func tree(_ tree: NestedCall.Tree, of history: History) {
+        func write(_ writer: inout Self, _ item: NestedCall.Tree.Item) {
+            switch item {
+            case .step(let position): writer.step(history.steps[position], of: history)
+            case .transaction(let inner):
+                writer.open()
+                writer.text("op", "txn")
+                writer.tree(inner, of: history)
+                writer.close()
+            }
+        }
+        self.compares(tree.compares, of: history)
+        self.list("ops", tree.success, write)
+        if !tree.failure.isEmpty { self.list("else", tree.failure, write) }
+    }
+
+    private mutating func compares(_ positions: Range<Int>, of history: History) {
+        if positions.isEmpty { return }
+        self.list("if", history.comparisons[positions]) { writer, comparison in
+            writer.comparison(comparison, of: history)
         }
     }
 
@@ -179,6 +207,12 @@ extension HistoryWriter {
         if let answer = history.leaseCall(of: operation)?.answer {
             self.lease(answer, of: history)
             return
+        }
+        if let answer = history.lockCall(of: operation)?.answer {
+            return self.lock(answer, of: history)
+        }
+        if let outcomes = history.nestedCall(of: operation)?.outcomes, !outcomes.isEmpty {
+            self.list("nested", outcomes) { writer, outcome in writer.json.bool(outcome) }
         }
         if !operation.succeeded {
             self.name("succeeded")

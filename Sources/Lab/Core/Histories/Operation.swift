@@ -17,6 +17,8 @@ public enum OperationKind: UInt8, Sendable {
     case lease
     /// A change of roles; `argument` is its position in `History.accessChanges`.
     case access
+    /// A lock or election request; `argument` is its position in `History.lockCalls`.
+    case lock
 }
 
 /// One comparison of a transaction's guard: etcd's `Compare`.
@@ -162,7 +164,7 @@ public struct Operation: Sendable {
     public var revision: Int64
     /// The Raft term in the answer's header; 0 without an answer.
     public var term: Int64
-    /// A compaction's target revision, or where a request about a lease or a role stands; 0 otherwise.
+    /// Depends on `kind`; for a transaction, its position in `History.nestedCalls` plus 1, or 0.
     public var argument: Int64
     /// Whether no completion has been recorded yet; its outcome is `info` meanwhile.
     public var isOpen: Bool

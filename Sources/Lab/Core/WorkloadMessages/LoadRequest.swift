@@ -35,6 +35,10 @@ public enum LoadRequest: Sendable {
             )
         }
     }
+
+    public init(_ transaction: NestedTransaction, symbols: SymbolTable) {
+        self = .txn(RequestEncoder(symbols: symbols, isSerializable: false).txn(transaction))
+    }
 }
 
 /// Turns a history's symbols back into the bytes they stand for.
@@ -79,6 +83,20 @@ private struct RequestEncoder {
         case .delete(let key, let end, let wantsPrevious):
             RequestOp(request: .requestDeleteRange(self.delete(key, end, wantsPrevious)))
         }
+    }
+
+    func txn(_ transaction: NestedTransaction) -> TxnRequest {
+        func encode(_ item: NestedTransaction.Item) -> RequestOp {
+            switch item {
+            case .step(let step): self.step(step)
+            case .transaction(let inner): RequestOp(request: .requestTxn(self.txn(inner)))
+            }
+        }
+        return TxnRequest(
+            compare: transaction.compares.map(self.compare),
+            success: transaction.success.map(encode),
+            failure: transaction.failure.map(encode)
+        )
     }
 
     func compare(_ comparison: Comparison) -> Compare {

@@ -11,11 +11,14 @@ public enum LoadResponse: Sendable {
     /// The answer in the history's words, or nil when it lacks the header that places it.
     public func answer(symbols: inout SymbolTable) -> TransactionAnswer? {
         guard let header = self.header else { return nil }
+        var nested: [Bool] = []
+        let results = self.results(&symbols, &nested)
         return TransactionAnswer(
             revision: header.revision,
             term: Int64(clamping: header.raftTerm),
             succeeded: self.succeeded,
-            results: self.results(&symbols)
+            results: results,
+            nested: nested
         )
     }
 
@@ -33,12 +36,15 @@ public enum LoadResponse: Sendable {
         if case .txn(let response) = self { response.succeeded } else { true }
     }
 
-    private func results(_ symbols: inout SymbolTable) -> [TransactionAnswer.Result] {
+    private func results(
+        _ symbols: inout SymbolTable,
+        _ nested: inout [Bool]
+    ) -> [TransactionAnswer.Result] {
         switch self {
         case .range(let response): [symbols.result(response)]
         case .put(let response): [symbols.result(response)]
         case .deleteRange(let response): [symbols.result(response)]
-        case .txn(let response): response.responses.map { symbols.result($0) }
+        case .txn(let response): symbols.results(response, &nested)
         case .compact: []
         }
     }
@@ -48,14 +54,24 @@ public enum LoadResponse: Sendable {
 ///
 /// On the table itself: a value that held it would copy a run's every key and value per answer.
 extension SymbolTable {
-    fileprivate mutating func result(_ step: ResponseOp) -> TransactionAnswer.Result {
-        switch step.response {
-        case .responseRange(let response)?: self.result(response)
-        case .responsePut(let response)?: self.result(response)
-        case .responseDeleteRange(let response)?: self.result(response)
-        // The workloads nest no transactions, and an empty answer is one that fits no step.
-        case .responseTxn?, nil: TransactionAnswer.Result()
+    /// The results of all steps that ran; the outcomes of nested transactions are added to `nested`.
+    fileprivate mutating func results(
+        _ response: TxnResponse,
+        _ nested: inout [Bool]
+    ) -> [TransactionAnswer.Result] {
+        var results: [TransactionAnswer.Result] = []
+        for step in response.responses {
+            switch step.response {
+            case .responseRange(let response)?: results.append(self.result(response))
+            case .responsePut(let response)?: results.append(self.result(response))
+            case .responseDeleteRange(let response)?: results.append(self.result(response))
+            case .responseTxn(let response)?:
+                nested.append(response.succeeded)
+                results += self.results(response, &nested)
+            case nil: results.append(TransactionAnswer.Result())
+            }
         }
+        return results
     }
 
     fileprivate mutating func result(_ response: RangeResponse) -> TransactionAnswer.Result {

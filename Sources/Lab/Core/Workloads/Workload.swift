@@ -19,11 +19,16 @@ public protocol Workload: Sendable {
     /// Tells what became of the watch in one of the client's slots; of one that the workload replaced
     /// or closed nothing is told any more.
     mutating func watched(client: Int, slot: Int, _ notice: WatchNotice)
+
+    /// The oldest history format that can hold its requests.
+    var formatVersionMin: Int64 { get }
 }
 
 extension Workload {
     /// Most workloads leave their watches to the checkers.
     public mutating func watched(client: Int, slot: Int, _ notice: WatchNotice) {}
+
+    public var formatVersionMin: Int64 { HistoryWriter.formatVersion }
 }
 
 /// The options of a workload, as an experiment file gives them.
@@ -39,6 +44,10 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         case lease
         /// Reads and writes by users whose roles are granted and revoked meanwhile.
         case users
+        /// Multi-key and nested transactions, and reads at past and compacted revisions.
+        case transactions
+        /// Locks and elections, with fenced writes.
+        case lock
     }
 
     public enum Reads: String, Codable, CaseIterable, Hashable, Sendable {
@@ -71,7 +80,7 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
     public var pageSize: Int
     /// How many watches a client holds open, from 1; only `watch` has more than one.
     public var watchers: Int
-    /// The shortest life of a lease in seconds, from 1; only `lease` grants any.
+    /// The shortest life of a lease in seconds, from 1; only `lease` and `lock` grant any.
     public var ttl: Int
 
     /// Options, with the defaults of an experiment file that gives none.
@@ -108,6 +117,9 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
             case .watch: WatchWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
             case .lease: LeaseWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
             case .users: UsersWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
+            case .transactions:
+                TransactionsWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
+            case .lock: LockWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
             }
         return defaults.map { entry in
             self.weights.last { $0.action == entry.action } ?? entry
@@ -144,6 +156,8 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         case .watch: WatchWorkload(self, clients: clients, seed: seed)
         case .lease: LeaseWorkload(self, clients: clients, seed: seed)
         case .users: UsersWorkload(self, clients: clients, seed: seed)
+        case .transactions: TransactionsWorkload(self, clients: clients, seed: seed)
+        case .lock: LockWorkload(self, clients: clients, seed: seed)
         }
     }
 }

@@ -4,6 +4,8 @@ public struct WorkloadOperation: Hashable, Sendable {
     public enum Request: Hashable, Sendable {
         /// A key-value request; the flag says whether its reads ask for serializable consistency.
         case transaction(Transaction, isSerializable: Bool)
+        case nested(NestedTransaction)
+        case lock(LockCall)
         case compaction(revision: Int64)
         case lease(LeaseRequest)
         case access(AccessChange)
@@ -78,6 +80,7 @@ public struct WatchRequest: Hashable, Sendable {
 public enum WorkloadResult: Hashable, Sendable {
     case answered(TransactionAnswer)
     case leaseAnswered(LeaseAnswer)
+    case lockAnswered(LockAnswer)
     /// A change of roles was done, or what it was to take away is not there.
     case changed
     /// It surely was not done.

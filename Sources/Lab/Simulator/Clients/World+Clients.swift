@@ -31,58 +31,40 @@ extension World {
         if self.prepare(number) { return }
         let operation = self.workload.next(client: number, symbols: &self.history.symbols)
         let client = self.clients[number]
+        func invoke() -> OperationID {
+            self.history.invoke(
+                operation,
+                process: client.process,
+                member: Int16(client.node),
+                at: self.now
+            )
+        }
         switch operation.request {
         case .watch(let watch):
             self.watch(number, watch)
             self.planNext(number)
         case .compaction(let revision):
-            let id = self.history.invoke(
-                process: client.process,
-                member: Int16(client.node),
-                label: self.history.label(operation.label),
-                compactingTo: revision,
-                at: self.now
-            )
-            let request = CompactionRequest(revision: revision)
-            self.begin(number, id, .compact(request.encode()))
+            self.begin(number, invoke(), .compact(CompactionRequest(revision: revision).encode()))
         case .transaction(let transaction, let isSerializable):
             let request = LoadRequest(
                 transaction,
                 isSerializable: isSerializable,
                 symbols: self.history.symbols
             )
-            let id = self.history.invoke(
-                process: client.process,
-                member: Int16(client.node),
-                label: self.history.label(operation.label),
-                transaction: transaction,
-                isSerializable: isSerializable,
-                user: operation.user,
-                at: self.now
-            )
-            self.begin(number, id, CallMessage(request))
-        case .lease(let lease):
-            let id = self.history.invoke(
-                process: client.process,
-                member: Int16(client.node),
-                label: self.history.label(operation.label),
-                lease: lease,
-                at: self.now
-            )
-            self.begin(number, id, CallMessage(lease))
+            self.begin(number, invoke(), CallMessage(request))
+        case .nested(let transaction):
+            let request = LoadRequest(transaction, symbols: self.history.symbols)
+            self.begin(number, invoke(), CallMessage(request))
+        case .lease(let lease): self.begin(number, invoke(), CallMessage(lease))
         case .access(let change):
-            let id = self.history.invoke(
-                process: client.process,
-                member: Int16(client.node),
-                label: self.history.label(operation.label),
-                access: change,
-                at: self.now
-            )
-            self.begin(
-                number,
-                id,
-                CallMessage(AccessMessage(change, symbols: self.history.symbols))
-            )
+            let message = AccessMessage(change, symbols: self.history.symbols)
+            self.begin(number, invoke(), CallMessage(message))
+        case .lock:
+            // The Lock and Election services are part of the server, not of the simulated core.
+            let (id, error) = (invoke(), self.history.label("locks are not simulated"))
+            self.history.complete(id, outcome: .fail, error: error, at: self.now)
+            self.workload.completed(client: number, result: .failed)
+            self.planNext(number)
         case .watchProgress(let slot):
             self.askProgress(number, slot: slot)
             self.planNext(number)

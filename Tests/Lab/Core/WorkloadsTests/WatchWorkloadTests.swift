@@ -119,7 +119,8 @@ import Workloads
                     attached.append(lease)
                 }
                 self.workload.completed(client: client, result: .unknown)
-            case .access, .compaction, .watch, .watchProgress, .cancelWatch: continue
+            case .nested, .lock, .access, .compaction, .watch, .watchProgress, .cancelWatch:
+                continue
             }
         }
         return (requests, attached)

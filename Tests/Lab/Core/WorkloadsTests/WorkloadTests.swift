@@ -44,7 +44,10 @@ private func puts(_ operations: [WorkloadOperation]) -> [Symbol] {
 }
 
 @Suite struct WorkloadTests {
-    @Test(arguments: WorkloadOptions.Kind.allCases)
+    /// The workloads that act without first acquiring a lock.
+    private static let lockFree = WorkloadOptions.Kind.allCases.filter { $0 != .lock }
+
+    @Test(arguments: Self.lockFree)
     func `no value is ever written twice`(kind: WorkloadOptions.Kind) {
         let (issued, _, _) = drive(WorkloadOptions(kind: kind), rounds: 500, seed: 1)
         let values = puts(issued)
@@ -60,7 +63,7 @@ private func puts(_ operations: [WorkloadOperation]) -> [Symbol] {
         #expect(drive(options, rounds: 50, seed: 8).issued != one)
     }
 
-    @Test(arguments: WorkloadOptions.Kind.allCases)
+    @Test(arguments: Self.lockFree)
     func `every action is drawn about as often as its weight says`(kind: WorkloadOptions.Kind) {
         let options = WorkloadOptions(kind: kind)
         let issued = drive(options, rounds: 1_000, seed: 2).issued.map(\.label)

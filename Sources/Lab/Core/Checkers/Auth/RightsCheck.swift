@@ -86,7 +86,7 @@ private struct Trial {
 
     /// Those of what it compares and of both its branches, whichever was taken.
     private static func needs(_ operation: Operation, of history: History) -> [Need]? {
-        var needs = history.comparisons[operation.compares].map {
+        var needs = history.allCompares(of: operation).map { history.comparisons[$0] }.map {
             Need(key: $0.key, rangeEnd: $0.rangeEnd, writes: false)
         }
         func write(_ key: Symbol, _ end: Symbol?, _ wantsPrevious: Bool) {

@@ -23,9 +23,7 @@ struct LeaseTrial {
         var bound: (renewal: LeaseCourse.Renewal, end: Int64)?
         for renewal in self.course.renewals where renewal.call <= time {
             guard self.checks(renewal.isGrant ? .grant : .keepAlive) else { continue }
-            let length = Double(renewal.ttl) * 1e9 * (1 - self.options.clockDriftMax)
-            // An answer may claim any time to live; a century is as good as more.
-            let end = renewal.call + Int64(min(length, 3e18))
+            let end = renewal.end(self.options.clockDriftMax)
             if end > bound?.end ?? .min { bound = (renewal, end) }
         }
         return bound

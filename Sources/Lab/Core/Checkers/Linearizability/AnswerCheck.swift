@@ -39,6 +39,7 @@ struct AnswerCheck: Sendable {
         if !omitsBranch, self.holds(operation.compares, of: history) != operation.succeeded {
             return .branch
         }
+        if !omitsBranch, !self.nestedOutcomesMatch(operation, of: history) { return .branch }
         let branch = Classification.branch(operation)
         let results = operation.results
         if branch.count != results.count { return .shape }
@@ -66,7 +67,7 @@ struct AnswerCheck: Sendable {
         self.apply(branch: self.branch(of: operation, history), at: revision, of: history)
     }
 
-    mutating func apply(branch: Range<Int>, at revision: Int64, of history: History) {
+    mutating func apply(branch: Branch, at revision: Int64, of history: History) {
         for position in branch {
             switch history.steps[position] {
             case .range: continue
@@ -84,8 +85,13 @@ struct AnswerCheck: Sendable {
     }
 
     /// The branch a request takes in the store as it is.
-    func branch(of operation: Operation, _ history: History) -> Range<Int> {
-        self.holds(operation.compares, of: history) ? operation.success : operation.failure
+    func branch(of operation: Operation, _ history: History) -> Branch {
+        if let call = history.nestedCall(of: operation) {
+            return Branch(positions: call.tree.executedSteps { self.holds($0, of: history) })
+        }
+        return Branch(
+            self.holds(operation.compares, of: history) ? operation.success : operation.failure
+        )
     }
 
     /// The keys attached to a lease in the store as it is, in order.
@@ -157,6 +163,18 @@ struct AnswerCheck: Sendable {
 }
 
 extension AnswerCheck {
+    /// Whether the nested transactions took the branches that the current store selects.
+    private func nestedOutcomesMatch(_ operation: Operation, of history: History) -> Bool {
+        guard let call = history.nestedCall(of: operation) else { return true }
+        var expected: [Bool] = []
+        _ = call.tree.executedSteps { compares in
+            let holds = self.holds(compares, of: history)
+            expected.append(holds)
+            return holds
+        }
+        return expected.dropFirst().elementsEqual(call.outcomes)
+    }
+
     private func holds(_ comparison: Comparison, of history: History) -> Bool {
         let ranks = self.keySpace.ranks(comparison.key, to: comparison.rangeEnd)
         if comparison.rangeEnd == nil {

@@ -187,6 +187,12 @@ extension Explanation {
 
     private func wrongBranch(_ id: OperationID, _ revision: Int) -> Violation {
         let operation = self.history.operations[id]
+        if self.history.nestedCall(of: operation) != nil {
+            return self.wrong(
+                id,
+                "took branches that its comparisons, including the nested ones, do not select at revision \(revision)"
+            )
+        }
         let said = operation.succeeded ? "true" : "false"
         var writer: OperationID?
         if let first = operation.compares.first {

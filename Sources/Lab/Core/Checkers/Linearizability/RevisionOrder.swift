@@ -99,7 +99,7 @@ private struct OrderBuilder {
 
     /// What an answered write did.
     mutating func write(_ operation: Operation, at revision: Int) -> [RevisionOrder.Change] {
-        let branch = Classification.branch(operation)
+        let branch = Branch(Classification.branch(operation))
         var certain: [Int] = []
         for position in branch {
             switch self.history.steps[position] {
@@ -189,7 +189,7 @@ private struct OrderBuilder {
     }
 
     /// The keys that a branch may write, each once and in order.
-    private func ranks(_ branch: Range<Int>) -> [Int] {
+    private func ranks(_ branch: Branch) -> [Int] {
         var ranks: Set<Int> = []
         for position in branch {
             switch self.history.steps[position] {

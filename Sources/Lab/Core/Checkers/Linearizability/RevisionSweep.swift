@@ -23,6 +23,9 @@ public import Histories
 ///
 /// The history must begin with an empty store (revision 1) and hold every request that was sent to
 /// it. A lease that ends deletes its keys without a request, at one revision (`LeaseEnds`).
+///
+/// The Lock and Election services write keys at revisions that their responses do not show. In a
+/// history that uses them only (1) and (3) are checked, and `LockCheck` takes the place of (2).
 public enum RevisionSweep {
     public static func check(
         _ history: History,
@@ -45,7 +48,12 @@ public enum RevisionSweep {
         let classification = Classification(of: ended, options: options)
         var sweep = Sweep(ended, classification, options)
         sweep.wantsOrder = isWanted
-        let verdict = sweep.verdict()
+        var verdict = sweep.verdict()
+        if case .invalid = verdict, let cause = FailedWrites.violation(in: history) {
+            verdict = .invalid(cause)
+        } else if verdict == .valid, let violation = CompactedReads.violation(in: history) {
+            (verdict, sweep.order) = (.invalid(violation), nil)
+        }
         sweep.report.verdict = verdict.without(operationsFrom: history.operations.count)
         return (sweep.report, sweep.order)
     }
@@ -74,8 +82,9 @@ private struct Sweep {
         let (distinct, duplicate) = self.distinct(writes)
         let highest = self.highest()
         self.report.highestRevision = highest
-        self.report.gaps = Int(highest) - 1 - distinct
         let keySpace = KeySpace(of: self.history)
+        if !self.history.lockCalls.isEmpty { return self.orderOnly(keySpace, duplicate) }
+        self.report.gaps = Int(highest) - 1 - distinct
         if self.report.gaps > self.classification.maybeWrites.count {
             return self.tooManyRevisions(writes, keySpace, duplicate)
         }
@@ -136,6 +145,21 @@ private struct Sweep {
         return highest
     }
 
+    /// The rules that need no replay: distinct revisions and real-time order.
+    private func orderOnly(
+        _ keySpace: KeySpace,
+        _ duplicate: (OperationID, OperationID)?
+    ) -> Verdict {
+        let explanation = self.explanationWithoutLog(keySpace)
+        if let duplicate { return .invalid(explanation.duplicate(duplicate.0, duplicate.1)) }
+        return self.realTime(explanation).map { .invalid($0) } ?? .valid
+    }
+
+    private func explanationWithoutLog(_ keySpace: KeySpace) -> Explanation {
+        let nothing = Classification(of: History(), options: self.options)
+        return Explanation(self.history, RevisionLog(of: History(), nothing, highest: 1), keySpace)
+    }
+
     /// More gaps than requests that could fill them: names the first answer that shows one too many.
     private func tooManyRevisions(
         _ writes: [Int32],
@@ -144,10 +168,9 @@ private struct Sweep {
     ) -> Verdict {
         let wording = Wording(history: self.history)
         if let duplicate, !self.options.omitted.contains(.duplicates) {
-            let nothing = Classification(of: History(), options: self.options)
-            let log = RevisionLog(of: History(), nothing, highest: 1)
-            let explanation = Explanation(self.history, log, keySpace)
-            return .invalid(explanation.duplicate(duplicate.0, duplicate.1))
+            return .invalid(
+                self.explanationWithoutLog(keySpace).duplicate(duplicate.0, duplicate.1)
+            )
         }
         let evidence = RadixSort.sorted(
             (self.classification.reads + self.classification.writes).sorted()

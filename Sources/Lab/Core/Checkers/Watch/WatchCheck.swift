@@ -64,6 +64,11 @@ public enum WatchCheck {
     /// Why it cannot be told what the watches left out, where there is no order of writes.
     private static func doubt(_ swept: SweptHistory) -> Undecided? {
         switch swept.report.verdict {
+        case .valid where swept.order == nil:
+            Undecided(
+                sentence: "Cannot check the watches for missing events in a history with locks.",
+                operations: []
+            )
         case .valid: nil
         case .invalid(let violation):
             Undecided(

@@ -114,9 +114,15 @@ package enum ExperimentDescription {
                     + " guarded updates, paginated lists and watches; watch: writes, and various"
                     + " watches that resume after disconnections; lease: short-lived leases with"
                     + " attached keys; users: reads and writes by users while their roles are"
-                    + " granted and revoked. Default: register."
+                    + " granted and revoked; transactions: multi-key and nested transactions, and"
+                    + " reads at past and compacted revisions; lock: locks and elections with fenced"
+                    + " writes. Default: register."
             ),
-            YAMLField("keys", .integer(2...1_000_000), "The number of keys. Default: 10."),
+            YAMLField(
+                "keys",
+                .integer(2...1_000_000),
+                "The number of keys; for lock, of locks and elections. Default: 10."
+            ),
             YAMLField(
                 "valueSize",
                 .integer(1...1_000_000),
@@ -145,7 +151,7 @@ package enum ExperimentDescription {
             YAMLField(
                 "ttl",
                 .integer(1...100_000),
-                "The minimum lease TTL in seconds; lease only. Default: 2."
+                "The minimum lease TTL in seconds; lease and lock only. Default: 2."
             ),
         ]
     )

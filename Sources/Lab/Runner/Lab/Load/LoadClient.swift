@@ -55,6 +55,10 @@ struct LoadClient: Sendable {
                 let reply = try await self.store.perform(lease)
                 let time = self.recorder.clock.now
                 self.recorder.answered(id, client: self.number, lease: reply, at: time)
+            } else if let lock = begun.lock {
+                let reply = try await self.store.perform(lock)
+                let time = self.recorder.clock.now
+                self.recorder.answered(id, client: self.number, lock: reply, at: time)
             } else if let change = begun.access {
                 try await self.store.perform(change)
                 let time = self.recorder.clock.now

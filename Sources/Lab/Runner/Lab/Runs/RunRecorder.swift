@@ -41,6 +41,7 @@ package final class RunRecorder: Sendable {
         var user: String?
         var lease: LeaseMessage?
         var access: AccessMessage?
+        var lock: LockMessage?
         var watch: (order: WatchOrder, request: WatchCreateRequest)?
         /// The slot of a watch that is to be asked how far it has come.
         var progress: Int?
@@ -90,7 +91,7 @@ package final class RunRecorder: Sendable {
         state.writer.header(
             header,
             hasUsers: workload is UsersWorkload,
-            versionMin: formatVersionMin
+            versionMin: max(formatVersionMin, workload.formatVersionMin)
         )
         self.state = Mutex(state)
         self.state.withLock { self.flush(&$0) }
@@ -146,6 +147,17 @@ package final class RunRecorder: Sendable {
             state.history.complete(id, with: answer, at: time)
             state.counts.ok += 1
             state.workload.completed(client: client, result: .leaseAnswered(answer))
+            state.writer.completion(id, of: state.history, at: time)
+            self.flush(&state)
+        }
+    }
+
+    func answered(_ id: OperationID, client: Int, lock: LockReply, at time: Int64) {
+        self.state.withLock { state in
+            let answer = lock.answer(symbols: &state.history.symbols)
+            state.history.complete(id, with: answer, at: time)
+            state.counts.ok += 1
+            state.workload.completed(client: client, result: .lockAnswered(answer))
             state.writer.completion(id, of: state.history, at: time)
             self.flush(&state)
         }
@@ -253,55 +265,15 @@ extension RunRecorder {
         case .cancelWatch(let slot):
             state.watches.cancel(client: client, slot: slot)
             return Begun(cancel: slot)
-        case .lease(let lease):
+        case .transaction, .nested, .compaction, .lease, .access, .lock:
             let id = state.history.invoke(
+                operation,
                 process: process,
                 member: member,
-                label: state.history.label(operation.label),
-                lease: lease,
                 at: self.clock.now
             )
             self.write(id, to: &state)
-            return Begun(id: id, lease: LeaseMessage(lease))
-        case .access(let change):
-            let id = state.history.invoke(
-                process: process,
-                member: member,
-                label: state.history.label(operation.label),
-                access: change,
-                at: self.clock.now
-            )
-            self.write(id, to: &state)
-            return Begun(id: id, access: AccessMessage(change, symbols: state.history.symbols))
-        case .compaction(let revision):
-            let label = state.history.label(operation.label)
-            let id = state.history.invoke(
-                process: process,
-                member: member,
-                label: label,
-                compactingTo: revision,
-                at: self.clock.now
-            )
-            self.write(id, to: &state)
-            return Begun(id: id, request: .compact(CompactionRequest(revision: revision)))
-        case .transaction(let transaction, let isSerializable):
-            let request = LoadRequest(
-                transaction,
-                isSerializable: isSerializable,
-                symbols: state.history.symbols
-            )
-            let label = state.history.label(operation.label)
-            let id = state.history.invoke(
-                process: process,
-                member: member,
-                label: label,
-                transaction: transaction,
-                isSerializable: isSerializable,
-                user: operation.user,
-                at: self.clock.now
-            )
-            self.write(id, to: &state)
-            return Begun(id: id, request: request, user: operation.user)
+            return Begun(id: id, operation, symbols: state.history.symbols)
         }
     }
 
@@ -364,6 +336,27 @@ extension RunRecorder {
                 )
                 return
             }
+        }
+    }
+}
+
+extension RunRecorder.Begun {
+    fileprivate init(id: OperationID, _ operation: WorkloadOperation, symbols: SymbolTable) {
+        self.init(id: id, user: operation.user)
+        switch operation.request {
+        case .transaction(let transaction, let isSerializable):
+            self.request = LoadRequest(
+                transaction,
+                isSerializable: isSerializable,
+                symbols: symbols
+            )
+        case .nested(let transaction): self.request = LoadRequest(transaction, symbols: symbols)
+        case .compaction(let revision):
+            self.request = .compact(CompactionRequest(revision: revision))
+        case .lease(let lease): self.lease = LeaseMessage(lease)
+        case .access(let change): self.access = AccessMessage(change, symbols: symbols)
+        case .lock(let call): self.lock = LockMessage(call, symbols: symbols)
+        case .watch, .watchProgress, .cancelWatch: break
         }
     }
 }

@@ -116,7 +116,8 @@ struct CertainFacts {
             let kind: KeyTimeline.Entry.Kind = pin.isDelete ? .delete : .put
             self.facts.append((pin.rank, KeyTimeline.Entry(revision: revision, kind: kind)))
         }
-        guard let forced, self.history.operations[Int(forced)].compares.isEmpty else { return }
+        guard let forced, self.history.allCompares(of: self.history.operations[Int(forced)]).isEmpty
+        else { return }
         for position in self.history.operations[Int(forced)].success {
             guard case .put(let key, _, _, _) = self.history.steps[position] else { continue }
             let rank = Int32(self.keySpace.rank(key))

@@ -332,11 +332,7 @@ extension GapChoices {
             }
             return fixed
         }
-        for position in operation.compares {
-            let comparison = history.comparisons[position]
-            if comparison.rangeEnd != nil { return 0 }
-            fixed = min(fixed, self.fixed(check.keySpace.rank(comparison.key), before: revision))
-        }
+        fixed = self.fixedGuards(of: operation, before: revision, check, history)
         for branch in [operation.success, operation.failure] {
             for position in branch {
                 switch history.steps[position] {
@@ -350,6 +346,23 @@ extension GapChoices {
         return fixed
     }
 
+    /// The same for the keys that a request compares, including those of nested transactions.
+    private func fixedGuards(
+        of operation: Operation,
+        before revision: Int,
+        _ check: AnswerCheck,
+        _ history: History
+    ) -> Int {
+        func lower(_ fixed: Int, _ position: Int) -> Int {
+            let comparison = history.comparisons[position]
+            if comparison.rangeEnd != nil { return 0 }
+            return min(fixed, self.fixed(check.keySpace.rank(comparison.key), before: revision))
+        }
+        return history.nestedCall(of: operation) == nil
+            ? operation.compares.reduce(revision, lower)
+            : history.allCompares(of: operation).reduce(revision, lower)
+    }
+
     /// Which choices a contradiction blames: those for gaps above the revision returned.
     func blames(
         _ detail: Mismatch.Detail,
@@ -361,12 +374,7 @@ extension GapChoices {
         switch detail {
         case .shape, .futureRead: return .max
         case .branch:
-            return history.operations[id].compares.reduce(revision) { fixed, position in
-                let comparison = history.comparisons[position]
-                if comparison.rangeEnd != nil { return 0 }
-                let rank = check.keySpace.rank(comparison.key)
-                return min(fixed, self.fixed(rank, before: revision))
-            }
+            return self.fixedGuards(of: history.operations[id], before: revision, check, history)
         case .missing(let rank, _):
             if Self.hasLimit(history.operations[id], history) { return 0 }
             return self.fixed(rank, before: revision)

@@ -72,6 +72,7 @@ struct UnknownWrites: Sendable {
     ) {
         let operation = history.operations[Int(id)]
         guard operation.success.count == 1, operation.compares.count <= 1,
+            history.nestedCall(of: operation) == nil,
             !operation.failure.contains(where: { history.steps[$0].isWrite })
         else {
             self.others.append(id)
