@@ -233,8 +233,8 @@ let package = Package(
             "Lab/Runner/Lab",
             [
                 "Basics", "Chaos", "Checkers", "Clusters", "EtcdAPI", "EtcdClient", "Faults",
-                "GRPCTransport", "Histories", "LabPlatform", "Platform", "Reports", "Simulator",
-                "TerminalText", "TLS", "Verdicts", "WorkloadMessages", "Workloads",
+                "GRPCTransport", "Histories", "HTTP", "LabPlatform", "Platform", "Reports",
+                "Simulator", "TerminalText", "TLS", "Verdicts", "WorkloadMessages", "Workloads",
             ] + nio
         ),
 
@@ -393,7 +393,10 @@ let package = Package(
             ] + nio
         ),
         tests("Lab/Runner/ClustersTests", ["Basics", "Clusters", "LabPlatform", "Platform"]),
-        tests("Lab/Runner/ChaosTests", ["Chaos", "Faults", "LabPlatform", "Platform"] + nio),
+        tests(
+            "Lab/Runner/ChaosTests",
+            ["Chaos", "Clusters", "Faults", "LabPlatform", "Platform"] + nio
+        ),
         tests(
             "Lab/Runner/ReportsTests",
             ["Basics", "Faults", "Histories", "Reports", "TerminalText", "Verdicts"],

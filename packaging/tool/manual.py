@@ -35,7 +35,7 @@ def helps(program, words):
     parts = sections(output(program, *words, "--help"))
     yield words, parts
     for title, body in parts:
-        if title.lower() in COMMANDS:
+        if title.lower().endswith(COMMANDS):
             for name in re.findall(r"^  ([a-z][\w-]*)(?: |$)", "\n".join(body), re.MULTILINE):
                 if name != "help" and name not in words:
                     yield from helps(program, [*words, name])

@@ -109,6 +109,8 @@ TERN = below(
     "check: kubernetes --endpoint $(tern exec -- printenv ETCDCTL_ENDPOINTS | cut -d, -f1)",
     Step("logs", "--follow", until="test -s out", statuses=(130,)),
     *(step for fault in FAULTS for step in (fault, "heal: --all")),
+    "add: n6 --learner", "promote: n6", "move-leader: n2", "remove: n6", "replace: n5", "upgrade: n5 --store tern",
+    "compact", "defrag: @all", "backup: five.db", "restore: five.db",
     "reset: n1 n2", "pause: n1", "unpause: n1", "stop: n2", "start: n2", "restart: n3", "kill: n4", "down: --volumes",
     Step("pki explain", "$(tern exec -- printenv ETCDCTL_ENDPOINTS | cut -d, -f1) $(tern exec -- bash -c"
          " 'echo --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY')", before="tern up secure --store tern"),

@@ -74,7 +74,7 @@ import Testing
                 Error: EOF: each of the three parts ends with an empty line
                 [3]
                 $ printf '\nput cut "1\n\n\n' | ternctl txn
-                Error: invalid txn request: put cut "1 (a quote is not closed, or an escape is none: put cut "1)
+                Error: invalid txn request: put cut "1 (unclosed quote or invalid escape: put cut "1)
                 [3]
                 $ printf '\nput cut 1\n\n\n' | iconv -t UTF-16 | ternctl txn
                 Error: the input is UTF-16; save it as UTF-8

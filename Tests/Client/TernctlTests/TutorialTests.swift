@@ -17,18 +17,18 @@ import Testing
                 $ up; ls -d *.etcd
                 default.etcd
                 $ etcdctl set key value1
-                etcdctl: set uses API v2, whose keys and users are apart from v3's
+                etcdctl: set uses API v2, whose keys and users are separate from those of v3
                 value1
                 $ etcdctl get key
-                etcdctl: API v3 has no such key; this is the one of API v2
+                etcdctl: API v3 has no such key; showing the API v2 key
                 key
                 value1
                 $ ETCDCTL_API=3 etcdctl get key; ETCDCTL_API=2 etcdctl get key
                 value1
                 $ etcdctl del key; etcdctl snapshot save s.db > /dev/null
                 0
-                etcdctl: API v2 has a key of that name, which rm removes
-                Warning: the keys of API v2 are in no snapshot; `etcdctl backup` copies them
+                etcdctl: API v2 has a key of that name; use rm to remove it
+                Warning: snapshots do not include v2 keys; `etcdctl backup` copies them
                 $ quiet() { etcdctl "$@" 2> /dev/null; }
                 $ quiet set key2 {"Name":"Ali:""location:""Riyadh"}
                 {Name:Ali:location:Riyadh}
@@ -95,7 +95,7 @@ import Testing
                 1
                 $ etcdctl import --snap dump --hidden /_b | tail -1; etcdctl import --snap seen
                 finished importing 3 keys
-                seen is no JSON dump of a v2 store; `snapshot restore` takes a database
+                seen is not a JSON dump of a v2 store; for a database, use `snapshot restore`
                 [1]
                 """#
             )

@@ -143,7 +143,8 @@ import Workloads
     @Test func `every run draws a world of its own`() {
         let drawn = (1...400).map { SwarmOptions(drawnFrom: UInt64($0)) }
         #expect(Set(drawn.map(\.voters)) == Set(1...7))
-        for kind in WorkloadOptions.Kind.allCases {
+        // Seeds keep their meaning: `transactions` runs on request only, and `lock` never.
+        for kind in WorkloadOptions.Kind.allCases where kind != .transactions && kind != .lock {
             #expect(drawn.count { $0.workload.kind == kind } > 25, "\(kind)")
         }
         for kind in HazardKind.allCases.indices {

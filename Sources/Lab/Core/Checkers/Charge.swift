@@ -71,6 +71,8 @@ private struct Accuser {
         case .leaseOutlived: Charge("A key", "outlived its lease")
         case .leaseSplit: Charge("The keys of a lease", "were not deleted atomically")
         case .leaseRevived: Charge("A lease", "was renewed after it had ended")
+        case .lockOverlap: self.member("granted a lock that another client still held")
+        case .lockFencing: self.member("let a fencing revision fall")
         case .answeredWithoutRight:
             self.member(
                 "served \(self.request) although its user "

@@ -55,6 +55,10 @@ public struct Violation: Hashable, Sendable {
         case answeredWithoutRight = "answered-without-right"
         /// A request was denied though its user had every right that it needs.
         case refusedDespiteRight = "refused-despite-right"
+        /// A lock or leadership was granted while another client definitely held it.
+        case lockOverlap = "lock-overlap"
+        /// The fencing revisions of a lock or election did not rise.
+        case lockFencing = "lock-fencing"
     }
 
     public let kind: Kind

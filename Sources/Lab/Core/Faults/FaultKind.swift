@@ -6,6 +6,18 @@ import Basics
 public enum FaultKind: String, CaseIterable, Hashable, Sendable, Codable {
     case kill, stop, pause, restart
     case cut, isolate, split, bridge, ring, blackhole, slow, throttle, reset
+    case add, promote, remove, replace, upgrade
+    case moveLeader = "move-leader"
+    case compact, defrag, backup, restore
+
+    /// The cluster operations.
+    public static let operations: [FaultKind] = [
+        .add, .promote, .remove, .replace, .upgrade, .moveLeader, .compact, .defrag, .backup,
+        .restore,
+    ]
+
+    /// The kinds that are failures rather than cluster operations.
+    public static let failures = allCases.filter { !operations.contains($0) }
 
     var definition: FaultDefinition {
         switch self {
@@ -22,6 +34,16 @@ public enum FaultKind: String, CaseIterable, Hashable, Sendable, Codable {
         case .slow: .slow
         case .throttle: .throttle
         case .reset: .reset
+        case .add: .add
+        case .promote: .promote
+        case .remove: .remove
+        case .replace: .replace
+        case .upgrade: .upgrade
+        case .moveLeader: .moveLeader
+        case .compact: .compact
+        case .defrag: .defrag
+        case .backup: .backup
+        case .restore: .restore
         }
     }
 
@@ -31,7 +53,9 @@ public enum FaultKind: String, CaseIterable, Hashable, Sendable, Codable {
     }
 
     /// The words of a command that does it.
-    public var example: String { "\(self.rawValue) \(self.definition.example)" }
+    public var example: String {
+        [self.rawValue, self.definition.example].filter { !$0.isEmpty }.joined(separator: " ")
+    }
 
     public var summary: String { self.definition.summary }
 

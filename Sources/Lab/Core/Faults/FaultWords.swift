@@ -1,26 +1,16 @@
 extension Fault: CustomStringConvertible {
     /// Its text, as the command line and experiment files write it: verb, targets, measures.
     public var description: String {
-        ([self.kind.rawValue] + self.arguments).joined(separator: " ")
-    }
-
-    private var arguments: [String] {
-        switch self.meaning {
-        case .processes(let effect, let targets): targets.map(\.description) + effect.words
-        case .links(let effect, .between(let one, let other, let oneWay)):
-            [one.words, other.words] + effect.words + (oneWay ? ["--one-way"] : [])
-        case .links(let effect, .groups(let groups)):
-            [groups.map(\.words).joined(separator: "/")] + effect.words
-        case .links(let effect, let topology):
-            topology.targets.map(\.description) + effect.words
-        }
+        let condition = self.endsAtSnapshot ? ["--until", "snapshot"] : []
+        return ([self.kind.rawValue] + self.rules.words + condition).map(QuotedWords.quoted)
+            .joined(separator: " ")
     }
 
     /// The fault a text describes.
     ///
     /// - Throws: `FaultSyntaxError` with one sentence that quotes the text and shows the right form.
     public init(parsing text: some StringProtocol) throws(FaultSyntaxError) {
-        try self.init(words: String(text).split(separator: " ").map { String($0) })
+        try self.init(words: QuotedWords.split(String(text)))
     }
 
     /// The fault that a verb and its arguments describe.
@@ -54,24 +44,6 @@ extension Fault: Codable {
     }
 }
 
-extension ProcessEffect {
-    fileprivate var words: [String] {
-        guard case .signal(let number) = self, number != 9 else { return [] }
-        return ["--signal", Signals.name(of: number)]
-    }
-}
-
-extension LinkEffect {
-    fileprivate var words: [String] {
-        switch self {
-        case .hold, .swallow, .reset: []
-        case .delay(let latency, let jitter):
-            [SpanText.print(latency) + (jitter > 0 ? "±\(SpanText.print(jitter))" : "")]
-        case .limit(let rate): [Rate.print(rate)]
-        }
-    }
-}
-
 /// The words after a fault's verb, consumed one by one.
 struct FaultWords {
     let kind: FaultKind
@@ -97,6 +69,21 @@ struct FaultWords {
         guard let index = self.words.firstIndex(of: name) else { return false }
         self.words.remove(at: index)
         return true
+    }
+
+    /// The value of an option, wherever it stands; nil without the option.
+    mutating func option(_ name: String, _ what: String) throws(FaultSyntaxError) -> String? {
+        guard let index = self.words.firstIndex(of: name) else { return nil }
+        self.words.remove(at: index)
+        guard index < self.words.count, !self.words[index].hasPrefix("--"),
+            !self.words[index].isEmpty
+        else { throw self.error("\(name) needs \(what)") }
+        return self.words.remove(at: index)
+    }
+
+    /// The next word, unless none is left.
+    mutating func optionalWord() -> String? {
+        self.words.isEmpty ? nil : self.words.removeFirst()
     }
 
     mutating func signal() throws(FaultSyntaxError) -> Int32? {
@@ -186,7 +173,7 @@ struct FaultWords {
         return .delay(latency: latency, jitter: jitter)
     }
 
-    private func error(_ reason: String) -> FaultSyntaxError {
+    func error(_ reason: String) -> FaultSyntaxError {
         FaultSyntaxError("\(self.kind.rawValue): \(reason); write it as \"\(self.kind.usage)\"")
     }
 }

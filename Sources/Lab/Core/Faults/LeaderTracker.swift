@@ -15,7 +15,7 @@ public struct LeaderTracker: Sendable {
     /// How often the lab asks each member, in nanoseconds.
     public static let pollInterval: Int64 = 50_000_000
 
-    private let members: [String]
+    private var members: [String]
     /// Each member's last answer since the newest election; nil when it is unknown.
     private var answers: [Answer?]
     /// The winner of the newest election.
@@ -26,12 +26,21 @@ public struct LeaderTracker: Sendable {
         self.answers = members.map { _ in nil }
     }
 
+    /// Adopts a changed roster.
+    ///
+    /// A leader that was removed no longer leads.
+    public mutating func follow(_ members: [String]) {
+        let known = Dictionary(uniqueKeysWithValues: zip(self.members, self.answers))
+        self.answers = members.map { known[$0] ?? nil }
+        self.members = members
+    }
+
     /// The winner of the newest election while it still leads.
     ///
     /// It has stopped leading when it is down, says so, or has lost its majority to members that no
     /// longer follow it. A silent leader may still answer.
     public var leader: String? {
-        guard let leader = self.elected?.member else { return nil }
+        guard let leader = self.elected?.member, self.members.contains(leader) else { return nil }
         var (down, deserted) = (0, 0)
         for (member, answer) in zip(self.members, self.answers) {
             switch answer {

@@ -12,8 +12,13 @@ public struct MajorityGap: Hashable, Sendable {
     /// They follow from the faults alone. A member that ended by itself makes none: that is the store's
     /// own doing.
     public static func all(members: [String], under faults: [FaultRecord]) -> [MajorityGap] {
+        self.all(under: faults) { _ in members }
+    }
+
+    /// The same for a cluster whose voters change over time.
+    static func all(under faults: [FaultRecord], voters: (Int64) -> [String]) -> [MajorityGap] {
         var gaps: [MajorityGap] = []
-        let changes = Reachability.changes(under: faults.map(\.fromFirstLoss)) { _ in members }
+        let changes = Reachability.changes(under: faults.map(\.fromFirstLoss), members: voters)
         for (time, cluster) in changes {
             let isOpen = gaps.last.map { $0.end == nil } ?? false
             switch (cluster.possibleLeaders.isEmpty, isOpen) {
@@ -28,15 +33,10 @@ public struct MajorityGap: Hashable, Sendable {
 }
 
 extension FaultRecord {
-    /// An orderly stop is in force when the last of its members has ended, which may take seconds; they
-    /// cease to serve when they are asked to.
+    /// The same record, starting when its first member stopped serving.
     fileprivate var fromFirstLoss: FaultRecord {
-        switch self.fault.meaning {
-        case .processes(.stop, _), .processes(.restart, _):
-            var record = self
-            record.effectiveStart = nil
-            return record
-        case .processes, .links: return self
-        }
+        var record = self
+        if self.fault.rules.beginsAtRequest { record.effectiveStart = nil }
+        return record
     }
 }

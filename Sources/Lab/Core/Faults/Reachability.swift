@@ -17,7 +17,9 @@ public struct Reachability: Hashable, Sendable {
     /// A member that ended by itself is in no record: add it to `down`.
     public init(members: [String], under faults: [FaultRecord], at time: Int64) {
         self.init(members: members)
-        for fault in faults where fault.isInForce(at: time) { self.suffer(fault) }
+        for fault in faults where fault.isInForce(at: time) {
+            fault.fault.rules.impair(&self, resolved: fault.resolved)
+        }
     }
 
     public var running: [String] { self.members.filter { !self.down.contains($0) } }
@@ -54,23 +56,6 @@ public struct Reachability: Hashable, Sendable {
     private func hear(_ one: LinkEnd, _ other: LinkEnd) -> Bool {
         let link = Link(from: one, to: other)
         return !self.silent.contains(link) && !self.silent.contains(link.reversed)
-    }
-
-    private mutating func suffer(_ fault: FaultRecord) {
-        switch fault.fault.meaning {
-        case .processes(.freeze, _): self.frozen.formUnion(fault.resolved)
-        case .processes: self.down.formUnion(fault.resolved)
-        case .links(let effect, _) where effect.blocks:
-            for text in fault.resolved {
-                let ends = text.split(separator: ">").compactMap { self.end(String($0)) }
-                if ends.count == 2 { self.silent.insert(Link(from: ends[0], to: ends[1])) }
-            }
-        case .links: break
-        }
-    }
-
-    private func end(_ name: String) -> LinkEnd? {
-        self.members.contains(name) ? .member(name) : LinkEnd(client: name)
     }
 }
 

@@ -14,6 +14,8 @@ public struct TargetResolver: Sendable {
     public var random: SeededRandom
     /// Who was a member once: whoever names one of them hits nobody, and makes no mistake.
     public var former: Set<String> = []
+    /// The members that do not vote.
+    public var learners: Set<String> = []
     /// Whether halves and rings are drawn, which simulated members, all alike, do not need.
     public var shuffles = true
 

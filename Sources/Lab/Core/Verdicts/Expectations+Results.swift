@@ -8,7 +8,7 @@ extension Expectations {
             Self.promise(name, checks.reports[name]?.verdict ?? .valid)
         }
         var results: [ExpectationResult] = []
-        if self.linearizable { results.append(Self.promise("linearizable", checks.order)) }
+        if self.linearizable { results.append(Self.order(checks)) }
         if self.watch { results.append(guarantee("watch")) }
         if self.lease { results.append(guarantee("lease")) }
         if self.users, let users = checks.reports["users"] {
@@ -31,6 +31,19 @@ extension Expectations {
             }
         }
         return results + timed
+    }
+
+    /// Linearizability, or the lock guarantees, which replace it in a history with locks.
+    private static func order(_ checks: CheckerResults) -> ExpectationResult {
+        guard let lock = checks.reports["lock"] else {
+            return Self.promise("linearizable", checks.order)
+        }
+        var result = Self.promise("lock", checks.order)
+        if result.status == .holds {
+            result.observed += ", in \(Figures.quantity(lock.judged, "acquisition"))"
+            result.sentence = lock.note ?? ""
+        }
+        return result
     }
 
     private static func promise(_ name: String, _ verdict: Verdict) -> ExpectationResult {

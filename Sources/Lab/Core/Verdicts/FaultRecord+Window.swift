@@ -16,9 +16,9 @@ extension FaultRecord {
         self.fault.isInstant && self.fault.kind != .restart && self.fault.kind != .reset
     }
 
-    package var isRestore: Bool { self.fault.kind.rawValue == "restore" }
+    package var isRestore: Bool { self.fault.kind == .restore }
 
-    var isLeaderTransfer: Bool { self.fault.kind.rawValue == "move-leader" }
+    var isLeaderTransfer: Bool { self.fault.kind == .moveLeader }
 
     /// The fault with whom it hit: `kill @leader → n1`; just the fault when it names them itself.
     package var title: String {

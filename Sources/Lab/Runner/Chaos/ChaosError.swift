@@ -26,3 +26,15 @@ package struct ChaosError: ExitCoded, Hashable {
 
     package var description: String { "\(self.operation): \(self.message)" }
 }
+
+/// A fault is not possible in the cluster's present state.
+///
+/// A run waits for that to change.
+package struct FaultNotReady: ExitCoded {
+    package let description: String
+    package var exitCode: Int32 { 3 }
+
+    package init(_ description: String) {
+        self.description = description
+    }
+}

@@ -17,7 +17,11 @@ extension Judgement {
             lines.append("  \(self.restores.summary)")
         }
         return lines.map(LoadClock(self.course).rebased) + self.furtherViolations
-            + self.results.map(\.line)
+            + self.results.flatMap { result in
+                let hasNote = result.status == .holds && !result.sentence.isEmpty
+                let note = "       \(LoadClock(self.course).rebased(result.sentence))"
+                return hasNote ? [result.line, note] : [result.line]
+            }
     }
 
     /// Every kind of violation by name, when there is more than the one that the verdict describes.

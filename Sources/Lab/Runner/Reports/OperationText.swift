@@ -32,6 +32,7 @@ struct OperationText {
         if operation.kind == .compaction { return "compact to revision \(operation.argument)" }
         if let call = self.history.leaseCall(of: operation) { return self.request(call.request) }
         if let change = self.history.accessChange(of: operation) { return change.words(self.span) }
+        if let call = self.history.lockCall(of: operation) { return call.words(self.symbol) }
         var mode = operation.isSerializable ? " (serializable)" : ""
         if operation.user != 0 { mode += " as \(self.history.labels[Int(operation.user)])" }
         let success = self.steps(operation.success)
@@ -46,6 +47,8 @@ struct OperationText {
     func answer(_ operation: Operation) -> String {
         switch operation.outcome {
         case .ok where operation.kind == .access: return "done"
+        case .ok where operation.kind == .lock:
+            return self.history.lockCall(of: operation)?.answer?.key.map(self.symbol) ?? "done"
         case .ok:
             if let answer = self.history.leaseCall(of: operation)?.answer {
                 return self.answer(answer, operation)
@@ -60,6 +63,8 @@ struct OperationText {
     func shortAnswer(_ operation: Operation) -> String {
         switch operation.outcome {
         case .ok where operation.kind == .access: return "done"
+        case .ok where operation.kind == .lock:
+            return self.history.lockCall(of: operation)?.answer?.key.map(self.symbol) ?? "done"
         case .ok:
             if let answer = self.history.leaseCall(of: operation)?.answer {
                 return answer.ttl == 0 ? "done" : "\(answer.ttl) s"

@@ -16,6 +16,7 @@ struct Tern: AsyncParsableCommand {
             CommandGroup(name: "Cluster", subcommands: Self.clusterCommands),
             CommandGroup(name: "Member", subcommands: Self.memberCommands),
             CommandGroup(name: "Fault", subcommands: Self.faultCommands),
+            CommandGroup(name: "Operation", subcommands: FirstVerb.commands(ofOperations: true)),
             CommandGroup(name: "Experiment", subcommands: Self.experimentCommands),
             CommandGroup(name: "Setup", subcommands: Self.setupCommands),
         ]
@@ -42,7 +43,9 @@ struct Tern: AsyncParsableCommand {
     /// A command for each fault kind that is not a member command, then the commands that end faults.
     private static var faultCommands: [any ParsableCommand.Type] {
         let taken = self.memberCommands.map { $0.configuration.commandName }
-        return FirstVerb.commands.filter { !taken.contains($0.configuration.commandName) }
+        return FirstVerb.commands(ofOperations: false).filter {
+            !taken.contains($0.configuration.commandName)
+        }
             + [UnpauseCommand.self, HealCommand.self]
     }
 

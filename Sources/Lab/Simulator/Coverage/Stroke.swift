@@ -16,7 +16,7 @@ package enum Stroke: Hashable, Sendable, CaseIterable {
 
     /// All of them: hazards, faults and changes, each in the order of its kinds.
     package static let allCases: [Stroke] =
-        HazardKind.allCases.map(Stroke.hazard) + FaultKind.allCases.map(Stroke.fault)
+        HazardKind.allCases.map(Stroke.hazard) + FaultKind.failures.map(Stroke.fault)
         + ChangeKind.allCases.map(Stroke.change)
 
     /// The sort, in the plural.

@@ -85,6 +85,7 @@ extension Fault {
         case .processes(let effect, _): fault.meaning = .processes(effect, [one])
         case .links(let effect, let topology):
             fault.meaning = .links(effect, topology.aimed(at: one))
+        case .operation: break
         }
         return fault
     }

@@ -136,14 +136,16 @@ extension World {
     // What.
 
     private func perform(_ fault: Fault) -> FaultEffect {
-        switch self.resolve(fault) {
-        case .processes(let effect, let names):
-            let struck = self.nodes.filter { names.contains($0.name) }
+        guard let action = self.resolve(fault) else { return FaultEffect() }
+        switch fault.meaning {
+        case .processes(let effect, _):
+            let struck = self.nodes.filter { action.members.contains($0.name) }
             return self.strike(struck, effect, fault.kind)
-        case .links(let effect, let links):
-            self.count(fault.kind, self.struck(by: fault, links))
-            return self.disturb(links, effect)
-        case nil: return FaultEffect()
+        case .links(let effect, _):
+            self.count(fault.kind, self.struck(by: fault, action.links))
+            return self.disturb(action.links, effect)
+        case .operation:
+            preconditionFailure("the simulator's operator performs \(fault), not its nemesis")
         }
     }
 

@@ -94,7 +94,7 @@ extension SwarmOptions {
         self.space(.blackout, by: 10_000_000_000 + 2 * self.downTime)
         guard random.chance(0.75) else { return }
         var choices: [Nemesis.Choice] = []
-        for kind in FaultKind.allCases where random.chance(0.5) {
+        for kind in FaultKind.failures where random.chance(0.5) {
             choices.append(Nemesis.Choice(kind, weight: random.pick([1, 2, 5])))
         }
         let interval = random.pick([300, 1_000, 4_000]) as Int64 * 1_000_000

@@ -23,7 +23,7 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
 
     /// All of them, the largest first: without the faults a run is easier to read than without losses.
     package static let allCases: [SwarmPart] =
-        FaultKind.allCases.map(Self.fault) + HazardKind.allCases.map(Self.hazard)
+        FaultKind.failures.map(Self.fault) + HazardKind.allCases.map(Self.hazard)
         + ChoreKind.allCases.map(Self.chore)
         + [.ambushes, .wedges, .regicide, .exile, .upgrades, .loss, .repetition, .reordering]
 

@@ -354,7 +354,7 @@ extension Violation.Kind {
         case .leaseEarly, .leaseOutlived, .leaseSplit, .leaseRevived: .leases
         case .answeredWithoutRight, .refusedDespiteRight: .rights
         case .duplicateRevision, .staleRead, .writeInThePast, .wrongAnswer, .unexplainedRevision,
-            .neverWritten, .failedTookEffect, .duplicateExecution:
+            .neverWritten, .failedTookEffect, .duplicateExecution, .lockOverlap, .lockFencing:
             .linearizability
         }
     }

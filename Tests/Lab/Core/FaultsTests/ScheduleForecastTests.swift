@@ -13,17 +13,18 @@ import Testing
     ) throws -> [String] {
         let schedule = try FaultSchedule(
             steps.map { step in
-                try ScheduledFault(
+                var scheduled = try ScheduledFault(
                     at: step.at * Self.second,
                     fault: Fault(parsing: step.fault),
                     duration: step.duration.map { $0 * Self.second }
                 )
+                scheduled.seed = seed
+                return scheduled
             }
         )
         return ScheduleForecast(
             schedule,
             members: (1...count).map { "n\($0)" },
-            seeds: schedule.steps.map { _ in seed },
             restarts: restarts
         ).sentences
     }

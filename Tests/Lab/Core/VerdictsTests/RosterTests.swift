@@ -65,13 +65,14 @@ private struct Run {
     mutating func fault(_ words: String, _ resolved: [String], _ time: Range<Int64>) {
         self.faults += 1
         let (start, end) = (time.lowerBound * Self.millisecond, time.upperBound * Self.millisecond)
+        let isOperation = FaultKind.operations.contains { words.hasPrefix($0.rawValue) }
         let record = FaultRecord(
             id: self.faults,
             fault: .ring,
             resolved: resolved,
             requestedStart: start,
             requestedEnd: end,
-            effectiveStart: start,
+            effectiveStart: isOperation ? end : start,
             effectiveEnd: end
         )
         let fields = record.fields(phase: .healed).map {
@@ -202,5 +203,94 @@ extension Range<Int64> {
         self.run.process("n2", ["exited": 1_200, "started": 1_300, "ready": 1_900])
         self.run.caughtUp("n2", at: 1_950)
         #expect(self.run.catchUps == [650])
+    }
+}
+
+@Suite struct ClusterOperationTests {
+    private var run = Run()
+
+    private func elected(
+        _ member: String,
+        _ term: Int64,
+        after time: Int64
+    ) -> FaultOutage.Leadership {
+        .changed(after: time * Run.millisecond, member: member, term: term)
+    }
+
+    /// The restore ends at 7 s.
+    ///
+    /// An outage that lasts until 9 s exceeds the limit.
+    @Test(arguments: [(Int64(7_000), RunStatus.holds), (9_000, .violated)])
+    mutating func `only the outage after a restore counts`(end: Int64, status: RunStatus) {
+        self.run.fault("restore backup.db", ["n1", "n2", "n3"], 2_000..<7_000)
+        for name in ["n1", "n2", "n3"] {
+            self.run.process(
+                name,
+                ["stopping": 2_010, "exited": 2_100, "started": 4_000, "ready": 6_900]
+            )
+        }
+        self.run.restore(at: 3_000)
+        self.run.leads("n2", 2, at: 6_800)
+        self.run.write(except: 2_000..<end, restoredAt: 3_000)
+        let verdict = self.run.judgement
+        #expect(verdict.status == status, "\(verdict.sentence)")
+        #expect(verdict.restores.map(\.timeToResume) == [(end - 2_000 + 1) * Run.millisecond])
+        #expect(verdict.course.outages.map(\.termsBurnt) == [0])
+    }
+
+    @Test mutating func `a restore without its event is inconclusive`() {
+        self.run.fault("restore backup.db", ["n1", "n2", "n3"], 2_000..<2_500)
+        self.run.write(except: 2_000..<2_500, restoredAt: 2_200)
+        #expect(self.run.judgement.status == .inconclusive)
+    }
+
+    /// With n3 down, the upgrade of n2 takes the quorum away.
+    ///
+    /// A crash of n2 is the store's own failure.
+    @Test(arguments: [true, false])
+    mutating func `a member that an operation stops does not count as running`(isStopped: Bool) {
+        self.run.fault("kill n3", ["n3"], 1_000..<9_000)
+        self.run.fault("upgrade n2 --store tern", ["n2"], 2_000..<6_000)
+        if isStopped { self.run.process("n2", ["stopping": 3_000]) }
+        self.run.process("n2", ["exited": 3_100, "started": 4_500, "ready": 5_000])
+        self.run.write(except: 3_000..<5_000)
+        let verdict = self.run.judgement
+        #expect(
+            verdict.course.majority.gaps.map(\.milliseconds) == (isStopped ? [3_000..<5_000] : [])
+        )
+        #expect(verdict.status == (isStopped ? .holds : .violated))
+    }
+
+    @Test mutating func `a rolling upgrade has its longest election and catch-up`() {
+        self.run.fault("upgrade n1 n2 --store tern", ["n1", "n2"], 1_000..<9_000)
+        self.run.process(
+            "n1",
+            ["stopping": 1_050, "exited": 1_100, "started": 2_000, "ready": 2_500]
+        )
+        self.run.leads("n2", 6, at: 1_200)
+        self.run.caughtUp("n1", at: 2_900)
+        self.run.process(
+            "n2",
+            ["stopping": 4_950, "exited": 5_000, "started": 6_000, "ready": 6_100]
+        )
+        self.run.leads("n3", 7, at: 5_700)
+        self.run.caughtUp("n2", at: 6_200)
+        #expect(self.run.course.outages.map(\.leadership) == [self.elected("n3", 7, after: 700)])
+        #expect(self.run.catchUps == [900])
+    }
+
+    @Test mutating func `a leader transfer is attributed to its operation only`() {
+        self.run.fault("slow n1 n2 50ms", ["n1>n2", "n2>n1"], 1_000..<9_000)
+        self.run.fault("move-leader n3", ["n3"], 3_000..<3_100)
+        self.run.leads("n3", 6, at: 3_030)
+        let expected = [.kept(member: "n1"), self.elected("n3", 6, after: 30)]
+        #expect(self.run.course.outages.map(\.leadership) == expected)
+    }
+
+    @Test mutating func `a removed member is not awaited for the recovery`() {
+        self.run.fault("remove n3", ["n3"], 3_000..<3_500)
+        self.run.roster(["n1", "n2"], at: 3_100)
+        self.run.write(except: 0..<0)
+        #expect(self.run.course.outages.map(\.recovery) == [0])
     }
 }

@@ -1,4 +1,5 @@
 import Chaos
+import Clusters
 import Glibc
 import Platform
 import TestSupport
@@ -26,7 +27,7 @@ struct DiallerTests {
             members: [FabricMember(name: "n2", serves: side.target, peer: side, client: nil)],
             seed: 1
         )
-        await fabric.memberStarted("n1", pid: getpid())
+        await fabric.memberStarted("n1", as: UnitInvocation(pid: getpid()))
         let port = try #require(await fabric.address(of: "n2", .peer)).port
         /// What is read from the dial to the first byte at the member; the least of several, because
         /// other tests may be reading at the same time.

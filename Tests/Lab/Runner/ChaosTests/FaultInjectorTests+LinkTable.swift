@@ -50,7 +50,7 @@ extension FaultInjectorTests {
         let injector = FaultInjector(
             members: cluster.members,
             fabric: cluster.fabric,
-            processes: cluster,
+            units: cluster,
             observation: cluster,
             sabotaged: isDone ? [] : [fault.kind]
         )

@@ -1,4 +1,5 @@
 import Chaos
+import Clusters
 import Faults
 import Glibc
 import Platform
@@ -14,7 +15,7 @@ extension FaultInjectorTests {
         let injector = FaultInjector(
             members: cluster.members,
             fabric: cluster.fabric,
-            processes: processes,
+            units: processes,
             observation: cluster
         )
         let first = try await injector.inject(Self.kill, seed: 1, hold: true)
@@ -34,7 +35,7 @@ extension FaultInjectorTests {
         let injector = FaultInjector(
             members: cluster.members,
             fabric: cluster.fabric,
-            processes: cluster,
+            units: cluster,
             observation: cluster
         )
         let healed = try await Task {
@@ -48,7 +49,7 @@ extension FaultInjectorTests {
 }
 
 /// The processes of a cluster whose second kill is pending until it is told to fail.
-private actor FailingSecondKill: ProcessControl {
+private actor FailingSecondKill: LocalUnits {
     private let cluster: ProxiedCluster
     private var fails = false
     private(set) var kills = 0
@@ -59,7 +60,7 @@ private actor FailingSecondKill: ProcessControl {
 
     func fail() { self.fails = true }
 
-    func kill(_ member: String, signal number: Int32, hold: Bool) async throws -> Int32 {
+    func kill(_ member: String, signal number: Int32, hold: Bool) async throws {
         self.kills += 1
         if self.kills == 1 {
             return try await self.cluster.kill(member, signal: number, hold: hold)
@@ -77,7 +78,7 @@ private actor FailingSecondKill: ProcessControl {
 
     func stop(_ member: String) async throws { try await self.cluster.stop(member) }
 
-    func pause(_ member: String) async throws -> Int32 { try await self.cluster.pause(member) }
+    func pause(_ member: String) async throws { try await self.cluster.pause(member) }
 
-    func unpause(_ member: String) async throws -> Int32 { try await self.cluster.unpause(member) }
+    func unpause(_ member: String) async throws { try await self.cluster.unpause(member) }
 }

@@ -1,4 +1,5 @@
 import Chaos
+import Clusters
 import Faults
 import Glibc
 import Platform
@@ -29,7 +30,7 @@ private func injector(
     FaultInjector(
         members: cluster.members,
         fabric: cluster.fabric,
-        processes: cluster,
+        units: cluster,
         observation: cluster,
         sabotaged: sabotaged
     )
@@ -360,7 +361,7 @@ struct FaultInjectorTests {
         let injector = FaultInjector(
             members: cluster.members,
             fabric: cluster.fabric,
-            processes: cluster,
+            units: cluster,
             observation: cluster,
             limits: .impatient,
             sabotaged: [fault.kind]
@@ -393,7 +394,7 @@ struct FaultInjectorTests {
         let injector = FaultInjector(
             members: members,
             fabric: cluster.fabric,
-            processes: cluster,
+            units: cluster,
             observation: cluster
         )
         let (one, other) = isToClients ? (n1, Target.clients) : (Target.clients, n1)
@@ -411,7 +412,7 @@ struct FaultInjectorTests {
         let injector = FaultInjector(
             members: cluster.members,
             fabric: cluster.fabric,
-            processes: Sleeper(name: "n1", cluster: cluster),
+            units: Sleeper(name: "n1", cluster: cluster),
             observation: cluster,
             limits: limits
         )
@@ -464,7 +465,7 @@ struct FaultInjectorTests {
         let injector = FaultInjector(
             members: cluster.members,
             fabric: cluster.fabric,
-            processes: Sleeper(name: followers[0], cluster: cluster),
+            units: Sleeper(name: followers[0], cluster: cluster),
             observation: cluster,
             limits: limits
         )
@@ -492,7 +493,7 @@ struct FaultInjectorTests {
 }
 
 /// The processes of a cluster, one of which sleeps as soon as it is started, and nobody can wake it.
-private struct Sleeper: ProcessControl {
+private struct Sleeper: LocalUnits {
     let name: String
     let cluster: ProxiedCluster
 
@@ -509,15 +510,15 @@ private struct Sleeper: ProcessControl {
 
     func stop(_ member: String) async throws { try await self.cluster.stop(member) }
 
-    func kill(_ member: String, signal number: Int32, hold: Bool) async throws -> Int32 {
+    func kill(_ member: String, signal number: Int32, hold: Bool) async throws {
         try await self.cluster.kill(member, signal: number, hold: hold)
     }
 
-    func pause(_ member: String) async throws -> Int32 { try await self.cluster.pause(member) }
+    func pause(_ member: String) async throws { try await self.cluster.pause(member) }
 
-    func unpause(_ member: String) async throws -> Int32 {
+    func unpause(_ member: String) async throws {
         guard member != self.name else { throw FixtureError("\(member) sleeps on") }
-        return try await self.cluster.unpause(member)
+        try await self.cluster.unpause(member)
     }
 }
 

@@ -1,4 +1,5 @@
 import Chaos
+import Clusters
 import Faults
 import Glibc
 import LabPlatform
@@ -413,7 +414,7 @@ struct LinkFabricTests {
         await bench.fabric.apply(rules(.init(blockage: .cut), toMember), id: "cut")
         _ = try PlainSocket.connect(to: bench.port)
         await bench.fabric.lift("cut")
-        await bench.fabric.memberStarted("n1", pid: getpid())
+        await bench.fabric.memberStarted("n1", as: UnitInvocation(pid: getpid()))
         #expect(try await eventually { (try? PlainSocket.connect(to: bench.port)) != nil })
         await bench.fabric.shutdown()
     }
@@ -424,7 +425,7 @@ struct LinkFabricTests {
         let bench = try await Bench()
         await bench.fabric.memberStopped("n1")
         let fabric = bench.fabric
-        await withoutDescriptors { fabric.memberStarted("n1", pid: getpid()) }
+        await withoutDescriptors { fabric.memberStarted("n1", as: UnitInvocation(pid: getpid())) }
         #expect(try await eventually { (try? PlainSocket.connect(to: bench.port)) != nil })
         await bench.fabric.shutdown()
     }
@@ -437,7 +438,7 @@ struct LinkFabricTests {
             _ = try await stranger.reachesEnd()
         }
         #expect(await bench.fabric.refusedConnections() == 1)
-        await bench.fabric.memberStarted("n1", pid: getpid())
+        await bench.fabric.memberStarted("n1", as: UnitInvocation(pid: getpid()))
         let peer = try PlainSocket.connect(to: port)
         try await peer.send([1])
         let member = try await bench.listener.accept()
@@ -480,7 +481,7 @@ struct LinkFabricTests {
             let peer = try PlainSocket.connect(to: port)
             try await peer.send([1])
             #expect(try await bench.listener.isSilent(milliseconds: 100))
-            await bench.fabric.memberStarted("n1", pid: getpid())
+            await bench.fabric.memberStarted("n1", as: UnitInvocation(pid: getpid()))
             #expect(try await bench.listener.accept().receive(1) == [1])
             noted = await bench.fabric.delays.delays.last
             await bench.fabric.shutdown()

@@ -28,7 +28,7 @@ struct UnprivilegedFaultTests {
         let injector = FaultInjector(
             members: cluster.members,
             fabric: cluster.fabric,
-            processes: cluster,
+            units: cluster,
             observation: cluster
         )
         let record = try await injector.inject(fault, seed: 5)

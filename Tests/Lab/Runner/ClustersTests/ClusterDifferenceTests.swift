@@ -32,6 +32,9 @@ import Testing
             "client.key": "client: {cert: c, key: other}",
         ]
         for (key, text) in member { changes["members.\(key)"] = "members: [{name: n1, \(text)}]" }
+        for (key, text) in changes where key.hasPrefix("store.") {
+            changes["members.\(key)"] = "members: [{name: n1, \(text)}]"
+        }
         for key in ["listenClient", "advertiseClient", "listenPeer", "advertisePeer"] {
             changes["members.urls.\(key)"] =
                 "members: [{name: n1, urls: {\(key): \"http://127.0.0.1:24099\"}}]"

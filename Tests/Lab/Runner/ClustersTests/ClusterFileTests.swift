@@ -395,7 +395,7 @@ import Testing
         ("unix://a:1", "it must begin with http:// or https://"),
         ("http://a/b:1", "it must name a port, as in http://127.0.0.1:2379"),
         ("http://a:1/b", "it must be a scheme, a host and a port, nothing more"),
-        ("http://[x]:1", "its host is no IPv6 address"),
+        ("http://[x]:1", "its host is not a valid IPv6 address"),
     ]
 
     @Test(arguments: Self.urls)

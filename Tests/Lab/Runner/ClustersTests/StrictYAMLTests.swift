@@ -134,7 +134,7 @@ import Testing
         (
             "name:\u{A0}x\ncount: 0",
             [
-                "f:1:6: a no-break space (U+00A0) stands here: type an ordinary space",
+                "f:1:6: found a no-break space (U+00A0): type an ordinary space",
                 "f:2:8: expected an integer from 1 to 9, found the number 0",
             ]
         ),

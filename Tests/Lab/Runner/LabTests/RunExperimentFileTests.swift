@@ -243,7 +243,7 @@ import Workloads
         let root = URL(fileURLWithPath: BuiltTool.repository())
         let directory = root.appendingPathComponent("clusters/experiments").path
         let files = try FileManager.default.contentsOfDirectory(atPath: directory)
-        #expect(files.count >= 6)
+        #expect(files.count >= 19)
         for file in files {
             let experiment = try Experiment.load("\(directory)/\(file)")
             _ = try ClusterSpec.load(experiment.clusterFile)

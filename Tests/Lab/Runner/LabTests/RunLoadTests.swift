@@ -59,7 +59,9 @@ import Workloads
                 + "ok 900 fail 5 unknown 7 | no violation"
         )
         // Whoever leads and what is broken are seen on a narrow terminal, too.
-        #expect(progress.line(width: 60).contains("leader n2 term 3 | isolate @leader → n1 |"))
+        #expect(
+            progress.line(width: 60) == "12s/45s load | leader n2 | isolate @leader → n1 | ok 900…"
+        )
     }
 
     @Test func `what is found shows, healed faults do not, and a narrow terminal cuts`() {
@@ -70,7 +72,7 @@ import Workloads
             $0.violation = "A stale read."
         }
         #expect(progress.line().contains("| no leader term 0 | no fault |"))
-        #expect(progress.line(width: 32) == "12s/45s load | VIOLATION FOUND …")
+        #expect(progress.line(width: 32) == "12s/45s load | VIOLATION FOUND…")
     }
 }
 
@@ -112,11 +114,11 @@ import Workloads
             reproduce: "",
             directory: ""
         )
-        #expect(run.line.count <= 100)
+        #expect(run.line.count <= 80)
         #expect(run.line.hasPrefix("20260101-000000-quick  Violated: words"))
         #expect(run.line.hasSuffix(" words…"))
         run.sentence = String(repeating: "x", count: 200)
-        #expect(run.line.count == 100)
+        #expect(run.line == "20260101-000000-quick…")
     }
 
     @Test func `a file where the runs should be is told`() throws {
@@ -126,7 +128,9 @@ import Workloads
         #expect {
             try RunList.runs(under: "\(file)/runs")
         } throws: { error in
-            "\(error)".hasPrefix("\(file) is a file where the directory of the runs should be")
+            "\(error)".hasPrefix(
+                "\(file) is a file, but runs are stored in a directory at that path"
+            )
         }
     }
 }

@@ -43,10 +43,11 @@ import Verdicts
         let text = RunOutcomeText.text(report, directory: RunDirectory(existing: "/runs/x"))
         let lines = text.split(separator: "\n").map(String.init)
         #expect(lines[0].hasPrefix("Holds: "))
-        #expect(text.contains("newLeaderWithin: at most 5s, observed 2s"))
-        #expect(text.contains("kill @leader  n1   2s (n2, term 3)"))
+        #expect(text.contains("newLeaderWithin: expected at most 5s, observed 2s"))
+        #expect(text.contains("NEW LEADER       WRITE OUTAGE  READ OUTAGE  RECOVERY\n"))
+        #expect(text.contains("kill @leader → n1  2s (n2, term 3)"))
         #expect(
-            lines.suffix(2) == ["report  /runs/x/report.html", "again   tern run quick --seed 7"]
+            lines.suffix(2) == ["report  /runs/x/report.html", "rerun   tern run quick --seed 7"]
         )
     }
 }

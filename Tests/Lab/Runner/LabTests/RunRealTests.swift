@@ -69,7 +69,7 @@ import Verdicts
         let result = try await place.tern(["run", "quick", "--seed", "7"])
         #expect(result.status == 0, "\(result.output)\(result.errors)")
         #expect(result.output.hasPrefix("Holds: "))
-        #expect(result.output.contains("again   tern run quick --seed 7"))
+        #expect(result.output.contains("rerun   tern run quick --seed 7"))
         for name in [
             "experiment.resolved.yaml", "cluster.resolved.json", "verdict.json", "summary.md",
             "junit.xml", "report.html", "logs/n1.log",

@@ -1,4 +1,5 @@
 import Faults
+import Foundation
 import Histories
 import Lab
 import Reports
@@ -64,11 +65,23 @@ import Verdicts
     @Test func `what is said of a broken property begins with one short plain sentence`() throws {
         let result = Simulation.run(Self.options(Self.breakReads))
         #expect(result.status == .violated)
-        let lines = SimulationText.report(result).split(separator: "\n")
+        let text = SimulationText.report(result)
         let finding = try #require(result.judgement?.outcome.findings.first)
-        #expect(lines[0] == "Violated: \(finding.sentence)")
-        #expect(lines[0].split(separator: " ").count <= 26)
-        #expect(lines[1] == "  \(finding.detail)")
+        let (sentence, detail) = ("Violated: \(finding.sentence)", "  \(finding.detail)")
+        #expect(sentence.split(separator: " ").count <= 26)
+        // Both wrap at 80 columns, and each starts a line of its own.
+        let patterns = [sentence, detail].map { line in
+            let indent = String(line.prefix { $0 == " " })
+            let words = line.split(separator: " ").map {
+                NSRegularExpression.escapedPattern(for: String($0))
+            }
+            return indent + words.joined(separator: "(?: |\n\(indent)  )") + "\n"
+        }
+        let start = try #require(
+            text.range(of: "^" + patterns.joined(), options: .regularExpression),
+            "\(text)"
+        )
+        #expect(text[start].split(separator: "\n").allSatisfy { $0.count <= 80 })
     }
 
     @Test func `a run that does not tell ends as its directory is judged`() throws {
@@ -88,6 +101,6 @@ import Verdicts
         #expect(report.status == .violated)
         #expect(report.outcome.findings.first?.kind == "stale-read")
         #expect(report.outcome.findings.first?.witness.isEmpty == false)
-        #expect(report.text(as: .html).contains("before the first violation showed"))
+        #expect(report.text(as: .html).contains("before the first violation."))
     }
 }

@@ -9,7 +9,7 @@ private struct ScriptedMember {
     let directory: TemporaryDirectory
     let launcher: ProcessLauncher
 
-    init(_ script: String, service: [String] = [], unit: [String] = []) throws {
+    init(_ script: String, service: [String] = [], unit: [String] = []) async throws {
         self.directory = try TemporaryDirectory()
         let path = "\(self.directory.path)/script"
         try Files.writeAtomically(Array("#!/bin/sh\n\(script)\n".utf8), to: path, mode: 0o755)
@@ -19,10 +19,10 @@ private struct ScriptedMember {
         let text = lines.joined(separator: "\n") + "\n"
         let definition = try MemberService(member: "n1", unitName: "n1.service", text: text)
         self.launcher = try ProcessLauncher(
-            services: [definition],
             logDirectory: "\(self.directory.path)/logs",
             runtimeDirectory: "\(self.directory.path)/run"
         )
+        try await self.launcher.install(definition)
     }
 
     func log() throws -> String {
@@ -44,7 +44,7 @@ private struct ScriptedMember {
 
 @Suite struct `The process launcher` {
     @Test func `A process runs as its unit says`() async throws {
-        let member = try ScriptedMember(
+        let member = try await ScriptedMember(
             "echo \"$0 $1 $COLOUR $(pwd) $(ulimit -n)\"; exec sleep 60",
             service: [
                 "Environment=\"COLOUR=deep blue\"", "WorkingDirectory=/usr", "LimitNOFILE=99",
@@ -53,13 +53,13 @@ private struct ScriptedMember {
         try await member.launcher.start("n1")
         #expect(try await member.logSays("--name=n1 deep blue /usr 99"))
         #expect(try await member.state() == .running)
-        #expect(member.launcher.unsupportedDirectives == ["ProtectSystem", "Slice"])
+        #expect(await member.launcher.unsupportedDirectives == ["ProtectSystem", "Slice"])
         await member.launcher.end(isOrderly: true)
         #expect(try await member.state() == .stopped)
     }
 
     @Test func `A failure is restarted until the start limit, and told each time`() async throws {
-        let member = try ScriptedMember(
+        let member = try await ScriptedMember(
             "echo again; exit 3",
             service: ["Restart=on-failure", "RestartSec=10ms"],
             unit: ["StartLimitIntervalSec=60", "StartLimitBurst=3"]
@@ -79,19 +79,20 @@ private struct ScriptedMember {
 
     @Test(arguments: [("no", false), ("on-failure", true), ("on-success", false), ("always", true)])
     func `A kill is answered by the restart policy`(policy: String, returns: Bool) async throws {
-        let member = try ScriptedMember(
+        let member = try await ScriptedMember(
             "exec sleep 60",
             service: ["Restart=\(policy)", "RestartSec=1ms"]
         )
         try await member.launcher.start("n1")
-        let killed = try await member.launcher.kill("n1", signal: SIGKILL, hold: false)
+        let killed = try await member.launcher.snapshot(of: "n1").pid
+        try await member.launcher.kill("n1", signal: SIGKILL, hold: false)
         #expect(try await member.isIn(returns ? .running : .failed))
-        #expect(try await member.launcher.pid(of: "n1") != killed)
+        #expect(try await member.launcher.snapshot(of: "n1").pid != killed)
         await member.launcher.end(isOrderly: false)
     }
 
     @Test func `A held member stays down until it is started`() async throws {
-        let member = try ScriptedMember(
+        let member = try await ScriptedMember(
             "exec sleep 60",
             service: ["Restart=always", "RestartSec=1ms"]
         )
@@ -100,7 +101,7 @@ private struct ScriptedMember {
         #expect(try await member.state() == .failed)
         // Twenty times the restart delay.
         try await Task.sleep(for: .milliseconds(20))
-        #expect(try await member.launcher.pid(of: "n1") == nil)
+        #expect(try await member.launcher.snapshot(of: "n1").pid == nil)
         #expect(try await member.launcher.snapshot(of: "n1").isHeld)
         try await member.launcher.start("n1")
         #expect(try await member.state() == .running)
@@ -108,7 +109,7 @@ private struct ScriptedMember {
     }
 
     @Test func `Whoever ignores the stop signal is killed when its time is over`() async throws {
-        let member = try ScriptedMember(
+        let member = try await ScriptedMember(
             "trap '' TERM; echo deaf; while :; do sleep 0.05; done",
             service: ["TimeoutStopSec=100ms"]
         )
@@ -120,9 +121,10 @@ private struct ScriptedMember {
     }
 
     @Test func `A paused process is frozen, can go on, and can be stopped`() async throws {
-        let member = try ScriptedMember("exec sleep 60")
+        let member = try await ScriptedMember("exec sleep 60")
         try await member.launcher.start("n1")
-        let pid = try await member.launcher.pause("n1")
+        try await member.launcher.pause("n1")
+        let pid = try #require(try await member.launcher.snapshot(of: "n1").pid)
         #expect(ProcessTable.state(of: pid)?.isStopped == true)
         #expect(try await member.state() == .paused)
         try await member.launcher.unpause("n1")
@@ -134,9 +136,9 @@ private struct ScriptedMember {
     }
 
     @Test func `What a process has forked ends with it`() async throws {
-        let member = try ScriptedMember("sleep 60 & sleep 60 & wait")
+        let member = try await ScriptedMember("sleep 60 & sleep 60 & wait")
         try await member.launcher.start("n1")
-        let pid = try #require(try await member.launcher.pid(of: "n1"))
+        let pid = try #require(try await member.launcher.snapshot(of: "n1").pid)
         let group = { ProcessTable.all().filter { $0.group == pid && !$0.isZombie }.count }
         #expect(try await eventually { group() == 3 })
         kill(pid, SIGKILL)
@@ -145,7 +147,7 @@ private struct ScriptedMember {
     }
 
     @Test func `Commands that make no sense say so`() async throws {
-        let member = try ScriptedMember("exec sleep 60")
+        let member = try await ScriptedMember("exec sleep 60")
         await #expect {
             try await member.launcher.start("n2")
         } throws: { error in
@@ -160,7 +162,7 @@ private struct ScriptedMember {
     }
 
     @Test func `What cannot be executed fails at once`() async throws {
-        let member = try ScriptedMember("true", service: ["WorkingDirectory=/nowhere"])
+        let member = try await ScriptedMember("true", service: ["WorkingDirectory=/nowhere"])
         await #expect {
             try await member.launcher.start("n1")
         } throws: { error in

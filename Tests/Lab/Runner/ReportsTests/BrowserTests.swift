@@ -50,6 +50,15 @@ import Verdicts
         #expect(measure.tip.contains("at 0.8") && measure.tip.contains("serializable reads"))
     }
 
+    @Test(arguments: [1280, 360])
+    func `a run with cluster operations fits`(_ width: Int) throws {
+        let report = OperationsRun.report()
+        let measure = try Self.measure(report, "operations-\(width)", width, 900, false)
+        #expect(measure.scrollWidth <= measure.innerWidth)
+        #expect(measure.errors == [] && measure.overlaps == [] && measure.contrasts == [])
+        #expect(measure.lanes.contains("operations"))
+    }
+
     @Test func `a run without anything still makes a page`() throws {
         let report = RunReport(
             history: .init(),

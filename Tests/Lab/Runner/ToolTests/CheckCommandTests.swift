@@ -90,7 +90,7 @@ import Testing
 
     @Test(arguments: [
         ([], "is empty"),
-        ([#"{"type":"header","version":3}"#], "has version 3 of the format"),
+        ([#"{"type":"header","version":4}"#], "has format version 4, but only"),
         ([#"{"type":"header"}"#], "is a header without a version"),
     ])
     func `refuses an empty file and a format it does not know`(
@@ -108,7 +108,9 @@ import Testing
         let result = try await self.check(["{", #"  "verdict": "holds","#, "}"], format: "tern")
         #expect(result.status == 64)
         #expect(
-            result.errors.contains("is no history: its first line is no history's header. Name"),
+            result.errors.contains(
+                "is not a valid history: the first line is not a history header. Give"
+            ),
             "\(result.errors)"
         )
     }
@@ -116,10 +118,10 @@ import Testing
     @Test func `calls nothing valid that shows nothing`() async throws {
         let empty = try await self.check([Self.header], format: "tern")
         #expect(empty.status == 2)
-        #expect(empty.output.hasPrefix("unknown: The history holds no operation"))
+        #expect(empty.output.hasPrefix("unknown: The history contains no operations"))
         let open = try await self.check(Array(Self.answered.prefix(2)), format: "tern")
         #expect(open.status == 2)
-        #expect(open.output.hasPrefix("unknown: No operation of the history was answered"))
+        #expect(open.output.hasPrefix("unknown: No operation in the history succeeded"))
     }
 
     @Test func `takes a run's directory and says first that the last line was cut`() async throws {
@@ -132,7 +134,7 @@ import Testing
         try Data(text.utf8).write(to: file)
         let cut = try await BuiltTool.tern(["check", directory.path])
         #expect(cut.status == 0)
-        #expect(cut.output.hasPrefix("valid as far as it goes: the last line was cut short"))
+        #expect(cut.output.hasPrefix("valid up to the truncated last line: "))
     }
 
     @Test func `reads a history that an editor saved with a byte order mark`() async throws {

@@ -24,7 +24,7 @@ import Testing
             )
             let run = try await shell.tern("run", "try.yaml", "-o", "json", with: etcd)
             #expect(run.status == 2, "\(run.errors)")
-            #expect(run.output.contains("The lab could not start n1 again"), "\(run.output)")
+            #expect(run.output.contains("The lab could not restart n1"), "\(run.output)")
             #expect(!run.output.contains("did not recover"), "\(run.output)")
         }
     }

@@ -16,6 +16,11 @@ import Testing
         }
         #expect(seen.count == Set(seen).count, "a command is listed in two groups")
         #expect(seen.contains(["slow"]) && seen.contains(["pki", "explain"]), "\(seen)")
+        let operations = [
+            "add", "promote", "remove", "replace", "upgrade", "move-leader", "compact", "defrag",
+            "backup", "restore",
+        ]
+        #expect(operations.allSatisfy { seen.contains([$0]) }, "\(seen)")
     }
 
     @Test func `of ternd fits 80 columns and has an example`() async throws {

@@ -77,7 +77,7 @@ import Testing
     @Test func `endless input is refused`() async throws {
         try await self.expect("ternd --config-file /dev/zero", status: 1, saying: "at most")
         try await self.expect("tern config /dev/zero", status: 64, saying: "at most")
-        try await self.expect("tern check /dev/zero", status: 64, saying: "is no history")
+        try await self.expect("tern check /dev/zero", status: 64, saying: "is not a valid history")
         let put = "put k \(String(repeating: "v", count: 1_000))"
         try await self.expect(
             "{ echo; yes \(put); } | ternctl --endpoints=unix://none:1 txn",

@@ -34,7 +34,10 @@ import Testing
             $0.hasPrefix("  FAIL") && !$0.contains("bookmark")
         }
         #expect(result.status == 1)
-        #expect(broken.count == 1 && broken[0].contains("it says 3.4."), "\(result.output)")
+        #expect(
+            broken.count == 1 && broken[0].contains("the store reports 3.4."),
+            "\(result.output)"
+        )
         withExtendedLifetime(fixture) {}
     }
 }

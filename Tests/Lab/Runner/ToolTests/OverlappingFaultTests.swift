@@ -31,8 +31,8 @@ import Testing
             )
             let run = try await shell.tern("run", "try.yaml", "--store", "tern")
             let said = run.output + run.errors
-            #expect(run.status == 0 || said.contains("The lab itself was late"), "\(said)")
-            #expect(!said.contains("could not be done") && !said.contains("did not"), "\(said)")
+            #expect(run.status == 0 || said.contains("The test harness delayed"), "\(said)")
+            #expect(!said.contains("could not be injected") && !said.contains("did not"), "\(said)")
         }
     }
 }

@@ -47,7 +47,7 @@ import Testing
             }
 
             #expect(try !Files.readText("\(place)/run/report.html").contains("root.password"))
-            #expect(shown["the terminal"]?.contains("leave them out when you pass it on") == true)
+            #expect(shown["the terminal"]?.contains("exclude them when you share the run") == true)
 
             let secrets = "\(place)/run/tern-secrets"
             let password = String(try Files.readText("\(secrets)/root.password").dropLast())

@@ -68,7 +68,7 @@ import Testing
             #expect(try await shell.tern("down").status == 0)
             try Files.remove("\(shell.root)/safe/tern-secrets/root.password")
             let lost = try await shell.tern("up", "safe")
-            #expect(lost.status == 3 && lost.errors.contains("n1 refuses root's password in"))
+            #expect(lost.status == 3 && lost.errors.contains("n1 rejects the root password in"))
         }
     }
 
@@ -98,7 +98,10 @@ import Testing
             try shell.write(two + member("b", client: "a"), to: "safe.yaml")
             let foreign = try await shell.tern("up", "safe.yaml")
             #expect(foreign.status == 64, "\(foreign.errors)")
-            #expect(foreign.errors.contains("no TLS connection to b: "), "\(foreign.errors)")
+            #expect(
+                foreign.errors.contains("cannot establish a TLS connection to b: "),
+                "\(foreign.errors)"
+            )
 
             try shell.write(two + member("b", client: "b"), to: "safe.yaml")
             let up = try await shell.tern("up", "safe.yaml")
@@ -139,7 +142,7 @@ import Testing
             let key = "\(shell.root)/secure/tern-secrets/etcd/member-n2.key"
             let printed = try await shell.tern("units", "render", file)
             #expect(printed.output.contains("--peer-key-file=\(key)") && !Files.exists(key))
-            #expect(printed.errors.contains("note: users: auto is the work of tern up"))
+            #expect(printed.errors.contains("note: users: auto is applied by tern up"))
             #expect(try await shell.tern("units", "render", file, "--out", "units").status == 0)
             #expect(Files.exists(key))
         }

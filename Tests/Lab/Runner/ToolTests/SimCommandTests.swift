@@ -21,9 +21,9 @@ import Testing
             ["sim", "--seeds", "3", "--first", "10", "--jobs", "2"] + Self.short
         )
         #expect(result.status == 0, "\(result.output)")
-        #expect(result.output.contains("3 seeds from 10 on"))
+        #expect(result.output.contains("running 3 seeds from 10, "))
         #expect(result.output.contains(" 0 failed"))
-        #expect(result.output.contains("simulated seconds for each second of a core, "))
+        #expect(result.output.contains(/\d+ simulated seconds, \d+ per second of CPU time/))
         #expect(result.output.contains("\nmisdirected-write "))
         #expect(result.output.contains(" cells were never reached:"))
     }
@@ -72,7 +72,7 @@ import Testing
     @Test func `has nothing to shrink of a seed that holds`() async throws {
         let result = try await BuiltTool.tern(["sim", "shrink", "--seed", "8"] + Self.short)
         #expect(result.status == 1)
-        #expect(result.errors.contains("seed 8 breaks no property"))
+        #expect(result.errors.contains("seed 8 violates no property"))
     }
 
     @Test func `refuses a command line that makes no sense`() async throws {
@@ -91,7 +91,7 @@ import Testing
     @Test func `prints what a seed drew`() async throws {
         let result = try await BuiltTool.tern(["sim", "--seed", "5", "--options"])
         #expect(result.status == 0)
-        #expect(result.output.contains("hazards: "))
+        #expect(result.output.contains("unscheduled faults: "))
         #expect(result.output.contains("voters: "))
     }
 }

@@ -18,7 +18,7 @@ import Testing
 
             let status = try shell.json(await shell.tern("status", "-o", "json"))
             #expect((status["unsupportedDirectives"] as? [String])?.contains("Slice") == true)
-            let unsupported = "only systemd can do it: "
+            let unsupported = "ignored because they require systemd: "
             #expect(!(try await shell.tern("status").output.contains(unsupported)))
             #expect(try await shell.tern("status", "-v").output.contains(unsupported))
             try await shell.expectAddresses(status)
@@ -111,7 +111,7 @@ import Testing
             #expect(try await shell.tern("up", "--nodes", "1", "--name", "other").status == 0)
             let status = try await shell.tern("status")
             #expect(status.status == 64)
-            let which = "tern: which cluster? There are one, other; name one with"
+            let which = "tern: several clusters exist (one, other); select one with"
             #expect(status.errors == "\(which) tern status NAME\n")
             let kill = try await shell.tern("kill", "n1")
             #expect(kill.status == 64)
@@ -181,7 +181,6 @@ import Testing
                 ),
                 "\(config.errors)"
             )
-            #expect(!config.errors.contains("free now"))
             let up = try await shell.tern("up", "taken.yaml")
             #expect(up.status == 3)
             #expect(up.errors.contains("port \(ports[0]) is already in use by pid \(getpid())"))
@@ -195,8 +194,8 @@ import Testing
             let missing = try await shell.tern("up", with: ["TERN_ETCD": "/nowhere/etcd"])
             #expect(missing.status == 64)
             #expect(
-                missing.errors == "tern: finding etcd: $TERN_ETCD is /nowhere/etcd, which is not"
-                    + " there; correct or unset it\n"
+                missing.errors == "tern: finding etcd: $TERN_ETCD is /nowhere/etcd, which does not"
+                    + " exist; correct or unset it\n"
             )
             let file = try await shell.tern("up", "nowhere.yaml")
             #expect(file.status == 64)
@@ -227,7 +226,7 @@ import Testing
                 with: ["TERN_TERND": "/nowhere/ternd"]
             )
             #expect(ternd.status == 64)
-            #expect(ternd.errors.contains("$TERN_TERND is /nowhere/ternd, which is not there; "))
+            #expect(ternd.errors.contains("$TERN_TERND is /nowhere/ternd, which does not exist; "))
             #expect(try shell.left().isEmpty)
         }
     }
@@ -258,7 +257,7 @@ import Testing
             #expect(dead.status == 3)
             #expect(
                 dead.errors.contains(
-                    "ended with exit status 7 before it was ready: no way: the disk is gone; its log"
+                    "terminated with exit status 7 before it was ready: no way: the disk is gone; its log"
                 ),
                 "\(dead.errors)"
             )
@@ -274,7 +273,7 @@ import Testing
             let run = try await shell.tern("run", "quick", "--store", "etcd", with: dying)
             #expect(run.status == 3)
             #expect(
-                run.errors.contains("ended with exit status 7 before it was ready: no way"),
+                run.errors.contains("terminated with exit status 7 before it was ready: no way"),
                 "\(run.errors)"
             )
         }
@@ -297,7 +296,7 @@ import Testing
             #expect(again.status == 3)
             #expect(
                 again.errors.contains(
-                    "n1 ended with exit status 7 before it was ready, again and again: no way: the disk"
+                    "n1 terminated with exit status 7 before it was ready, repeatedly: no way: the disk"
                 ),
                 "\(again.errors)"
             )
@@ -322,7 +321,7 @@ import Testing
             )
             let up = try await shell.tern("up", "restored.yaml")
             #expect(up.status == 3, "\(up.errors)")
-            #expect(up.errors.contains("n1 ended with exit status 7"), "\(up.errors)")
+            #expect(up.errors.contains("n1 terminated with exit status 7"), "\(up.errors)")
             #expect(Files.isDirectory(backup))
         }
     }
@@ -348,7 +347,7 @@ import Testing
                 try Files.makeDirectories("\(shared)/\(own)/mine")
                 let taken = try await shell.tern("up", "beside.yaml")
                 #expect(taken.status == 64)
-                let sentence = "\(shared)/\(own) is there already"
+                let sentence = "\(shared)/\(own) already exists and was not created by tern up"
                 #expect(taken.errors.contains(sentence), "\(taken.errors)")
                 #expect(Files.isDirectory("\(shared)/\(own)/mine"))
                 try Files.remove("\(shared)/\(own)")
@@ -410,7 +409,7 @@ import Testing
             #expect(first.output.contains("n1      running"), "\(first.output)")
             #expect(
                 first.errors
-                    == "note: fault 1 (pause n1 n2) still keeps n2 paused; tern heal 1 ends it\n"
+                    == "note: fault 1 (pause n1 n2) still keeps n2 paused; end it with tern heal 1\n"
             )
             #expect(try await shell.tern("status").output.contains("n2      paused"))
             #expect(try await shell.tern("unpause", "n1").status == 64, "it runs")
@@ -443,7 +442,7 @@ import Testing
             try Files.writeAtomically([], to: data)
             let start = try await shell.tern("start", "n1")
             #expect(start.status == 3, "\(start.output)\(start.errors)")
-            #expect(start.errors.contains("n1 ended with exit status "), "\(start.errors)")
+            #expect(start.errors.contains("n1 terminated with exit status "), "\(start.errors)")
         }
     }
 
@@ -510,7 +509,7 @@ import Testing
         try await Shell.use { shell in
             let none = try await shell.tern("status")
             #expect(none.status == 64)
-            #expect(none.errors == "tern: no cluster is up; start one with tern up\n")
+            #expect(none.errors == "tern: no cluster is running; start one with tern up\n")
             #expect(try await shell.tern("up", "--nodes", "3").status == 0)
             let nothing = try await shell.tern("heal", "99")
             #expect(nothing.status == 64)
@@ -520,7 +519,9 @@ import Testing
             let again = try await shell.tern("kill", "n1")
             #expect(again.status == 64)
             #expect(
-                again.errors.hasSuffix("fault 1 (kill n1) keeps it down, until tern heal 1\n"),
+                again.errors.hasSuffix(
+                    "fault 1 (kill n1) keeps it down; end it with tern heal 1\n"
+                ),
                 "\(again.errors)"
             )
             let other = try await shell.tern("heal", "1", "99")

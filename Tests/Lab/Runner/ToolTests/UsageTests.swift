@@ -25,12 +25,12 @@ import Testing
         (["kill", "n1", "--singal", "9"], "Unknown option '--singal'; did you mean \"--signal\"?"),
         (
             ["kill", "n1", "-s", "STOP"],
-            "kill: \"STOP\" ends no process; use pause for that"
+            "kill: \"STOP\" does not terminate a process; use pause instead"
         ),
         (["kill", "n1", "-s", "FOO"], "choose from HUP, INT, QUIT,"),
-        (["config", "nosuch"], "tern: nosuch is neither a file nor a cluster that was up"),
-        (["config", "/usr/bin"], "tern: /usr/bin is a directory; name a file in it"),
-        (["run", "/usr/bin"], "tern: /usr/bin is a directory; name an experiment file in it"),
+        (["config", "nosuch"], "tern: nosuch is neither a file nor a previously started cluster"),
+        (["config", "/usr/bin"], "tern: /usr/bin is a directory; specify a file in it"),
+        (["run", "/usr/bin"], "tern: /usr/bin is a directory; specify an experiment file in it"),
     ])
     func `answers with one sentence and 64`(words: [String], part: String) async throws {
         let result = try await BuiltTool.tern(words)
@@ -63,7 +63,7 @@ import Testing
         )
         #expect(result.status == 64)
         #expect(result.errors.contains("would run for 5s without a fault"), "\(result.errors)")
-        #expect(result.errors.contains("let it last longer than "), "\(result.errors)")
+        #expect(result.errors.contains("set a duration longer than "), "\(result.errors)")
         #expect(result.errors.split(separator: "\n").count == 1, "\(result.errors)")
     }
 }

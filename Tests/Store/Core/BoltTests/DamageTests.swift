@@ -125,7 +125,7 @@ struct DamageTests {
         let reader = try BoltReader(MemorySource(bytes: bytes))
         var rows = reader.rows(of: try #require(reader.bucket(Array("key".utf8))))
         for _ in 0..<3 {
-            #expect(throws: BoltError.damaged(page: 3, reason: "it says that it is page 67")) {
+            #expect(throws: BoltError.damaged(page: 3, reason: "its header has page ID 67")) {
                 try rows.next { _, _ in }
             }
         }

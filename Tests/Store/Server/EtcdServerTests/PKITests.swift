@@ -43,7 +43,7 @@ import Testing
             "openssl verify -x509_strict -CAfile pki/etcd/ca.crt pki/etcd/peer.crt"
         )
         for (url, stem) in [(urls[0], "apiserver-etcd-client"), (urls[1], "etcd/peer")] {
-            #expect(try await explain(url, stem) == "0 \(url): both ends accept each other\n")
+            #expect(try await explain(url, stem) == "0 \(url): TLS handshake succeeded\n")
         }
         _ = try await Self.pki(stage, "issue far --usage peer --host 127.9.9.9")
         _ = try await Self.pki(stage, "issue odd --usage server --host odd.test")
@@ -72,7 +72,7 @@ import Testing
             "cmp ca.key pki/etcd/ca.key; test $(stat -c %a pki/etcd/peer.key) = 600"
         )
         for (line, status, words) in [
-            ("init", 0, "nothing is missing"), ("issue peer", 64, "is there already"),
+            ("init", 0, "all files already exist"), ("issue peer", 64, "already exists"),
             ("issue x --host a,DNS:b", 64, "is not a valid host name"),
             ("rotate --days 0", 64, "--days"),
             ("rotate expired foreign", 64, "was not issued by"),

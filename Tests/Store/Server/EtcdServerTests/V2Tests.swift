@@ -69,7 +69,7 @@ import Testing
         }
         #expect(try await server.ask("GET", "/v2/keys/q").count { $0 == "x" } / 99_000 == 4)
         let deep = try await server.ask("PUT", "/v2/keys" + String(repeating: "/d", count: 129))
-        #expect(deep.contains("a key has at most 128 names"))
+        #expect(deep.contains("a key has at most 128 path components"))
         for (count, words) in [(1_000, #""action":"set""#), (1_001, "at most 1000 fields")] {
             let form = "-d" + String(repeating: "a&", count: count)
             #expect(try await server.ask("PUT", "/v2/keys/k", form).contains(words))

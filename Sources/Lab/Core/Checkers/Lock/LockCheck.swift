@@ -173,11 +173,11 @@ private struct LockRules {
         let detail =
             "\(event), but the holder from operation \(holder.operation) held it until at least "
             + "\(Wording.seconds(holder.heldUntil)): \(reason)."
-        self.add(.wrongAnswer, deed, detail, witness: [holder.operation, witness])
+        self.add(.lockOverlap, deed, detail, witness: [holder.operation, witness])
     }
 
     private mutating func fencing(_ deed: String, _ detail: String, witness: [OperationID]) {
-        self.add(.wrongAnswer, deed, detail, witness: witness)
+        self.add(.lockFencing, deed, detail, witness: witness)
     }
 
     private mutating func add(

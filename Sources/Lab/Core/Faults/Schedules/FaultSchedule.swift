@@ -1,3 +1,5 @@
+public import Basics
+
 public struct ScheduledFault: Codable, Hashable, Sendable {
     /// When it starts: nanoseconds after the load began.
     public var at: Int64
@@ -6,6 +8,8 @@ public struct ScheduledFault: Codable, Hashable, Sendable {
     public var duration: Int64?
     /// Whether it is left out when it is meant for a leader and nobody leads in its time.
     public var isOptional: Bool
+    /// The seed of its random targets, such as `@any`; nil until the run is planned.
+    public var seed: UInt64?
 
     public init(at: Int64, fault: Fault, duration: Int64? = nil, isOptional: Bool = false) {
         self.at = at
@@ -36,6 +40,31 @@ public struct FaultSchedule: Codable, Hashable, Sendable {
         self.steps = steps.enumerated()
             .sorted { ($0.element.at, $0.offset) < ($1.element.at, $1.offset) }
             .map(\.element)
+    }
+
+    /// The same schedule with a seed for each fault and a name for each added member.
+    ///
+    /// A fault keeps a seed that it has, and uses up a random number either way. Removing a fault from a
+    /// resolved schedule therefore changes no other.
+    public func resolved(members: [String], random: inout SeededRandom) -> FaultSchedule {
+        var roster = PlannedRoster(members: members)
+        return FaultSchedule(
+            self.steps.map { step in
+                var step = step
+                let seed = random.next()
+                step.seed = step.seed ?? seed
+                if case .add(nil, let isLearner) = step.fault.operation {
+                    step.fault = step.fault.with(.add(name: roster.nextName, isLearner: isLearner))
+                }
+                roster.apply(step.fault)
+                return step
+            }
+        )
+    }
+
+    /// The roster after all operations.
+    public func roster(from members: [String]) -> PlannedRoster {
+        self.steps.reduce(into: PlannedRoster(members: members)) { $0.apply($1.fault) }
     }
 
     /// The latest time at which a fault starts or is healed; 0 for an empty schedule.

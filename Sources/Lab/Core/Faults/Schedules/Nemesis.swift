@@ -63,13 +63,15 @@ private struct NemesisDrawing {
     }
 
     let nemesis: Nemesis
-    let members: [String]
+    private var roster: PlannedRoster
+    /// Whether an operation was generated, after which the times of the schedule are only estimates.
+    private var hasOperation = false
     var random: SeededRandom
     private var active: [Active] = []
 
     init(nemesis: Nemesis, members: [String], seed: UInt64) {
         self.nemesis = nemesis
-        self.members = members
+        self.roster = PlannedRoster(members: members)
         self.random = SeededRandom(seed: seed)
     }
 
@@ -93,11 +95,17 @@ private struct NemesisDrawing {
         let duration = self.draw(from: choice.duration ?? self.nemesis.duration)
         guard let fault = self.fault(choice.kind),
             self.active.count < self.nemesis.overlap,
-            !self.active.contains(where: { Self.conflict($0.fault, fault) }),
+            !self.active.contains(where: { fault.rules.conflicts(with: $0.fault.rules) }),
             choice.kind != .reset || self.active.isEmpty
         else { return nil }
         // Nobody knows yet who will lead: under the other faults there may be no leader to hit.
-        var step = ScheduledFault(at: now, fault: fault, isOptional: fault.needsLeader)
+        self.hasOperation = self.hasOperation || fault.runsToCompletion
+        self.roster.apply(fault)
+        var step = ScheduledFault(
+            at: now,
+            fault: fault,
+            isOptional: fault.needsLeader || self.hasOperation
+        )
         guard !fault.isInstant else { return step }
         let end = min(now + duration, last)
         self.active.append(Active(end: end, fault: fault))
@@ -131,6 +139,7 @@ private struct NemesisDrawing {
         let measure = self.random.below(20) * 10 + 10
         guard let first = shuffled.first else { return nil }
         var drawing = FaultDrawing(
+            roster: self.roster,
             members: shuffled,
             victim: aimsAtLeader ? .leader : .member(first),
             flip: flip,
@@ -142,26 +151,17 @@ private struct NemesisDrawing {
     }
 
     private mutating func shuffledMembers() -> [String] {
-        var shuffled = self.members
+        var shuffled = self.roster.members
         for index in shuffled.indices.dropLast() {
             shuffled.swapAt(index, index + self.random.below(shuffled.count - index))
         }
         return shuffled
     }
-
-    private static func conflict(_ one: Fault, _ other: Fault) -> Bool {
-        switch (one.meaning, other.meaning) {
-        case (.processes, .processes): true
-        case (.processes, .links), (.links, .processes): false
-        case (.links(_, .between), .links(_, .between)): Set(one.targets) == Set(other.targets)
-        // A pair of named members is the only link fault known not to touch every other one.
-        case (.links, .links): true
-        }
-    }
 }
 
 /// What was drawn for a fault, whichever kind it will be: one kind's draws must not shift another's.
 struct FaultDrawing {
+    let roster: PlannedRoster
     /// The members in a drawn order.
     let members: [String]
     /// Whom a fault hits that hits one: the first of them, or the leader.

@@ -16,34 +16,43 @@ public struct ScheduleForecast: Sendable {
     /// - Parameters:
     ///   - schedule: What is to happen.
     ///   - members: To whom.
-    ///   - seeds: What the targets of each fault are drawn from, as when it is done.
     ///   - restarts: Whether its unit starts a member again that this signal ended, unless the kill says
     ///     for how long it stays down.
     public init(
         _ schedule: FaultSchedule,
         members: [String],
-        seeds: [UInt64],
         restarts: (Int32) -> Bool = { _ in false }
     ) {
         self.members = members.count
         var records: [FaultRecord] = []
         var lasting: [FaultRecord] = []
-        for (step, seed) in zip(schedule.steps, seeds) {
+        var roster = PlannedRoster(members: members)
+        var voters: [(time: Int64, members: [String])] = [(.min, members)]
+        for step in schedule.steps {
             lasting.removeAll { fault in fault.end.map { $0 <= step.at } ?? false }
-            let cluster = Reachability(members: members, under: lasting, at: step.at)
+            let cluster = Reachability(members: roster.members, under: lasting, at: step.at)
             var resolver = TargetResolver(
-                members: members,
+                members: roster.members,
                 running: cluster.running,
                 leader: cluster.possibleLeaders.first,
-                random: SeededRandom(seed: seed)
+                random: SeededRandom(seed: step.seed ?? 0)
             )
             do throws(UnfitFault) {
                 let action = try resolver.action(of: step.fault)
+                if step.fault.operation != nil {
+                    roster.apply(step.fault)
+                    voters.append(
+                        (step.at, roster.members.filter { !roster.learners.contains($0) })
+                    )
+                    continue
+                }
                 if let down = action.members.first(where: { !cluster.running.contains($0) }) {
                     throw UnfitFault("\(down) is down at that time")
                 }
-                var returns = step.fault.isInstant
-                if case .processes(.signal(let number), _) = action { returns = restarts(number) }
+                var returns = step.fault.isInstant || step.fault.runsToCompletion
+                if case .processes(.signal(let number), _) = step.fault.meaning {
+                    returns = restarts(number)
+                }
                 let record = FaultRecord(
                     id: records.count + 1,
                     fault: step.fault,
@@ -57,7 +66,9 @@ public struct ScheduleForecast: Sendable {
                 self.impossible.append((step, error.description))
             }
         }
-        self.gaps = MajorityGap.all(members: members, under: records)
+        self.gaps = MajorityGap.all(under: records) { time in
+            voters.last { $0.time <= time }?.members ?? members
+        }
     }
 
     /// A sentence for people about each gap, the first few of many, and each impossible fault.

@@ -117,6 +117,7 @@ extension GuaranteeReport {
         let kinds = self.violations.map(\.kind)
         self.violations += other.violations.filter { !kinds.contains($0.kind) }
         if self.undecided.isEmpty { self.undecided = other.undecided }
+        self.note = self.note ?? other.note
         self.judged += other.judged
         self.evidence += other.evidence
     }

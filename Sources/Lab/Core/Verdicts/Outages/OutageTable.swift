@@ -62,7 +62,8 @@ struct OutageTable {
         let (writes, reads) = (
             blame.longest(of: self.writes.silences), blame.longest(of: self.reads.silences)
         )
-        for index in rows.indices {
+        // A restore's own downtime is excluded from outages, and is reported with the restore.
+        for index in rows.indices where !self.faults[index].isRestore {
             if self.writes.wereAwaited(around: felt[index]) {
                 rows[index].writeOutage = writes[index]
             }

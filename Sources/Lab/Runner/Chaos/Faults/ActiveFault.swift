@@ -1,53 +1,40 @@
 package import Faults
-import Platform
 
 /// A fault that has fired and is not healed yet.
-struct ActiveFault {
-    var record: FaultRecord
-    var action: FaultAction
+package struct ActiveFault: Sendable {
+    package internal(set) var record: FaultRecord
+    package let action: FaultAction
+    let driver: any FaultDriver
     /// How long it is meant to last; nil until it is healed by hand.
-    var duration: Duration?
-    /// The processes it found, by member.
-    var processes: [String: ProcessIdentity] = [:]
-    /// The members it really did something to: what it leaves to undo.
+    let duration: Duration?
+    /// Whether a killed member stays down until the heal, regardless of its restart policy.
+    let holdsDown: Bool
+    /// The members whose processes it has stopped or frozen.
     var struck: Set<String> = []
-    /// The members that somebody brought back by hand although it goes on.
+    /// The members that were brought back although it goes on.
     var released: Set<String> = []
-    /// What probes measured before it, to compare with.
-    var baseline: [Link: Duration] = [:]
-    /// What each link had carried when the fault was in force.
-    var forwardedAtStart: [Link: Int] = [:]
-    /// How many connections it reset.
-    var resets = 0
-    /// Whether it is known whether it bites; until then it is not undone.
+    /// Whether it is known whether it took effect; until then it is not undone.
     var isProbed = false
     /// Whether it has been undone, though perhaps not yet verified.
     var isUndone = false
     var expiry: Task<Void, Never>?
 
-    var id: Int { self.record.id }
-    /// What it does to processes; nil when it is about links.
-    var effect: ProcessEffect? {
-        guard case .processes(let effect, _) = self.action else { return nil }
-        return effect
-    }
-    /// Whether it keeps somebody from hearing somebody else.
-    var silences: Bool {
-        guard case .links(let effect, _) = self.action else { return true }
-        return effect.blocks
-    }
-    var ruleID: String { "fault-\(self.record.id)" }
+    package var id: Int { self.record.id }
+    var isOperation: Bool { self.record.fault.operation != nil }
 
     /// Whether it keeps a member's process from its work, and brings the member back when it ends.
     ///
     /// A fault that has not struck yet holds no member: it may still fail, and then undoes nothing.
     func holds(_ member: String) -> Bool {
-        self.struck.contains(member) && self.targets(member)
+        self.struck.contains(member) && !self.released.contains(member)
     }
 
     /// Whether it holds a member or is about to.
+    ///
+    /// An operation claims its members one at a time.
     func targets(_ member: String) -> Bool {
-        self.action.members.contains(member) && !self.released.contains(member)
+        guard !self.isOperation else { return self.holds(member) }
+        return self.action.members.contains(member) && !self.released.contains(member)
     }
 
     /// How long to wait for silence without outlasting the fault.

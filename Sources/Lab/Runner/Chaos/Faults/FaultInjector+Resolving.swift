@@ -1,35 +1,70 @@
 import Basics
+import Clusters
 package import Faults
+import Platform
 
 extension FaultInjector {
-    /// Decides whom a fault hits, now.
-    func resolve(_ fault: Fault, seed: UInt64) async throws -> FaultAction {
-        var resolver = try await self.resolver(for: fault.targets, seed: seed)
-        let action = try resolver.action(of: fault)
-        try self.requireProxies(for: action, fault)
-        return action
+    /// Resolves a fault's targets and checks it with its driver, again and again while it is not ready.
+    ///
+    /// It returns without a suspension after the last check against other active faults.
+    func prepare(
+        _ fault: Fault,
+        seed: UInt64,
+        patience: Duration
+    ) async throws -> (driver: any FaultDriver, action: FaultAction, requested: Int64) {
+        guard let driver = self.drivers.lazy.compactMap({ $0(fault, self) }).first else {
+            throw ChaosError(.unusable, "\(fault)", "this cluster has no driver for it")
+        }
+        let deadline = ContinuousClock.now + patience
+        while true {
+            let requested = MonotonicClock.now()
+            do {
+                var resolver = await self.resolver(for: fault.targets, seed: seed)
+                let action = try resolver.action(of: fault)
+                try self.requireNoOperation(against: fault, on: action.members)
+                try await driver.check(fault, action)
+                try self.requireNoOperation(against: fault, on: action.members)
+                return (driver, action, requested)
+            } catch is FaultNotReady where ContinuousClock.now < deadline {
+                try await Task.sleep(for: .milliseconds(50))
+            }
+        }
+    }
+
+    /// Operations run one at a time, and no fault acts on a member that an operation has stopped.
+    private func requireNoOperation(against fault: Fault, on members: [String]) throws {
+        let other = self.active.first { other in
+            fault.runsToCompletion && other.record.fault.runsToCompletion
+                || other.isOperation && members.contains(where: other.holds)
+        }
+        guard let other else { return }
+        throw FaultNotReady(
+            "\(fault): \(other.record.fault) is in progress; retry when it has finished"
+        )
     }
 
     /// The members that targets stand for now, for whoever does something else to them than a fault.
     package func members(of targets: [Target], seed: UInt64) async throws -> [String] {
-        var resolver = try await self.resolver(for: targets, seed: seed)
+        var resolver = await self.resolver(for: targets, seed: seed)
         return try resolver.members(of: targets)
     }
 
-    private func resolver(for targets: [Target], seed: UInt64) async throws -> TargetResolver {
-        TargetResolver(
+    private func resolver(for targets: [Target], seed: UInt64) async -> TargetResolver {
+        var resolver = TargetResolver(
             members: self.members.map(\.name),
-            running: try await self.running(),
+            running: await self.running(),
             leader: targets.needLeader ? await self.findLeader() : nil,
             random: SeededRandom(seed: seed)
         )
+        resolver.learners = Set(self.members.filter(\.isLearner).map(\.name))
+        return resolver
     }
 
     /// The members that have a process, or are about to.
-    private func running() async throws -> [String] {
+    private func running() async -> [String] {
         var running: [String] = []
         for member in self.members
-        where try await self.processes.absence(of: member.name) == nil {
+        where await self.absence(of: member.name) == nil {
             running.append(member.name)
         }
         return running
@@ -43,38 +78,6 @@ extension FaultInjector {
             try? await Task.sleep(for: .milliseconds(20))
         } while ContinuousClock.now < deadline
         return nil
-    }
-
-    private func requireProxies(for action: FaultAction, _ fault: Fault) throws(ChaosError) {
-        for link in action.links {
-            guard case .member(let name) = self.answerer(of: link), let member = self.member(name)
-            else { continue }
-            let ends = (link.source, link.target)
-            let isPeerLink = if case (.member, .member) = ends { true } else { false }
-            guard (isPeerLink ? member.peer : member.client) == nil else { continue }
-            throw ChaosError(
-                .unusable,
-                "\(fault)",
-                "\(name) is not behind a proxy; set \"links: proxy\" in the cluster file"
-            )
-        }
-    }
-
-    /// A member that somebody has stopped cannot be hit, and must not be started by the attempt.
-    func requireProcesses(for action: FaultAction, _ fault: Fault) async throws {
-        for member in action.members {
-            guard let state = try await self.processes.absence(of: member) else { continue }
-            let advice =
-                self.hindrance(of: member, besides: 0).map {
-                    "\($0.title) keeps it down; end it with tern heal \($0.id)"
-                }
-                ?? "start it first with tern start \(member)"
-            throw ChaosError(
-                .unusable,
-                "\(fault)",
-                "\(member) is \(state) and has no process; \(advice)"
-            )
-        }
     }
 
     func member(_ name: String) -> FabricMember? { self.members.first { $0.name == name } }

@@ -1,4 +1,5 @@
 import Basics
+package import Clusters
 package import Faults
 import Platform
 
@@ -12,11 +13,12 @@ import Platform
 ///
 /// Faults live in the links and processes this process owns and end with it.
 package actor FaultInjector {
-    let members: [FabricMember]
-    let fabric: LinkFabric
-    let processes: any ProcessControl
-    let observation: any ClusterObservation
-    let limits: ProbeLimits
+    private(set) var members: [FabricMember]
+    package nonisolated let fabric: LinkFabric
+    nonisolated let units: any UnitControl
+    nonisolated let observation: any ClusterObservation
+    nonisolated let limits: ProbeLimits
+    let drivers: [FaultDriverFactory]
     /// Kinds that are recorded and probed but not done, to show that the probes notice.
     let sabotaged: Set<FaultKind>
 
@@ -30,15 +32,17 @@ package actor FaultInjector {
     package init(
         members: [FabricMember],
         fabric: LinkFabric,
-        processes: any ProcessControl,
+        units: any UnitControl,
         observation: any ClusterObservation,
+        drivers: [FaultDriverFactory] = [],
         limits: ProbeLimits = ProbeLimits(),
         sabotaged: Set<FaultKind> = [],
         listener: @escaping @Sendable (FaultEvent) -> Void = { _ in }
     ) {
         self.members = members
         self.fabric = fabric
-        self.processes = processes
+        self.units = units
+        self.drivers = drivers + Self.standardDrivers
         self.observation = observation
         self.limits = limits
         self.sabotaged = sabotaged
@@ -58,6 +62,11 @@ package actor FaultInjector {
         return kinds
     }
 
+    /// Adopts a changed roster.
+    package func follow(_ members: [FabricMember]) {
+        self.members = members
+    }
+
     /// Every fault so far, by number.
     package var records: [FaultRecord] {
         (self.finished + self.active.map(\.record)).sorted { $0.id < $1.id }
@@ -74,18 +83,22 @@ package actor FaultInjector {
     ///   - duration: How long it lasts, counted from when it is in force; nil until `heal`.
     ///   - hold: Whether a killed member stays down until the fault is healed; when nil, it does if
     ///     a duration is given, and otherwise returns as its unit says.
-    /// - Returns: The record, complete for instant faults, else without its end.
+    ///   - patience: How long to wait if the cluster is not ready for the fault.
+    /// - Returns: The record, complete for instant faults and those that run to completion, else without its end.
     /// - Throws: `ChaosError` or a launcher's error when the fault makes no sense for this cluster
     ///   or could not be done; then nothing is left of it.
     package func inject(
         _ fault: Fault,
         seed: UInt64,
         for duration: Duration? = nil,
-        hold: Bool? = nil
+        hold: Bool? = nil,
+        patience: Duration = .zero
     ) async throws -> FaultRecord {
-        let requested = MonotonicClock.now()
-        let action = try await self.resolve(fault, seed: seed)
-        try await self.requireProcesses(for: action, fault)
+        let (driver, action, requested) = try await self.prepare(
+            fault,
+            seed: seed,
+            patience: patience
+        )
         self.lastID += 1
         let record = FaultRecord(
             id: self.lastID,
@@ -93,28 +106,38 @@ package actor FaultInjector {
             resolved: action.resolved,
             requestedStart: requested
         )
-        self.active.append(ActiveFault(record: record, action: action, duration: duration))
+        self.active.append(
+            ActiveFault(
+                record: record,
+                action: action,
+                driver: driver,
+                duration: duration,
+                holdsDown: hold ?? (duration != nil)
+            )
+        )
         self.tell(.fired, record)
         // In a task of its own, so that a cancelled caller leaves no fault half done.
         try await Task {
             do {
-                try await self.carryOut(record.id, hold: hold ?? (duration != nil))
+                try await self.carryOut(record.id)
             } catch {
-                await self.abandon(record.id)
+                await self.abandon(record.id, after: error)
                 throw error
             }
         }.value
+        if fault.runsToCompletion {
+            await Task { await self.wait(for: record.id) { _ in true } }.value
+        }
         return self.record(record.id)
     }
 
-    private func carryOut(_ id: Int, hold: Bool) async throws {
+    private func carryOut(_ id: Int) async throws {
         await self.probe(id, .before)
         if let fault = self.fault(id), !self.sabotaged.contains(fault.record.fault.kind) {
-            try await self.perform(fault, hold: hold)
+            try await fault.driver.apply(fault)
         }
         self.update(id) { $0.record.effectiveStart = MonotonicClock.now() }
-        await self.noteCounters(id)
-        self.scheduleEnd(id, hold: hold)
+        self.scheduleEnd(id)
         await self.probe(id, .during)
         self.update(id) { $0.isProbed = true }
         guard let fault = self.fault(id) else { return }
@@ -125,45 +148,36 @@ package actor FaultInjector {
         }
     }
 
-    private func scheduleEnd(_ id: Int, hold: Bool) {
+    private func probe(_ id: Int, _ phase: ProbeResult.Phase) async {
         guard let fault = self.fault(id) else { return }
-        if let duration = fault.duration {
-            self.endLater(id) { try await Task.sleep(for: duration) }
-        } else if case .signal = fault.effect, !hold {
-            self.endLater(id) { [weak self] in
-                while await self?.haveReturned(fault) == false {
-                    try await Task.sleep(for: .milliseconds(50))
-                }
-            }
-        }
+        self.note(id, await fault.driver.probe(fault, phase))
     }
 
-    /// Heals a fault once `wait` is over, unless somebody was faster and cancelled it.
-    private func endLater(_ id: Int, after wait: @escaping @Sendable () async throws -> Void) {
+    /// Heals a fault when its duration is over or its driver says so, unless a heal comes first.
+    private func scheduleEnd(_ id: Int) {
+        guard let fault = self.fault(id) else { return }
         let expiry = Task { [weak self] in
-            do { try await wait() } catch { return }
+            if let duration = fault.duration {
+                guard (try? await Task.sleep(for: duration)) != nil else { return }
+            } else {
+                guard (try? await fault.driver.awaitEnd(of: fault)) == true else { return }
+            }
             await self?.heal(id)
         }
         self.update(id) { $0.expiry = expiry }
     }
 
-    /// Whether every member a kill hit runs as a new process, started as its unit says.
-    private func haveReturned(_ fault: ActiveFault) async -> Bool {
-        for member in fault.action.members {
-            guard let pid = try? await self.processes.pid(of: member),
-                self.fault(fault.id)?.processes[member] != ProcessIdentity(pid: pid)
-            else { return false }
-        }
-        return true
-    }
-
     /// Takes back whatever of a fault was done before it failed.
-    private func abandon(_ id: Int) async {
+    private func abandon(_ id: Int, after cause: any Error) async {
         guard let fault = self.fault(id) else { return }
         fault.expiry?.cancel()
         self.update(id) { $0.isUndone = true }
+        // An operation cannot be undone, and may have left a member down.
+        guard !fault.isOperation || fault.struck.isEmpty else {
+            return await self.conclude(id, failure: "\(cause)")
+        }
         do {
-            try await self.undo(fault)
+            try await fault.driver.undo(fault)
             self.active.removeAll { $0.id == id }
         } catch {
             // What is left of it stays on record, so that the store is not blamed for it.
@@ -181,12 +195,14 @@ package actor FaultInjector {
     }
 
     /// Ends every fault, then looks whether they are all gone, also those that were ending already.
+    ///
+    /// An operation in progress is left alone: it may be waiting for this heal.
     @discardableResult
     package func healAll() async -> [FaultRecord] {
-        await self.end(self.active.map(\.id))
+        await self.end(self.active.filter { !$0.isOperation }.map(\.id))
     }
 
-    private func wait(for id: Int, while isBusy: (ActiveFault) -> Bool) async {
+    func wait(for id: Int, while isBusy: (ActiveFault) -> Bool) async {
         while let fault = self.fault(id), isBusy(fault) {
             try? await Task.sleep(for: .milliseconds(2))
         }
@@ -213,7 +229,7 @@ package actor FaultInjector {
         }
         for id in own {
             guard let fault = self.fault(id) else { continue }
-            do { try await self.undo(fault) } catch { failures[id] = "\(error)" }
+            do { try await fault.driver.undo(fault) } catch { failures[id] = "\(error)" }
             self.update(id) { $0.record.effectiveEnd = MonotonicClock.now() }
         }
         for id in own { await self.conclude(id, failure: failures[id]) }

@@ -9,9 +9,20 @@ package enum FaultText {
         for duration: Int64?,
         cluster: String
     ) -> String {
+        if record.fault.operation != nil { return self.completed(record) }
         let heading = "fault \(record.id): \(record.fault) \(self.verdict(record))"
         let lines = [heading, self.row("hits", record.resolved.joined(separator: ", "))]
         return (lines + self.probes(record) + [self.ending(record, duration, cluster)])
+            .joined(separator: "\n")
+    }
+
+    /// The duration and the observed results of a cluster operation.
+    private static func completed(_ record: FaultRecord) -> String {
+        let tenths =
+            ((record.effectiveStart ?? 0) - record.requestedStart + 50_000_000) / 100_000_000
+        let outcome = record.outcome == .effective ? "done" : "FAILED"
+        let results = record.probes.map { "  \($0.name) \($0.detail)" }
+        return (["\(record.fault): \(outcome) after \(tenths / 10).\(tenths % 10) s"] + results)
             .joined(separator: "\n")
     }
 

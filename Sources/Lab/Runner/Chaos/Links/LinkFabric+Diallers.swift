@@ -1,3 +1,4 @@
+import Clusters
 import Faults
 import Platform
 
@@ -28,11 +29,11 @@ extension LinkFabric {
 
     private func findMember(behind connection: ProxiedConnection, to target: SocketEnd) async {
         let deadline = MonotonicClock.now() + Self.patience
-        var asked: [Int32]?
+        var asked: [UnitInvocation]?
         while !connection.diallerSide.hasFailed, MonotonicClock.now() < deadline {
             let processes = self.processes
-            if asked != processes.map(\.pid) {
-                asked = processes.map(\.pid)
+            if asked != processes.map(\.invocation) {
+                asked = processes.map(\.invocation)
                 let dialler = await self.owners.member(
                     among: processes,
                     dialling: target,

@@ -1,4 +1,5 @@
 import Basics
+package import Clusters
 package import Faults
 package import LabPlatform
 import Platform
@@ -26,7 +27,7 @@ package final class LinkFabric {
     var connections: [UInt64: ProxiedConnection] = [:]
     private var lastConnection: UInt64 = 0
     let owners = ConnectionOwner()
-    private(set) var processes: [(name: String, pid: Int32)] = []
+    private(set) var processes: [(name: String, invocation: UnitInvocation)] = []
     private var down: Set<String> = []
     /// As whom the connections of probes are meant, by the port they were dialled from.
     ///
@@ -57,6 +58,17 @@ package final class LinkFabric {
             throw error
         }
         return fabric
+    }
+
+    /// Opens the proxies of new members, and closes those of members that are no longer listed.
+    package func follow(_ members: [FabricMember]) throws {
+        let names = members.map(\.name)
+        for proxy in self.proxies where !names.contains(proxy.member) { proxy.end() }
+        self.proxies.removeAll { !names.contains($0.member) }
+        for member in members where !self.proxies.contains(where: { $0.member == member.name }) {
+            try self.open(member)
+            self.memberStopped(member.name)
+        }
     }
 
     private func open(_ member: FabricMember) throws {
@@ -91,11 +103,11 @@ package final class LinkFabric {
 
     // Members.
 
-    /// Says that a member runs as process `pid`: its connections are known as its own, and
+    /// Says that a member has a process: its connections are known as its own, and
     /// connections to it are accepted.
-    package func memberStarted(_ name: String, pid: Int32) {
+    package func memberStarted(_ name: String, as invocation: UnitInvocation) {
         self.processes.removeAll { $0.name == name }
-        self.processes.append((name, pid))
+        self.processes.append((name, invocation))
         self.down.remove(name)
         self.updateListeners()
     }

@@ -26,6 +26,7 @@ package struct FabricMember: Sendable {
     package var serves: LinkAddress
     /// What probes speak at its ports; nothing for plain text.
     package var tls: [ProxyKind: TLSContext] = [:]
+    package var isLearner = false
 
     package init(name: String, serves: LinkAddress, peer: ProxiedSide?, client: ProxiedSide?) {
         self.name = name
@@ -48,6 +49,7 @@ extension FabricMember {
             peer: side(member.advertisePeerURL, member.listenPeerURL),
             client: side(member.advertiseClientURL, member.listenClientURL)
         )
+        self.isLearner = member.isLearner ?? false
         self.tls[.client] = access.tls(of: member, at: .client)
         self.tls[.peer] = access.tls(of: member, at: .peer)
     }

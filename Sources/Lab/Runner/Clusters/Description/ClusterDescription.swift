@@ -191,6 +191,12 @@ package enum ClusterDescription {
             ),
             YAMLField("ports", .object(Self.memberPorts), "The member's ports."),
             YAMLField(
+                "store",
+                .object(Self.store),
+                "The member's own store. Its kind, binary and version replace the cluster's, and its flags"
+                    + " and environment are added to the cluster's."
+            ),
+            YAMLField(
                 "urls",
                 .object(Self.urls),
                 "The member's URLs, overriding the derived ones."

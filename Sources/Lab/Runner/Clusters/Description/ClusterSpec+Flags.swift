@@ -10,22 +10,24 @@ extension ClusterSpec {
     /// without that one.
     func flagProblems(of cluster: ResolvedCluster) throws -> [YAMLProblem] {
         var problems: [YAMLProblem] = []
-        var seen: Set<[ServerFlag]> = []
+        var seen: Set<[String]> = []
         for (index, member) in cluster.members.enumerated() where member.isLocal {
+            let store = cluster.store(of: member)
+            guard store.version != nil else { continue }
             var flags = member.extraFlags
-            while !flags.isEmpty, seen.insert(flags).inserted {
+            while !flags.isEmpty, seen.insert([store.binary] + flags.map(\.argument)).inserted {
                 let arguments = flags.map(\.argument) + ["--version"]
-                let output = try BriefCommand.output(of: cluster.binary, arguments)
-                guard StoreBinary.version(inOutput: output, of: cluster.storeKind) == nil else {
+                let output = try BriefCommand.output(of: store.binary, arguments)
+                guard StoreBinary.version(inOutput: output, of: store.kind) == nil else {
                     break
                 }
                 let line = output.split(separator: "\n").first.map(String.init) ?? ""
                 guard let refused = flags.firstIndex(where: { Self.names($0, line) }) else {
-                    let message = "\(cluster.binary) rejects these flags: \(line)"
+                    let message = "\(store.binary) rejects these flags: \(line)"
                     problems.append(self.problem("store.flags", message))
                     break
                 }
-                let problem = self.problem(of: flags.remove(at: refused), index, line, cluster)
+                let problem = self.problem(of: flags.remove(at: refused), index, line, store)
                 if !problems.contains(problem) { problems.append(problem) }
             }
         }
@@ -42,18 +44,18 @@ extension ClusterSpec {
         of flag: ServerFlag,
         _ index: Int,
         _ refusal: String,
-        _ cluster: ResolvedCluster
+        _ program: MemberStore
     ) -> YAMLProblem {
-        let own = "members.\(index).flags.\(flag.name)"
-        let place = self.positions[own] == nil ? "store.flags.\(flag.name)" : own
-        let store = [cluster.storeKind.rawValue, cluster.version].compactMap(\.self).joined(
+        let own = ["flags", "store.flags"].map { "members.\(index).\($0).\(flag.name)" }
+        let place = own.first { self.positions[$0] != nil } ?? "store.flags.\(flag.name)"
+        let store = [program.kind.rawValue, program.version].compactMap(\.self).joined(
             separator: " "
         )
         guard refusal.hasPrefix("flag provided but not defined") else {
             let message = "\(store) cannot parse \"\(flag.value)\" as the value of --\(flag.name)"
             return self.problem(place, message)
         }
-        let known = (try? BriefCommand.output(of: cluster.binary, ["--help"])) ?? ""
+        let known = (try? BriefCommand.output(of: program.binary, ["--help"])) ?? ""
         let guess = Suggestion.clause(for: flag.name, in: Self.flagNames(inHelp: known))
         return self.problem(place, "\(store) has no flag --\(flag.name)\(guess)")
     }

@@ -87,7 +87,8 @@ extension ClusterSpec {
         if let count = value["members"]?.integer {
             return (1...max(1, count)).map { MemberSpec(name: "n\($0)") }
         }
-        return value["members"]?.items.map { MemberSpec($0, &problems) } ?? []
+        let kind = StoreSpec(value["store"]).kind
+        return value["members"]?.items.map { MemberSpec($0, kind: kind, &problems) } ?? []
     }
 
     /// A word of an enumeration; the description has already refused all others.
@@ -158,7 +159,7 @@ extension PortPair {
 }
 
 extension MemberSpec {
-    fileprivate init(_ value: YAMLValue, _ problems: inout [YAMLProblem]) {
+    fileprivate init(_ value: YAMLValue, kind: StoreKind, _ problems: inout [YAMLProblem]) {
         self.init(
             name: value["name"]?.string ?? "",
             host: value["host"]?.string,
@@ -170,6 +171,15 @@ extension MemberSpec {
             environment: [EnvironmentVariable](value["environment"]),
             client: value["client"].map(ClientFiles.init)
         )
+        if let written = value["store"] {
+            var store = StoreSpec(written)
+            if written["kind"] == nil { store.kind = kind }
+            self.flags = store.flags + self.flags
+            self.environment = store.environment + self.environment
+            if ["kind", "binary", "version"].contains(where: { written[$0] != nil }) {
+                self.store = store
+            }
+        }
         self.urls = URLs(
             listenClient: Self.url(value["urls"]?["listenClient"], &problems),
             advertiseClient: Self.url(value["urls"]?["advertiseClient"], &problems),

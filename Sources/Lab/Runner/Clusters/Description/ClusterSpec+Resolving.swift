@@ -58,7 +58,12 @@ extension ClusterSpec {
                 try self.resolve(member, index, &ports, links, stateDirectory, options)
             )
         }
-        let binary = try self.binary(options, isLocal: members.contains(where: \.isLocal))
+        let binary = try self.binary(
+            self.store,
+            at: "store",
+            options,
+            isLocal: members.contains(where: \.isLocal)
+        )
         let settings = SystemdSettings.defaults(
             forLab: links == .proxy,
             openFilesCeiling: members.contains(where: \.isLocal) ? options.openFilesMax : .max
@@ -143,29 +148,31 @@ extension ClusterSpec {
     }
 
     private func binary(
+        _ store: StoreSpec,
+        at key: String,
         _ options: ResolutionOptions,
         isLocal: Bool
     ) throws -> (path: String, version: String?, isHere: Bool) {
-        let name = self.store.kind == .etcd ? "etcd" : "ternd"
+        let name = store.kind == .etcd ? "etcd" : "ternd"
         // A path on other hosts is theirs; here there is nothing to look for or to ask.
         guard isLocal else {
-            return (self.store.binary ?? "/usr/bin/\(name)", self.store.version, false)
+            return (store.binary ?? "/usr/bin/\(name)", store.version, false)
         }
         do {
             let found = try StoreBinary.find(
-                self.store.kind,
-                asWritten: self.store.binary,
+                store.kind,
+                asWritten: store.binary,
                 in: self.search(options)
             )
-            try self.checkVersion(of: found)
+            try self.checkVersion(store.version, of: found, at: key)
             return (found.path, found.version, true)
         } catch let error as ClustersError {
             guard options.needsBinary else {
-                return (self.store.binary ?? name, self.store.version, false)
+                return (store.binary ?? name, store.version, false)
             }
             // What the file names wrongly is wrong in the file.
-            guard self.store.binary != nil else { throw error }
-            throw YAMLError([self.problem("store.binary", error.description)])
+            guard store.binary != nil else { throw error }
+            throw YAMLError([self.problem("\(key).binary", error.description)])
         }
     }
 
@@ -200,10 +207,14 @@ extension ClusterSpec {
         return other
     }
 
-    private func checkVersion(of found: StoreBinary) throws(YAMLError) {
-        guard let wanted = self.store.version, wanted != found.version else { return }
+    private func checkVersion(
+        _ wanted: String?,
+        of found: StoreBinary,
+        at key: String
+    ) throws(YAMLError) {
+        guard let wanted, wanted != found.version else { return }
         let message = "the file requires version \(wanted), but \(found.path) is \(found.version)"
-        throw YAMLError([self.problem("store.version", message)])
+        throw YAMLError([self.problem("\(key).version", message)])
     }
 
     private func resolve(
@@ -219,7 +230,7 @@ extension ClusterSpec {
         let derived =
             isLocal ? "\(stateDirectory)/data/\(member.name)" : self.remoteDataDirectory(of: member)
         let data = member.dataDirectory.map { StoreBinary.absolute($0, in: self.directory) }
-        return ResolvedMember(
+        var resolved = ResolvedMember(
             name: member.name,
             host: member.effectiveHost,
             isLocal: isLocal,
@@ -232,6 +243,20 @@ extension ClusterSpec {
             environment: Self.merged(self.store.environment, member.environment, by: \.name),
             client: urls.listenClient.isSecure ? self.clientFiles(for: member) : nil
         )
+        if let store = member.store {
+            let found = try self.binary(
+                store,
+                at: "members.\(index).store",
+                options,
+                isLocal: isLocal
+            )
+            resolved.store = MemberStore(
+                kind: store.kind,
+                binary: found.path,
+                version: found.version
+            )
+        }
+        return resolved
     }
 
     /// Where etcd's packages keep data, divided only when a host has several members.

@@ -58,6 +58,8 @@ package struct MemberSpec: Sendable, Equatable {
     package var environment: [EnvironmentVariable] = []
     /// The files of the lab's client for this member as written, when told.
     package var client: ClientFiles?
+    /// Its own executable, if the file gives one; flags and environment are merged into the member's.
+    package var store: StoreSpec?
 
     /// The URLs of a member as far as its file tells them.
     package struct URLs: Sendable, Equatable {

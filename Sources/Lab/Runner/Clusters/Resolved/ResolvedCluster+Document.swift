@@ -14,7 +14,11 @@ extension ResolvedCluster {
             ("name", .string(self.name)),
             ("token", .string(self.token)),
             ("initialState", .string(self.initialState.rawValue)),
-            ("store", .object(self.storeMembers)),
+            (
+                "store",
+                MemberStore(kind: self.storeKind, binary: self.binary, version: self.version)
+                    .document
+            ),
             ("members", .array(self.members.map(\.document))),
             ("links", .string(self.links.rawValue)),
             ("systemd", self.systemd.document),
@@ -22,13 +26,14 @@ extension ResolvedCluster {
         ]
         return .object(members + security)
     }
+}
 
-    private var storeMembers: [(String, JSONText)] {
+extension MemberStore {
+    fileprivate var document: JSONText {
         let version = self.version.map { [("version", JSONText.string($0))] } ?? []
-        return [
-            ("kind", .string(self.storeKind.rawValue)),
-            ("binary", .string(self.binary)),
-        ] + version
+        return .object(
+            [("kind", .string(self.kind.rawValue)), ("binary", .string(self.binary))] + version
+        )
     }
 }
 
@@ -46,6 +51,7 @@ extension ResolvedMember {
             ("urls", .object(urls)),
             ("dataDirectory", .string(self.dataDirectory)),
         ]
+        if let store = self.store { members.append(("store", store.document)) }
         if !self.extraFlags.isEmpty {
             members.append(("flags", .object(self.extraFlags.map { ($0.name, .string($0.value)) })))
         }

@@ -8,6 +8,7 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var token: String
     /// Where the lab keeps what belongs to this cluster: data, logs, units, the control socket.
     package var stateDirectory: String
+    /// The store of the members that have none of their own.
     package var storeKind: StoreKind
     /// The store's executable: an absolute path on the members' hosts.
     package var binary: String
@@ -24,6 +25,10 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var users: Automatic?
     /// The default of `systemd.openFilesMax`, which depends on the shell; older records lack it.
     package var openFilesCeiling: Int?
+    /// The members according to the cluster file; nil until an operation changes `members`.
+    package var originalMembers: [ResolvedMember]?
+    /// The operation in progress, which `tern up` completes if the supervisor dies.
+    package var pendingOperation: PendingOperation?
 
     package init(
         name: String,
@@ -68,8 +73,10 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     }
 
     /// The URLs that clients use, in the order of the members.
+    ///
+    /// A learner serves no clients.
     package var endpoints: [MemberURL] {
-        self.members.map(\.advertiseClientURL)
+        self.voters.map(\.advertiseClientURL)
     }
 }
 
@@ -95,6 +102,12 @@ package struct ResolvedMember: Codable, Hashable, Sendable {
     package var environment: [EnvironmentVariable]
     /// What the file says of the lab's client for this member: absolute paths.
     package var client: ClientFiles?
+    /// The member's own store; nil for the cluster's.
+    package var store: MemberStore?
+    /// Whether it joins a running cluster when it starts without data; nil for an initial member.
+    package var joins: Bool?
+    /// Whether it is a learner; nil for a voter.
+    package var isLearner: Bool?
 
     package init(
         name: String,

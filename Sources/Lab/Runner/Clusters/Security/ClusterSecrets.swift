@@ -77,6 +77,11 @@ package struct ClusterSecrets: Sendable {
         }
     }
 
+    package func removeCertificate(of member: ResolvedMember) throws {
+        let pair = self.pair(of: member)
+        for file in [pair.certificate, pair.key] { try Files.remove(file) }
+    }
+
     private func isWhole(_ name: String) -> Bool {
         Files.exists(self.pair(name).certificate) && Files.exists(self.pair(name).key)
     }

@@ -34,10 +34,15 @@ extension ResolvedMember {
     }
 
     /// What a flag of the store is set to, by itself or by its variable in the environment.
-    func setting(_ flag: String) -> String? {
-        let variable = "ETCD_" + flag.uppercased().replacing("-", with: "_")
+    package func setting(_ flag: String) -> String? {
+        let variable = Self.variable(for: flag)
         return self.extraFlags.first { $0.name == flag }?.value
             ?? self.environment.first { $0.name == variable }?.value
+    }
+
+    /// The environment variable that stands for a flag of the store.
+    package static func variable(for flag: String) -> String {
+        "ETCD_" + flag.uppercased().replacing("-", with: "_")
     }
 
     /// Whether the port shows a certificate that the member has signed itself.

@@ -38,7 +38,9 @@ struct StoragePlan {
             + (isThere ? [] : [Self.making(others, for: cluster.systemd)])
             + (writable.isEmpty ? [] : [Self.list("ReadWritePaths", writable.map { dash + $0 })])
             + Self.logLines(member)
-        let paths = kept + [directory, cluster.binary] + Self.paths(toldTo: member, of: cluster)
+        let paths =
+            kept + [directory, cluster.store(of: member).binary]
+            + Self.paths(toldTo: member, of: cluster)
         let isInHome = Self.anyLies(paths, in: ["/home", "/root", "/run/user"])
         self.hardening = Self.fence(
             seesHomes: member.isLocal || isInHome,
@@ -60,7 +62,7 @@ struct StoragePlan {
     /// etcd makes its log beside the place it is for, and moves it there.
     private static func logPlace(_ member: ResolvedMember, _ cluster: ResolvedCluster) -> String? {
         let log = member.setting("wal-dir")
-        return cluster.storeKind == .etcd ? log.map(Files.parent(of:)) : log
+        return cluster.store(of: member).kind == .etcd ? log.map(Files.parent(of:)) : log
     }
 
     /// What keeps the store's own account from making its log, on hosts as they are installed; nil when
@@ -70,7 +72,8 @@ struct StoragePlan {
             "/", "/home", "/media", "/mnt", "/opt", "/srv", "/var", "/var/lib", "/var/log",
             "/var/opt",
         ]
-        guard cluster.storeKind == .etcd, let user = cluster.systemd.user, user != "root",
+        guard cluster.store(of: member).kind == .etcd, let user = cluster.systemd.user,
+            user != "root",
             let place = Self.logPlace(member, cluster), rootsOwn.contains(place)
         else { return nil }
         return

@@ -33,7 +33,7 @@ package struct UnitRenderer: Sendable {
         let settings = self.cluster.systemd
         let storage = StoragePlan(member, of: self.cluster)
         let description =
-            "\(self.cluster.storeKind.rawValue) member \(member.name) of cluster \(self.cluster.name)"
+            "\(self.cluster.store(of: member).kind.rawValue) member \(member.name) of cluster \(self.cluster.name)"
         let text = Self.fill(
             UnitTemplates.member,
             lines: [
@@ -102,6 +102,7 @@ package struct UnitRenderer: Sendable {
 
     /// The command line: what Tern derives in a fixed order, then the file's own flags.
     private func command(for member: ResolvedMember) -> String {
+        let state = member.joins == true ? .existing : self.cluster.initialState
         let derived = [
             ServerFlag("name", member.name),
             ServerFlag("data-dir", member.dataDirectory),
@@ -111,13 +112,15 @@ package struct UnitRenderer: Sendable {
             ServerFlag("initial-advertise-peer-urls", "\(member.advertisePeerURL)"),
             ServerFlag("initial-cluster", self.cluster.initialCluster),
             ServerFlag("initial-cluster-token", self.cluster.token),
-            ServerFlag("initial-cluster-state", self.cluster.initialState.rawValue),
+            ServerFlag("initial-cluster-state", state.rawValue),
         ]
         let flags = (derived + self.cluster.securityFlags(of: member) + member.extraFlags).map {
             UnitText.commandWord($0.argument)
         }
         // The executable's path is a word too, but `$` means nothing in it.
-        return ([UnitText.listItem(self.cluster.binary)] + flags).joined(separator: " \\\n    ")
+        return ([UnitText.listItem(self.cluster.store(of: member).binary)] + flags).joined(
+            separator: " \\\n    "
+        )
     }
 
     private func linkNote(_ member: ResolvedMember) -> [String] {

@@ -7,11 +7,11 @@ package enum UnitTemplates {
     package static let member = #"""
         # {{unit}}: rendered by `tern units render` from {{file}}; render it again instead of editing.
         #
-        # With Type=notify a member counts as started only when it serves, and the first members of a new
-        # cluster serve only when a majority of them runs. So starting them one after the other, each start
-        # waiting for readiness, never ends. TimeoutStartSec=0 lets a member wait for the others, and
+        # With Type=notify a member counts as started only when it serves requests, which in a new cluster
+        # requires a quorum. Starting the members one at a time and waiting for each therefore blocks
+        # forever. TimeoutStartSec=0 lets a member wait for its peers. The command
         #     systemctl start --no-block {{target}}
-        # starts it without waiting here.
+        # starts the cluster without blocking.
         {{links}}
         [Unit]
         Description={{description}}
@@ -51,9 +51,9 @@ package enum UnitTemplates {
     package static let target = #"""
         # {{unit}}: rendered by `tern units render` from {{file}}; render it again instead of editing.
         #
-        # Start it without waiting, because members become ready only together:
+        # Start it without blocking, because members become ready only once there is a quorum:
         #     systemctl start --no-block {{unit}}
-        # On each host only that host's services need to be installed: Wants= passes over missing ones.
+        # Each host needs only its own services installed: Wants= ignores missing units.
         [Unit]
         Description={{description}}
         Documentation=https://etcd.io/docs/

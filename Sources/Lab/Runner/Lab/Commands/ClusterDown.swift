@@ -108,6 +108,7 @@ package struct ClusterDown: Sendable {
         keepsLogs: Bool,
         _ result: inout Result
     ) throws {
+        for path in cluster?.localStorage ?? [] { try Files.remove(ResolvedCluster.staged(path)) }
         for member in cluster?.localMembers ?? [] where Files.exists(member.dataDirectory) {
             try Files.remove(member.dataDirectory)
             result.removed.append("data of \(member.name)")

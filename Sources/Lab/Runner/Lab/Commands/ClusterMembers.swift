@@ -61,7 +61,7 @@ extension ClusterStatus {
     /// Who runs, as the processes say, and hears whom, as the faults in force do.
     package var reachability: Reachability {
         var cluster = Reachability(
-            members: self.members.map(\.process.member),
+            members: self.members.filter { $0.isLearner != true }.map(\.process.member),
             under: self.activeFaults,
             at: self.time
         )

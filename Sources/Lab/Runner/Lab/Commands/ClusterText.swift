@@ -15,7 +15,7 @@ package enum ClusterText {
             [member.process.member, self.role(member), self.pid(member), member.clientURL]
         }
         let security = self.security(status).map { "\nsecurity: \($0)" } ?? ""
-        let store = self.store(status.storeKind, status.version)
+        let store = self.stores(status.members.map { self.store(of: $0, in: status) })
         return self.warnings(status) + """
             cluster \(status.name) \(state): \(self.leadership(status))
             \(self.count(status.members.count)) of \(store)
@@ -31,6 +31,22 @@ package enum ClusterText {
     static func store(_ kind: StoreKind, _ version: String?, short: Bool = false) -> String {
         let recorded = kind.rawValue + (version.map { " \($0)" } ?? "")
         return StoreName.text(recorded, release: Release.text, short: short)
+    }
+
+    /// The distinct stores among these, such as `etcd 3.5.16 and ternd 0.1.0 (as etcd 3.6.14)`.
+    static func stores(_ stores: [MemberStore]) -> String {
+        let names = stores.map(\.recordedName).reduce(into: [String]()) {
+            if !$0.contains($1) { $0.append($1) }
+        }
+        return StoreName.text(names.joined(separator: ", "), release: Release.text)
+    }
+
+    /// A member's store, with the version that it reports if it responds.
+    private static func store(of member: MemberStatus, in status: ClusterStatus) -> MemberStore {
+        var store =
+            member.store ?? MemberStore(kind: status.storeKind, binary: "", version: status.version)
+        if let answer = member.observation, answer.isReachable { store.version = answer.version }
+        return store
     }
 
     /// The lines that precede everything else when there are two clusters or two leaders.
@@ -178,6 +194,7 @@ package enum ClusterText {
         if member.isLeader { return "leader" }
         guard let answer = member.observation, answer.isReachable else { return "unreachable" }
         if member.isForeign == true { return "other cluster" }
+        if member.isLearner == true { return "learner" }
         return answer.claimsToLead ? "second leader" : "follower"
     }
 
@@ -186,9 +203,10 @@ package enum ClusterText {
         let answer = member.observation.flatMap {
             $0.isReachable && process.state.hasProcess ? $0 : nil
         }
+        let store = self.store(of: member, in: status)
         return [
             process.member, process.state.rawValue, self.role(member),
-            self.store(status.storeKind, status.version, short: true),
+            self.store(store.kind, store.version, short: true),
             answer.map { "\($0.term)" } ?? "-", answer.map { "\($0.revision)" } ?? "-",
             member.lag.map { "\($0)" } ?? "-", self.pid(member),
         ]

@@ -1,5 +1,6 @@
 import Basics
 import Clusters
+import Faults
 import Platform
 
 /// Brings a cluster up, or finds that it is.
@@ -111,7 +112,7 @@ package struct ClusterUp: Sendable {
         try directory.prepare(cluster, source: self.request.source)
         self.progress(
             "starting \(ClusterText.count(cluster.localMembers.count)) of"
-                + " \(ClusterText.store(cluster.storeKind, cluster.version))"
+                + " \(ClusterText.stores(cluster.stores))"
         )
         let supervisor = try await SupervisorProcess.start(
             in: directory,
@@ -120,6 +121,12 @@ package struct ClusterUp: Sendable {
             executable: self.request.executable
         )
         defer { withExtendedLifetime(supervisor) {} }
+        if let pending = cluster.pendingOperation {
+            self.progress("resuming the interrupted operation: \(pending.fault)")
+            do { try await directory.client.send(.resume) } catch let error as ControlError {
+                self.progress("warning: \(error)")
+            }
+        }
         try await ClusterReadiness(client: directory.client)
             .wait(within: self.timeout, advice: Self.advice)
         return try await directory.client.status()

@@ -175,7 +175,7 @@ package struct UpRequest: Sendable {
         let home = [directory, catalog.directory(of: spec.name)].first {
             if case .running = $0.supervision() { true } else { false }
         }
-        guard let home, let running = try home.cluster() else { return }
+        guard let home, let running = try home.cluster()?.original else { return }
         // The catalog's link leads to a state directory that the file does not name.
         let isInPlace = home == directory && (spec.stateDirectory != nil || catalog.owns(home))
         let options = ResolutionOptions(
@@ -230,8 +230,27 @@ package struct UpRequest: Sendable {
                 links: self.links,
                 previous: previous
             )
+            if let previous, previous.isChanged {
+                return (try Self.resuming(previous, as: spec, options), nil)
+            }
             options.reservation = try spec.reservePorts(options)
             return (try spec.resolve(options), options.reservation)
         }
+    }
+
+    /// A cluster that operations have changed, provided that its file still describes its origin.
+    private static func resuming(
+        _ cluster: ResolvedCluster,
+        as spec: ClusterSpec,
+        _ options: ResolutionOptions
+    ) throws -> ResolvedCluster {
+        guard let difference = try spec.difference(from: cluster.original, options) else {
+            return cluster
+        }
+        throw ControlError(
+            "cluster \(cluster.name) was created \(difference.phrase), and its members have changed since;"
+                + " use its original file, or delete it with tern down \(cluster.name) -v",
+            exitCode: 64
+        )
     }
 }

@@ -5,6 +5,7 @@ package import Platform
 package struct ClusterStatus: Codable, Hashable, Sendable {
     package var name: String
     package var directory: String
+    /// The members' store; in a mixed cluster, the default of the cluster file.
     package var storeKind: StoreKind
     /// The store's version, when known.
     package var version: String?
@@ -54,4 +55,8 @@ package struct MemberStatus: Codable, Hashable, Sendable {
     /// How many log entries its state is behind the furthest member; nil when it does not answer.
     package var lag: UInt64?
     package var logPath: String
+    /// Its store; an older supervisor does not say.
+    package var store: MemberStore?
+    /// Whether it is a learner; an older supervisor does not say.
+    package var isLearner: Bool?
 }

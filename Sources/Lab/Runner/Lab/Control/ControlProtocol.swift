@@ -23,6 +23,8 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case faults
     /// How late the lab itself was so far; answered by `delays`.
     case delays
+    /// Wait for the operation that an earlier supervisor left unfinished; answered by `done`.
+    case resume
     /// What happens from now on; answered by `event` until the connection is closed.
     case events
     /// End everything; answered by `done` when it has ended. With `isOrderly` false by SIGKILL.
@@ -49,6 +51,20 @@ package enum SupervisorEvent: Codable, Hashable, Sendable {
     case leader(LeaderChange)
     /// A fault was done, or healed.
     case fault(FaultRecord)
+    case caughtUp(CatchUp)
+    /// The members or their stores changed, at that time of the monotonic clock.
+    case roster(ResolvedCluster, time: Int64)
+    case restore(Restore)
+
+    /// The moment of a restore at which all members are stopped.
+    package struct Restore: Codable, Hashable, Sendable {
+        /// Monotonic nanoseconds.
+        package var time: Int64
+        package var file: String
+        /// The store revision of the backup.
+        package var revision: Int64
+        package var bump: Int64
+    }
 }
 
 /// The supervisor refused, or could not be reached.

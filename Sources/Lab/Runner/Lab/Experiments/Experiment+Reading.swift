@@ -141,7 +141,19 @@ extension Experiment {
             var steps: [ScheduledFault] = []
             var late: [YAMLValue] = []
             for item in schedule.items {
-                guard let step = ScheduledFault(item, &problems) else { continue }
+                guard var step = ScheduledFault(item, &problems) else { continue }
+                if step.fault.kind == .upgrade { step.fault = step.fault.mappingPaths(self.path) }
+                if case .restore(let file, _) = step.fault.operation,
+                    !steps.contains(where: {
+                        $0.at <= step.at && $0.fault.operation == .backup(file: file)
+                    })
+                {
+                    problems.append(
+                        item.problem(
+                            "a run can restore only its own backups; add \"backup \(file)\" above, at an earlier time"
+                        )
+                    )
+                }
                 if isLengthKnown, step.at >= self.duration { late.append(item) }
                 steps.append(step)
                 self.mentions += Self.mentions(of: step.fault, at: item["fault"]?.position)
@@ -172,6 +184,12 @@ extension Experiment {
         let last = steps.map(\.at).max() ?? 0
         return "\(who) after the load has ended (\(length)); set a duration longer than"
             + " \(SpanText.print(last))"
+    }
+
+    /// The absolute form of a path that is relative to the experiment's file.
+    private func path(_ written: String) -> String {
+        let path = written.hasPrefix("/") ? written : "\(Files.parent(of: self.file))/\(written)"
+        return (try? Files.absolute(path)) ?? path
     }
 
     private static func mentions(of fault: Fault, at position: SourcePosition?) -> [Mention] {
@@ -233,6 +251,15 @@ extension ScheduledFault {
         } catch {
             problems.append(fault.problem(error.description))
             return nil
+        }
+        if let duration = value["for"], self.fault.runsToCompletion {
+            problems.append(
+                duration.problem("\"\(self.fault)\" lasts until it is complete; remove \"for\"")
+            )
+        }
+        if let seed = value["seed"], let text = seed.string {
+            self.seed = UInt64(text)
+            if self.seed == nil { problems.append(seed.problem("a seed must be less than 2^64")) }
         }
     }
 }

@@ -57,7 +57,9 @@ extension Experiment {
                 let length = step.duration.map { ", for: \(SpanText.print($0))" } ?? ""
                 let fault = Self.quoted(step.fault.description)
                 let choice = step.isOptional ? ", optional: true" : ""
-                return "  - {at: \(SpanText.print(step.at)), fault: \(fault)\(length)\(choice)}"
+                let seed = step.seed.map { ", seed: \"\($0)\"" } ?? ""
+                return
+                    "  - {at: \(SpanText.print(step.at)), fault: \(fault)\(length)\(choice)\(seed)}"
             }
     }
 

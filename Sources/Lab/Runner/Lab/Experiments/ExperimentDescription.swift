@@ -11,7 +11,7 @@ package enum ExperimentDescription {
     )
     static let faultForm = YAMLText(
         "a fault",
-        pattern: "[a-z]+( .+)?",
+        pattern: "[a-z-]+( .+)?",
         rule: "as in \"kill @leader\" or \"cut n1 n2 --one-way\""
     )
     static let actionForm = YAMLText("the name of an action", pattern: "[a-z]+(-[a-z]+)*")
@@ -173,6 +173,11 @@ package enum ExperimentDescription {
                 "The fault, in command-line syntax, such as \"isolate @leader\"."
             ),
             YAMLField("for", .duration, "The duration. Default: until the load ends."),
+            YAMLField(
+                "seed",
+                .text(YAMLText("a seed", pattern: "[0-9]{1,20}", rule: "at most 20 digits")),
+                "The seed of the fault's random targets, such as @any. Default: derived from the run's seed."
+            ),
             YAMLField(
                 "optional",
                 .boolean,

@@ -25,10 +25,18 @@ struct LoadClient: Sendable {
     let watches: LoadWatches
 
     /// Works until the pace ends, the board shows a violation or the task is cancelled.
-    func run(_ pace: LoadPace, _ board: RunBoard) async {
-        var process = Int32(self.number)
+    ///
+    /// If `staysAtMember` returns false first, the result is the process number for the next member.
+    func run(
+        _ pace: LoadPace,
+        _ board: RunBoard,
+        from first: Int32,
+        while staysAtMember: () -> Bool
+    ) async -> Int32? {
+        var process = first
         while !board.isViolated, let due = pace.next(from: self.recorder.clock.now) {
-            guard (try? await self.recorder.clock.sleep(until: due)) != nil else { return }
+            guard (try? await self.recorder.clock.sleep(until: due)) != nil else { return nil }
+            guard staysAtMember() else { return process + Int32(self.clients) }
             let begun = self.recorder.begin(
                 client: self.number,
                 process: process,
@@ -37,6 +45,7 @@ struct LoadClient: Sendable {
             )
             if await self.perform(begun) == .info { process += Int32(self.clients) }
         }
+        return nil
     }
 
     /// Does what was recorded; nil for what is asked of a watch, which nobody waits for.

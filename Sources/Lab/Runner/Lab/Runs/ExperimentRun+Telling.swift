@@ -36,7 +36,7 @@ extension ExperimentRun {
         let experiment = self.plan.experiment
         var lines = [
             "run \(self.plan.directory.id): \(experiment.name) on \(self.plan.cluster.name) ("
-                + "\(self.plan.cluster.members.count) × \(self.plan.store)), seed \(self.plan.seed)",
+                + "\(self.plan.cluster.members.count) × \(ClusterText.stores(self.plan.cluster.stores))), seed \(self.plan.seed)",
             "workload \(experiment.workload.kind.rawValue), "
                 + "\(experiment.clients) clients, \(experiment.rateText) op/s for "
                 + SpanText.print(experiment.duration),

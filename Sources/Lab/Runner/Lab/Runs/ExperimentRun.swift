@@ -29,11 +29,12 @@ package struct ExperimentRun: Sendable {
             path: plan.directory.history,
             clock: clock,
             header: plan.header + [.init("epoch", "\(clock.epoch)")],
-            members: plan.cluster.members.map(\.name),
+            members: plan.script.members,
             workload: plan.experiment.workload.workload(
                 clients: plan.experiment.clients,
-                seed: plan.workloadSeed
-            )
+                seed: plan.script.workloadSeed
+            ),
+            formatVersionMin: plan.script.hasRestore ? 3 : HistoryWriter.formatVersion
         )
     }
 
@@ -91,14 +92,17 @@ package struct ExperimentRun: Sendable {
     /// Everything that happens while the cluster runs.
     private func disturb(_ client: ControlClient) async throws {
         let group = MultiThreadedEventLoopGroup.singleton
-        let events = RunEvents(recorder: self.recorder, board: self.board)
+        let roster = RunRoster(
+            try ClusterAccess(self.plan.cluster),
+            names: self.plan.script.members
+        )
+        let events = RunEvents(recorder: self.recorder, board: self.board, roster: roster)
+        await events.record(self.plan.cluster, at: 0)
         let following = Task { await events.follow(client) }
         defer { following.cancel() }
-        let access = try ClusterAccess(self.plan.cluster)
-        let finale = RunFinale(access: access, recorder: self.recorder, group: group)
         let load = LoadGenerator(
             self.plan.experiment,
-            access: access,
+            roster: roster,
             recorder: self.recorder,
             group: group
         )
@@ -109,26 +113,20 @@ package struct ExperimentRun: Sendable {
                 plan: self.plan,
                 client: client,
                 events: events,
+                roster: roster,
                 recorder: self.recorder,
                 board: self.board,
                 printer: self.printer
             )
             let start = self.recorder.clock.now
             try await self.work(load, nemesis)
-            try await self.close(finale, nemesis)
+            try await self.close(nemesis, roster)
             await self.recordDelays(client, since: start)
         } catch {
-            await Self.end(load, finale)
+            await Self.shielded { await load.shutdown() }
             throw error
         }
-        await Self.end(load, finale)
-    }
-
-    private static func end(_ load: LoadGenerator, _ finale: RunFinale) async {
-        await Self.shielded {
-            await load.shutdown()
-            await finale.shutdown()
-        }
+        await Self.shielded { await load.shutdown() }
     }
 
     private func awaitReady(_ client: ControlClient) async throws {
@@ -170,8 +168,18 @@ package struct ExperimentRun: Sendable {
     }
 
     /// Heals, waits for the cluster to come back, and reads what it ended with.
-    private func close(_ finale: RunFinale, _ nemesis: NemesisDriver) async throws {
+    private func close(_ nemesis: NemesisDriver, _ roster: RunRoster) async throws {
         self.enter("recovery")
+        // The event of the last operation may still be on its way.
+        if let cluster = try ClusterDirectory(path: self.plan.directory.path).cluster() {
+            try roster.follow(cluster)
+        }
+        let finale = RunFinale(
+            roster: roster,
+            recorder: self.recorder,
+            group: MultiThreadedEventLoopGroup.singleton
+        )
+        defer { Task { await finale.shutdown() } }
         // The store is not held to a recovery that the lab prevents.
         let silent = await nemesis.healAll() ? try await finale.awaitRecovery() : []
         if !silent.isEmpty {

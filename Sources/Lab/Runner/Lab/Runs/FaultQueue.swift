@@ -43,7 +43,18 @@ final class FaultQueue: Sendable {
         return Self.ends(one, before: other) || Self.ends(other, before: one)
     }
 
+    /// An operation takes as long as it takes: other faults start on time and overlap it.
+    ///
+    /// Only the next
+    /// operation waits for it, and a fault that names the member that it adds.
     private static func ends(_ one: ScheduledFault, before other: ScheduledFault) -> Bool {
-        one.fault.isInstant ? one.at < other.at : one.end ?? .max <= other.at
+        guard one.fault.runsToCompletion else {
+            return one.fault.isInstant ? one.at < other.at : one.end ?? .max <= other.at
+        }
+        guard one.at <= other.at else { return false }
+        if case .add(let name?, _) = one.fault.operation, other.fault.namedMembers.contains(name) {
+            return true
+        }
+        return other.fault.runsToCompletion
     }
 }

@@ -12,6 +12,7 @@ final class NemesisDriver: Sendable {
     private let plan: RunPlan
     private let client: ControlClient
     private let events: RunEvents
+    private let roster: RunRoster
     private let recorder: RunRecorder
     private let board: RunBoard
     private let printer: ProgressPrinter
@@ -27,6 +28,7 @@ final class NemesisDriver: Sendable {
         plan: RunPlan,
         client: ControlClient,
         events: RunEvents,
+        roster: RunRoster,
         recorder: RunRecorder,
         board: RunBoard,
         printer: ProgressPrinter
@@ -37,6 +39,7 @@ final class NemesisDriver: Sendable {
         self.queue = FaultQueue(plan.schedule)
         self.client = client
         self.events = events
+        self.roster = roster
         self.recorder = recorder
     }
 
@@ -45,7 +48,8 @@ final class NemesisDriver: Sendable {
         await withDiscardingTaskGroup { group in
             for (index, step) in self.plan.schedule.steps.enumerated() {
                 guard await self.waits(until: start + step.at) else { return }
-                let mayBeLeftOut = step.isOptional && step.fault.needsLeader
+                let mayBeLeftOut =
+                    step.isOptional && step.fault.needsLeader && !step.fault.runsToCompletion
                 if !mayBeLeftOut { self.queue.enter(index) }
                 group.addTask {
                     defer { self.queue.leave(index) }
@@ -89,6 +93,13 @@ final class NemesisDriver: Sendable {
         if await self.waits(until: end, for: { self.queue.isClear(index) }) { return true }
         guard !self.board.isViolated, !Task.isCancelled else { return false }
         let step = self.plan.schedule.steps[index]
+        guard !step.isOptional else {
+            self.recorder.event(
+                "note",
+                [.init("text", "\(step): skipped because the load ended first")]
+            )
+            return false
+        }
         self.doubt(
             "The test harness delayed the fault \"\(step.fault)\" at"
                 + " \(SpanText.print(step.at)) past the end of the load, because earlier faults"
@@ -136,12 +147,21 @@ final class NemesisDriver: Sendable {
     /// Does a fault; nil when it could not be done.
     private func inject(_ index: Int) async -> FaultRecord? {
         let step = self.plan.schedule.steps[index]
-        let request = ControlRequest.inject(
-            fault: step.fault,
-            forMilliseconds: step.duration.map { Int($0 / 1_000_000) },
-            seed: self.plan.faultSeeds[index]
-        )
         do {
+            var fault = step.fault
+            if case .compact(let revision) = fault.operation {
+                let compaction = RecordedCompaction(
+                    roster: self.roster,
+                    recorder: self.recorder,
+                    step: index
+                )
+                fault = fault.with(.compact(revision: try await compaction.perform(upTo: revision)))
+            }
+            let request = ControlRequest.inject(
+                fault: fault,
+                forMilliseconds: step.duration.map { Int($0 / 1_000_000) },
+                seed: step.seed ?? 0
+            )
             guard case .fault(let record) = try await self.client.send(request) else { return nil }
             await self.events.take(record)
             return record

@@ -1,14 +1,19 @@
 import Clusters
 import Faults
 import Histories
+import Verdicts
 
 /// Writes what the supervisor tells into a run's history, and keeps the board up to date.
 actor RunEvents {
     private let recorder: RunRecorder
     private let board: RunBoard
+    private let roster: RunRoster
+    /// When each backup file was last completed, on the run's clock.
+    private var backupTimes: [String: Int64] = [:]
     private var recorded: [Int: FaultRecord] = [:]
 
-    init(recorder: RunRecorder, board: RunBoard) {
+    init(recorder: RunRecorder, board: RunBoard, roster: RunRoster) {
+        self.roster = roster
         self.recorder = recorder
         self.board = board
     }
@@ -37,7 +42,52 @@ actor RunEvents {
                 at: change.time - self.recorder.clock.origin
             )
         case .fault(let record): self.take(record)
+        case .caughtUp(let catchUp):
+            let time = catchUp.time - self.recorder.clock.origin
+            self.recorder.event(
+                CatchUpEvent.eventName,
+                CatchUpEvent(member: catchUp.member).fields,
+                at: time
+            )
+        case .roster(let cluster, let time):
+            self.record(cluster, at: time - self.recorder.clock.origin)
+            do { try self.roster.follow(cluster) } catch {
+                self.recorder.doubt("The clients could not follow a change of members: \(error).")
+            }
+        case .restore(let restore):
+            let event = RestoreEvent(
+                revision: restore.revision,
+                bump: restore.bump,
+                compacted: restore.bump > 0,
+                backupTime: self.backupTimes[restore.file]
+            )
+            self.recorder.event(
+                RestoreEvent.eventName,
+                event.fields,
+                at: restore.time - self.recorder.clock.origin
+            )
         }
+    }
+
+    /// Records a cluster's members, their roles and their stores.
+    func record(_ cluster: ResolvedCluster, at time: Int64) {
+        let event = RosterEvent(
+            entries: cluster.members.map { member in
+                let store = cluster.store(of: member)
+                return RosterEvent.Entry(
+                    member: member.name,
+                    isLearner: member.isLearner ?? false,
+                    kind: store.kind.rawValue,
+                    version: store.version ?? ""
+                )
+            }
+        )
+        self.recorder.event(RosterEvent.eventName, event.fields, at: time)
+        self.recorder.event(
+            "voters",
+            [.init("members", event.voters.joined(separator: ","))],
+            at: time
+        )
     }
 
     private func take(_ event: MemberEvent) {
@@ -60,6 +110,9 @@ actor RunEvents {
         let phase: FaultPhase =
             record.outcome != .effective ? .failed : isOver ? .healed : .bit
         let origin = self.recorder.clock.origin
+        if case .backup(let file) = record.fault.operation, record.outcome == .effective {
+            self.backupTimes[file] = record.start - origin
+        }
         self.recorder.event(
             "fault",
             record.fields(phase: phase, origin: origin).map { .init($0.name, $0.value) }

@@ -27,13 +27,13 @@ struct RunFinale: Sendable {
     private let readers: [Reader]
     private let recorder: RunRecorder
 
-    init(access: ClusterAccess, recorder: RunRecorder, group: any EventLoopGroup) {
+    init(roster: RunRoster, recorder: RunRecorder, group: any EventLoopGroup) {
         self.recorder = recorder
-        self.readers = access.cluster.members.enumerated().map { index, member in
+        self.readers = roster.voters.map { member, index in
             Reader(
                 name: member.name,
-                index: Int16(index),
-                store: access.client(of: member, group: group)
+                index: index,
+                store: roster.access.client(of: member, group: group)
             )
         }
     }

@@ -50,17 +50,12 @@ package struct RunPlan: Sendable {
     package let experiment: Experiment
     package let options: Options
     package let seed: UInt64
-    package let schedule: FaultSchedule
+    package let script: RunScript
     package let cluster: ResolvedCluster
     /// The cluster's ports, held as long as this plan lives; nil when its file names them all.
     let reservation: PortReservation?
     package let directory: RunDirectory
     package let startedAt: String
-
-    /// Streams of the seed: one for each use, so that none of them shifts another.
-    let workloadSeed: UInt64
-    /// What the faults' targets are drawn from, in the order of the schedule.
-    let faultSeeds: [UInt64]
 
     /// Reads and resolves everything, and makes the run's directory.
     package init(_ options: Options) throws {
@@ -81,16 +76,11 @@ package struct RunPlan: Sendable {
         let spec = (experiment.store.map { written.running($0) } ?? written).withoutData()
         // Below 2^53, so that every JSON reader keeps it exactly.
         let seed = options.seed ?? experiment.seed ?? UInt64.random(in: 0..<(1 << 53))
-        var random = SeededRandom(seed: seed)
-        let nemesisSeed = random.next()
-        self.workloadSeed = random.next()
         self.experiment = experiment
         self.options = options
         self.seed = seed
         self.startedAt = ISO8601DateFormatter().string(from: Date())
-        let names = spec.members.map(\.name)
-        self.schedule = experiment.schedule(members: names, seed: nemesisSeed)
-        self.faultSeeds = self.schedule.steps.map { _ in random.next() }
+        self.script = RunScript(experiment, members: spec.members.map(\.name), seed: seed)
         var resolution = ResolutionOptions()
         resolution.reservation = try spec.reservePorts(resolution)
         // Whatever is wrong shows here, before a directory is made for a run that cannot be.
@@ -104,6 +94,8 @@ package struct RunPlan: Sendable {
         self.directory = directory
         self.cluster = try spec.resolve(resolution)
     }
+
+    package var schedule: FaultSchedule { self.script.schedule }
 
     private static func clusterFile(_ word: String) throws -> String {
         if Files.isFile(word) { return word }
@@ -123,7 +115,6 @@ package struct RunPlan: Sendable {
         var forecast = ScheduleForecast(
             self.schedule,
             members: self.cluster.members.map(\.name),
-            seeds: self.faultSeeds,
             restarts: { policy.applies(to: .signaled($0)) }
         )
         // What may be left out is no news.
@@ -144,8 +135,7 @@ package struct RunPlan: Sendable {
 
     /// The store's kind and version, such as `etcd 3.4.23`.
     package var store: String {
-        [self.cluster.storeKind.rawValue, self.cluster.version].compactMap(\.self)
-            .joined(separator: " ")
+        self.cluster.stores.map(\.recordedName).joined(separator: ", ")
     }
 
     /// Writes down what will happen.
@@ -187,7 +177,11 @@ extension Experiment {
     }
 
     private func unknownMembers(_ cluster: String, _ members: [String]) -> [YAMLProblem] {
-        self.mentions.filter { !members.contains($0.member) }
+        var names = members
+        if case .schedule(let schedule) = self.disturbance {
+            names = schedule.roster(from: members).names
+        }
+        return self.mentions.filter { !names.contains($0.member) }
             .map { $0.problem(cluster: cluster, members: members) }
     }
 }

@@ -90,12 +90,28 @@ package struct ClusterDirectory: Hashable, Sendable {
         try Files.makeDirectories(self.path)
         try ClusterSecrets(cluster).prepare()
         try Files.remove(self.unitsPath)
+        try self.writeUnits(of: cluster, source: source)
+        try self.write(cluster, to: self.clusterPath)
+    }
+
+    /// Renders the units again after a change of members, and issues or deletes their certificates.
+    func follow(_ cluster: ResolvedCluster, after before: ResolvedCluster) throws {
+        let secrets = ClusterSecrets(cluster)
+        if cluster.tls != nil { try secrets.makeCertificates() }
+        try self.writeUnits(of: cluster, source: ResolvedCluster.recordName)
+        for member in before.members where cluster[member.name] == nil {
+            let unit = UnitRenderer.serviceName(cluster: cluster.name, member: member.name)
+            try Files.remove("\(self.unitsPath)/\(unit)")
+            try secrets.removeCertificate(of: member)
+        }
+    }
+
+    private func writeUnits(of cluster: ResolvedCluster, source: String) throws {
         try Files.makeDirectories(self.unitsPath)
         for unit in UnitRenderer(cluster, source: source).all() {
             let path = "\(self.unitsPath)/\(unit.name)"
             try Files.writeAtomically(unit.text.utf8, to: path)
         }
-        try self.write(cluster, to: self.clusterPath)
     }
 
     /// What is running here, or ran last; nil when nothing ever did.
@@ -128,12 +144,7 @@ package struct ClusterDirectory: Hashable, Sendable {
     /// A record from before a reboot names no living process: the boot is part of an identity.
     @discardableResult
     package func cleanUpAfterDeath(of record: SupervisorRecord) throws -> [String] {
-        var survivors: [String] = []
-        for (name, process) in record.members.sorted(by: { $0.key < $1.key }) where process.isAlive
-        {
-            survivors.append(name)
-            ProcessTable.killGroup(of: process)
-        }
+        let survivors = ProcessLauncher.killSurvivors(among: record.members)
         try self.removeTraces()
         return survivors
     }

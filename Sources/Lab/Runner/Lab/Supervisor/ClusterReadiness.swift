@@ -45,7 +45,11 @@ package struct ClusterReadiness: Sendable {
         try await withThrowingTaskGroup(of: String?.self) { group in
             for member in members.compactMap({ cluster[$0.process.member] }) {
                 group.addTask {
-                    try await Self.read(through: member, access, turn)
+                    if member.isLearner == true {
+                        try await self.awaitLeader(at: member.name)
+                    } else {
+                        try await Self.read(through: member, access, turn)
+                    }
                     return member.name
                 }
             }
@@ -81,6 +85,13 @@ package struct ClusterReadiness: Sendable {
             let status = try await self.client.status()
             let isNoticed = names.allSatisfy { status[$0]?.observation?.isReachable == true }
             if isNoticed, !status.leader.isEmpty { return }
+            try await Task.sleep(for: .milliseconds(20))
+        }
+    }
+
+    /// Waits until a learner, which serves no linearizable reads, follows a leader.
+    private func awaitLeader(at name: String) async throws {
+        while try await self.client.status()[name]?.observation?.leaderID ?? 0 == 0 {
             try await Task.sleep(for: .milliseconds(20))
         }
     }

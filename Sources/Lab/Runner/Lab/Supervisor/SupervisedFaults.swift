@@ -3,14 +3,6 @@ package import Clusters
 import Faults
 import Platform
 
-extension ProcessLauncher: ProcessControl {
-    /// Why a member has no process and gets none by itself; nil when it has one or is about to.
-    package func absence(of member: String) async throws -> String? {
-        let state = try self.snapshot(of: member).state
-        return state == .stopped || state == .failed ? state.rawValue : nil
-    }
-}
-
 extension Observer: ClusterObservation {
     /// Who leads, by answers that came after the question; nil when nobody says so within a second.
     package func confirmedLeader() async -> String? {
@@ -28,21 +20,24 @@ enum SupervisedFaults {
     ///
     /// The environment variable TERN_SABOTAGE names kinds of faults that are only pretended, so that
     /// tests can show that the probes notice.
-    static func make(
-        members: [FabricMember],
-        launcher: ProcessLauncher,
-        fabric: LinkFabric,
-        observer: Observer,
-        listener: @escaping @Sendable (SupervisorEvent) -> Void
-    ) throws -> FaultInjector {
-        FaultInjector(
-            members: members,
-            fabric: fabric,
-            processes: launcher,
-            observation: observer,
+    static func make(for roster: Roster, isOwnedByRun: Bool) async throws -> FaultInjector {
+        @Sendable func admin(_ injector: FaultInjector) -> ClusterAdmin {
+            ClusterAdmin(roster: roster, injector: injector, isOwnedByRun: isOwnedByRun)
+        }
+        let injector = FaultInjector(
+            members: roster.clients.access.fabricMembers,
+            fabric: roster.fabric,
+            units: roster.host,
+            observation: roster.observer,
+            drivers: [
+                { OperationDriver($0, admin: admin($1)) },
+                { SnapshotIsolationDriver($0, admin: admin($1)) },
+            ],
             sabotaged: try FaultInjector.sabotage(parsing: Environment.get("TERN_SABOTAGE"))
         ) { event in
-            if event.phase != .fired { listener(.fault(event.record)) }
+            if event.phase != .fired { roster.announce(.fault(event.record)) }
         }
+        await roster.attach(injector)
+        return injector
     }
 }

@@ -44,6 +44,10 @@ struct SupervisorJournal: Sendable {
         case .leader(let change):
             let leader = change.member.isEmpty ? "nobody" : change.member
             return (change.member, "\(leader) is the leader in term \(change.term)")
+        case .caughtUp(let catchUp): return (catchUp.member, "\(catchUp.member) caught up")
+        case .roster(let cluster, _):
+            return ("", "members: \(cluster.members.map(\.name).joined(separator: ", "))")
+        case .restore(let restore): return ("", "restoring revision \(restore.revision)")
         case .fault(let record):
             return ("", "fault \(record.id) \(record.fault): \(record.outcome.rawValue)")
         }

@@ -1,5 +1,4 @@
 import ArgumentParser
-import Basics
 import Faults
 import Lab
 
@@ -27,45 +26,33 @@ struct FaultCommand<Verb: FaultVerb>: AsyncParsableCommand {
     )
     var words: [String] = []
 
+    @Option(
+        name: .customLong("for"),
+        help: ArgumentHelp(
+            "Heal the fault after this time, such as 10s or 500ms. By default, it lasts until tern heal.",
+            valueName: "time"
+        )
+    )
+    var duration: String?
+
     @OptionGroup var options: FaultOptions
 
     func validate() throws {
-        let own = Verb.kind.usage.split { " []".contains($0) }.map(String.init)
-            .filter { $0.hasPrefix("--") }
-        for word in self.words where word.hasPrefix("--") {
-            let name = String(word.prefix { $0 != "=" })
-            guard !own.contains(name) else { continue }
-            let known = own + ["--for", "--seed", "--cluster", "--output"]
-            let guess = Suggestion.clause(for: name, in: known)
-            throw ValidationError("Unknown option '\(name)'\(guess)")
-        }
+        try Verb.checkOptions(in: self.words, besides: ["--for"])
     }
 
     func run() async throws {
-        try await self.options.inject(Fault(words: [Verb.kind.rawValue] + self.words))
-    }
-}
-
-/// A kind of fault as a type, which is how the command line tells its commands apart: the first kind
-/// has one, and each other kind the one after that.
-protocol FaultVerb: Sendable {
-    static var place: Int { get }
-}
-
-enum FirstVerb: FaultVerb {
-    static let place = 0
-}
-
-enum VerbAfter<Verb: FaultVerb>: FaultVerb {
-    static var place: Int { Verb.place + 1 }
-}
-
-extension FaultVerb {
-    static var kind: FaultKind { FaultKind.allCases[self.place] }
-
-    /// The commands that do faults of this kind and of those after it.
-    static var commands: [any ParsableCommand.Type] {
-        guard self.place < FaultKind.allCases.count else { return [] }
-        return [FaultCommand<Self>.self] + VerbAfter<Self>.commands
+        let fault = try Fault(words: [Verb.kind.rawValue] + self.words)
+        let duration = try self.duration.map { try SpanText.parse($0) }
+        guard duration != 0 else {
+            throw ControlError(
+                "--for \(self.duration ?? ""): the duration must be greater than zero",
+                exitCode: 64
+            )
+        }
+        guard duration == nil || !fault.runsToCompletion else {
+            throw ValidationError("give --for or --until, not both")
+        }
+        try await self.options.inject(fault, for: duration)
     }
 }

@@ -2,17 +2,10 @@ import ArgumentParser
 import Chaos
 import Faults
 import Lab
+import Platform
 
+/// The options that faults and cluster operations share.
 struct FaultOptions: ParsableArguments {
-    @Option(
-        name: .customLong("for"),
-        help: ArgumentHelp(
-            "Heal the fault after this time, such as 10s or 500ms. By default, it lasts until tern heal.",
-            valueName: "time"
-        )
-    )
-    var duration: String?
-
     @Option(
         help: ArgumentHelp(
             "Seed for random choices such as @any and @majority. Random by default.",
@@ -27,14 +20,7 @@ struct FaultOptions: ParsableArguments {
     /// Does a fault, and prints what it hit and what was seen.
     ///
     /// Ends with status 2 when a probe says that it did not bite.
-    func inject(_ fault: Fault) async throws {
-        let duration = try self.duration.map { try SpanText.parse($0) }
-        guard duration != 0 else {
-            throw ControlError(
-                "--for \(self.duration ?? ""): the duration must be greater than zero",
-                exitCode: 64
-            )
-        }
+    func inject(_ fault: Fault, for duration: Int64? = nil) async throws {
         let directory = try self.cluster.directory()
         let client = try directory.runningClient()
         let request = ControlRequest.inject(
@@ -42,6 +28,7 @@ struct FaultOptions: ParsableArguments {
             forMilliseconds: duration.map { Int(max(1, $0 / 1_000_000)) },
             seed: self.seed ?? .random(in: 0...9_999)
         )
+        if fault.runsToCompletion, Terminal.isErrorOutput { note("\(fault): in progress") }
         guard case .fault(let record) = try await client.send(request) else { return }
         let text = Screen.output.table(
             FaultText.done(record, for: duration, cluster: directory.name)

@@ -30,7 +30,7 @@ struct HealCommand: AsyncParsableCommand {
         let active = try await client.status().activeFaults
         if self.ids.isEmpty, !self.all {
             // What is ending already is waited for with the rest.
-            let lasting = active.filter { $0.requestedEnd == nil }
+            let lasting = active.filter { $0.requestedEnd == nil && $0.fault.operation == nil }
             guard lasting.count < 2 else { throw ChaosError.severalActive(lasting) }
         }
         // A number that is no fault's is refused before any fault is ended.

@@ -31,6 +31,9 @@ struct SimShape: ParsableArguments {
     var without: String?
 
     func validate() throws {
+        if self.workload == .lock {
+            throw ValidationError("the lock workload needs a real cluster; use 'tern run lock'")
+        }
         if let voters, !(1...7).contains(voters) {
             throw ValidationError("--voters must be between 1 and 7, not \(voters)")
         }

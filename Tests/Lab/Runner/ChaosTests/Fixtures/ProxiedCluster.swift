@@ -1,11 +1,12 @@
 import Chaos
+import Clusters
 import Foundation
 import LabPlatform
 import Platform
 import TestSupport
 
 /// Real etcd members whose every link passes through a fabric.
-actor ProxiedCluster: ProcessControl, ClusterObservation {
+actor ProxiedCluster: LocalUnits, ClusterObservation {
     nonisolated let members: [FabricMember]
     nonisolated let fabric: LinkFabric
     private let directory: TemporaryDirectory
@@ -43,7 +44,7 @@ actor ProxiedCluster: ProcessControl, ClusterObservation {
 
     func end() async throws {
         for member in self.members {
-            _ = try? await self.kill(member.name, signal: SIGKILL, hold: true)
+            try? await self.kill(member.name, signal: SIGKILL, hold: true)
         }
         await self.fabric.shutdown()
     }
@@ -73,22 +74,20 @@ actor ProxiedCluster: ProcessControl, ClusterObservation {
             output: "\(self.directory.path)/\(member).log"
         )
         self.pids[member] = pid
-        await self.fabric.memberStarted(member, pid: pid)
+        await self.fabric.memberStarted(member, as: UnitInvocation(pid: pid))
     }
 
     func stop(_ member: String) async throws {
         try await self.end(member, by: SIGTERM)
     }
 
-    @discardableResult
-    func kill(_ member: String, signal number: Int32, hold: Bool) async throws -> Int32 {
+    func kill(_ member: String, signal number: Int32, hold: Bool) async throws {
         guard let pid = self.pids[member] else { throw FixtureError("\(member) has no process") }
         guard number == SIGKILL else {
             Glibc.kill(pid, number)
-            return pid
+            return
         }
         try await self.end(member, by: number)
-        return pid
     }
 
     private func end(_ member: String, by signal: Int32) async throws {
@@ -104,17 +103,14 @@ actor ProxiedCluster: ProcessControl, ClusterObservation {
         await self.fabric.memberStopped(member)
     }
 
-    @discardableResult
-    func pause(_ member: String) async throws -> Int32 {
+    func pause(_ member: String) async throws {
         let pid = try self.signal(member, SIGSTOP)
         guard try await eventually({ ProcessTable.isFrozen(pid) }) else {
             throw FixtureError("\(member) does not stop")
         }
-        return pid
     }
 
-    @discardableResult
-    func unpause(_ member: String) async throws -> Int32 { try self.signal(member, SIGCONT) }
+    func unpause(_ member: String) async throws { _ = try self.signal(member, SIGCONT) }
 
     private func signal(_ member: String, _ number: Int32) throws -> Int32 {
         guard let pid = self.pids[member] else { throw FixtureError("\(member) has no process") }

@@ -147,8 +147,8 @@ import Testing
         ("--max-learners=+1", "taken"),
         (
             "--auto-compaction-retention=-1",
-            #"error parsing auto-compaction-retention "-1": write hours, a span such as 30m, or "#
-                + "revisions"
+            #"error parsing auto-compaction-retention "-1": expected hours, a duration such as 30m, "#
+                + "or a number of revisions"
         ),
     ]
 
@@ -161,7 +161,7 @@ import Testing
         (
             "--experimental-corrupt-check-time=0s",
             [
-                "--experimental-corrupt-check-time is deprecated in 3.6 and gone in 3.7; use"
+                "--experimental-corrupt-check-time is deprecated in 3.6 and removed in 3.7; use"
                     + " --corrupt-check-time instead"
             ]
         ),
@@ -169,20 +169,20 @@ import Testing
         (
             "--experimental-compact-hash-check-enabled=false",
             [
-                "--experimental-compact-hash-check-enabled is deprecated in 3.6 and gone in 3.7; use"
+                "--experimental-compact-hash-check-enabled is deprecated in 3.6 and removed in 3.7; use"
                     + " --feature-gates=CompactHashCheck=false instead"
             ]
         ),
-        ("--max-snapshots=5", ["--max-snapshots is deprecated in 3.6 and gone in 3.8"]),
+        ("--max-snapshots=5", ["--max-snapshots is deprecated in 3.6 and removed in 3.8"]),
         (
             "--proxy=off --enable-v2 --compat-version=3.5",
-            ["--proxy is deprecated in 3.5 and gone in 3.6"]
+            ["--proxy is deprecated in 3.5 and removed in 3.6"]
         ),
         ("--raft-read-timeout=1s", ["--raft-read-timeout increased to its minimum value, 5s"]),
         (
             "--max-wals=9 --unsafe-no-fsync",
             [
-                "--max-wals is accepted and has nothing here to act on",
+                "--max-wals is accepted but does not apply to ternd",
                 "--unsafe-no-fsync is accepted but has no effect yet",
             ]
         ),

@@ -1,0 +1,28 @@
+extension Fault {
+    /// Cuts each of these members from every other member, both ways; clients still reach them.
+    public static func isolate(_ targets: Target...) -> Fault {
+        Fault(.isolate, .links(.hold, .around(targets, withClients: false)))
+    }
+}
+
+extension FaultDefinition {
+    static let isolate = FaultDefinition(
+        arguments: "TARGET... [--until snapshot]",
+        example: "@leader --for 5s",
+        summary: "Partition members from their peers; clients can still connect.",
+        details: """
+            With --until snapshot, the lab fills the Raft log with entries that change no key until the members \
+            can catch up only by snapshot. It then heals the partition and waits until they have installed one.
+            """
+    ) { words throws(FaultSyntaxError) in
+        let condition = try words.option("--until", "the word snapshot")
+        if let condition, condition != "snapshot" {
+            throw words.error("--until accepts only snapshot, not \"\(condition)\"")
+        }
+        var fault = Fault(.isolate, .links(.hold, .around(try words.targets(), withClients: false)))
+        fault.endsAtSnapshot = condition != nil
+        return fault
+    } draw: { drawing in
+        drawing.members.count > 1 ? .isolate(drawing.victim) : nil
+    }
+}

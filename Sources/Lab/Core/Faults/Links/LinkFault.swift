@@ -1,0 +1,79 @@
+/// What becomes of the bytes on a link.
+public enum LinkEffect: Hashable, Sendable {
+    /// They wait where they are, and pass when the fault is healed.
+    case hold
+    /// They are lost, and nobody is told.
+    case swallow
+    /// Each is so many nanoseconds late, more or less by a jitter.
+    case delay(latency: Int64, jitter: Int64)
+    case limit(bytesPerSecond: Int)
+    /// They are lost with their connection, once.
+    case reset
+
+    public var blocks: Bool { self == .hold || self == .swallow }
+}
+
+/// A fault that blocks, delays or resets the traffic on links.
+struct LinkFault: FaultClass {
+    let effect: LinkEffect
+    let topology: Topology
+
+    var targets: [Target] { self.topology.targets }
+
+    /// An end of a link that is named like a client, such as `c3`, need not be a member.
+    var namedMembers: [String] {
+        guard case .between = self.topology else { return self.targets.names }
+        return self.targets.names.filter { LinkEnd(client: $0) == nil }
+    }
+
+    var words: [String] {
+        switch self.topology {
+        case .between(let one, let other, let oneWay):
+            [one.words, other.words] + self.effect.words + (oneWay ? ["--one-way"] : [])
+        case .groups(let groups): [groups.map(\.words).joined(separator: "/")] + self.effect.words
+        case .around, .bridge, .ring: self.targets.map(\.description) + self.effect.words
+        }
+    }
+
+    var isInstant: Bool { self.effect == .reset }
+    var keepsDown: Bool { false }
+    var beginsAtRequest: Bool { false }
+
+    func resolve(by resolver: inout TargetResolver) throws(UnfitFault) -> FaultAction {
+        // A copy makes the same random choices.
+        var copy = resolver
+        var action = FaultAction(links: try resolver.links(of: self.topology))
+        if case .around(let targets, _) = self.topology {
+            action.isolated = try copy.members(of: targets)
+        }
+        return action
+    }
+
+    func impair(_ cluster: inout Reachability, resolved: [String]) {
+        guard self.effect.blocks else { return }
+        for text in resolved {
+            let ends = text.split(separator: ">").map(String.init).compactMap { name in
+                cluster.members.contains(name) ? .member(name) : LinkEnd(client: name)
+            }
+            if ends.count == 2 { cluster.silent.insert(Link(from: ends[0], to: ends[1])) }
+        }
+    }
+
+    /// Only faults between two different pairs are known not to share a link.
+    func conflicts(with other: any FaultClass) -> Bool {
+        guard let other = other as? LinkFault else { return false }
+        guard case .between = self.topology, case .between = other.topology else { return true }
+        return Set(self.targets) == Set(other.targets)
+    }
+}
+
+extension LinkEffect {
+    fileprivate var words: [String] {
+        switch self {
+        case .hold, .swallow, .reset: []
+        case .delay(let latency, let jitter):
+            [SpanText.print(latency) + (jitter > 0 ? "±\(SpanText.print(jitter))" : "")]
+        case .limit(let rate): [Rate.print(rate)]
+        }
+    }
+}

@@ -1,0 +1,37 @@
+extension FaultDefinition {
+    /// The file of the backups that a nemesis takes, in the run's directory.
+    private static let nemesisBackup = "backup.db"
+
+    static let backup = FaultDefinition(
+        arguments: "FILE",
+        example: "backup.db",
+        summary: "Save a snapshot of the leader's data to a file."
+    ) { words throws(FaultSyntaxError) in
+        Fault(.backup, .backup(file: try words.word("a file")))
+    } draw: { _ in
+        Fault(.backup, .backup(file: nemesisBackup))
+    }
+
+    static let restore = FaultDefinition(
+        arguments: "FILE [--bump-revision N --mark-compacted]",
+        example: "backup.db --bump-revision 1000000 --mark-compacted",
+        summary: "Restore all members from a backup, discarding later writes.",
+        details: """
+            The file is verified before any member stops. --bump-revision raises the revision above any that \
+            clients have seen, and --mark-compacted ends their watches. As in etcdutl, each requires the other.
+            """
+    ) { words throws(FaultSyntaxError) in
+        let marksCompacted = words.flag("--mark-compacted")
+        var bump: Int64 = 0
+        if let text = try words.option("--bump-revision", "a number") {
+            bump = try words.revision(text)
+        }
+        guard marksCompacted == (bump > 0) else {
+            throw words.error("--bump-revision and --mark-compacted require each other")
+        }
+        return Fault(.restore, .restore(file: try words.word("a file"), bump: bump))
+    } draw: { drawing in
+        guard drawing.roster.backups.contains(nemesisBackup) else { return nil }
+        return Fault(.restore, .restore(file: nemesisBackup, bump: drawing.flip ? 1_000_000 : 0))
+    }
+}

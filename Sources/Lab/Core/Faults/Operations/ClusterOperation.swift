@@ -1,0 +1,112 @@
+import Basics
+
+/// A change that an operator makes to a running cluster.
+public enum ClusterOperation: Hashable, Sendable {
+    /// Without a name, the member gets the next free one.
+    case add(name: String?, isLearner: Bool)
+    case promote(Target)
+    case remove(Target)
+    case replace(Target)
+    /// At least one of the store kind (`etcd` or `tern`) and the executable is given.
+    case upgrade([Target], store: String?, binary: String?)
+    case moveLeader(Target)
+    /// Without a revision, the current one.
+    case compact(revision: Int64?)
+    case defrag([Target])
+    case backup(file: String)
+    /// A `bump` above 0 raises the revision by that much and marks it compacted.
+    case restore(file: String, bump: Int64)
+}
+
+extension Fault {
+    /// The same fault with other arguments for its operation; any other fault is returned unchanged.
+    public func with(_ operation: ClusterOperation) -> Fault {
+        guard case .operation(_, let isForced) = self.meaning else { return self }
+        return Fault(self.kind, .operation(operation, isForced: isForced))
+    }
+
+    /// The same fault with a function applied to the path of its backup file or executable.
+    public func mappingPaths(_ transform: (String) throws -> String) rethrows -> Fault {
+        switch self.operation {
+        case .backup(let file): self.with(.backup(file: try transform(file)))
+        case .restore(let file, let bump):
+            self.with(.restore(file: try transform(file), bump: bump))
+        case .upgrade(let targets, let store, let binary?) where binary.contains("/"):
+            self.with(.upgrade(targets, store: store, binary: try transform(binary)))
+        default: self
+        }
+    }
+
+    init(_ kind: FaultKind, _ operation: ClusterOperation, isForced: Bool = false) {
+        self.init(kind, .operation(operation, isForced: isForced))
+    }
+}
+
+/// A cluster operation as a class of fault.
+struct OperationFault: FaultClass {
+    let operation: ClusterOperation
+    let isForced: Bool
+
+    var targets: [Target] {
+        switch self.operation {
+        case .promote(let target), .remove(let target), .replace(let target),
+            .moveLeader(let target):
+            [target]
+        case .upgrade(let targets, _, _), .defrag(let targets): targets
+        case .add, .compact, .backup, .restore: []
+        }
+    }
+
+    var words: [String] {
+        self.targets.map(\.description) + self.options + (self.isForced ? ["--force"] : [])
+    }
+
+    private var options: [String] {
+        switch self.operation {
+        case .add(let name, let isLearner):
+            [name, isLearner ? "--learner" : nil].compactMap(\.self)
+        case .upgrade(_, let store, let binary):
+            (store.map { ["--store", $0] } ?? []) + (binary.map { ["--binary", $0] } ?? [])
+        case .compact(let revision): revision.map { ["\($0)"] } ?? []
+        case .backup(let file): [file]
+        case .restore(let file, let bump):
+            [file] + (bump > 0 ? ["--bump-revision", "\(bump)", "--mark-compacted"] : [])
+        case .promote, .remove, .replace, .moveLeader, .defrag: []
+        }
+    }
+
+    var isInstant: Bool { true }
+    var keepsDown: Bool { false }
+    var beginsAtRequest: Bool { true }
+
+    func resolve(by resolver: inout TargetResolver) throws(UnfitFault) -> FaultAction {
+        switch self.operation {
+        // A learner refuses these, so roles do not match it.
+        case .moveLeader, .defrag: resolver.running.removeAll(where: resolver.learners.contains)
+        default: break
+        }
+        let members = try resolver.members(of: self.targets)
+        switch self.operation {
+        case .add(let name, _):
+            return FaultAction(members: [name ?? PlannedRoster.name(after: resolver.members)])
+        case .restore: return FaultAction(members: resolver.members)
+        case .moveLeader where members.count > 1:
+            let followers = members.filter { $0 != resolver.leader }
+            return FaultAction(members: [followers[resolver.random.below(followers.count)]])
+        case .promote, .remove, .replace:
+            guard members.count > 1 else { return FaultAction(members: members) }
+            throw UnfitFault(
+                "\(self.targets.words) matches \(members.joined(separator: ", ")), but membership changes"
+                    + " one member at a time"
+            )
+        case .upgrade, .moveLeader, .compact, .defrag, .backup:
+            return FaultAction(members: members)
+        }
+    }
+
+    /// An operation stops members only for a part of its time; a history's `member` events say when.
+    func impair(_ cluster: inout Reachability, resolved: [String]) {}
+
+    /// An operation waits until it is safe, so it may overlap any fault.
+    func conflicts(with other: any FaultClass) -> Bool { false }
+}

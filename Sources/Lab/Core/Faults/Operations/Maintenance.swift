@@ -1,0 +1,71 @@
+extension FaultDefinition {
+    static let upgrade = FaultDefinition(
+        arguments: "TARGET... [--store KIND] [--binary PATH] [--force]",
+        example: "@all --store tern",
+        summary: "Restart members on another executable or store, one at a time.",
+        details: """
+            KIND is etcd or tern. Each member is stopped gracefully and started on its data, the leader last. The \
+            next follows when it has caught up. A version that could not join is refused before any member \
+            stops. \(forceHelp)
+            """
+    ) { words throws(FaultSyntaxError) in
+        let isForced = words.flag("--force")
+        let store = try words.option("--store", "etcd or tern").map { $0 == "ternd" ? "tern" : $0 }
+        let binary = try words.option("--binary", "a path")
+        if let store, !["etcd", "tern"].contains(store) {
+            throw words.error("--store must be etcd or tern, not \"\(store)\"")
+        }
+        guard store != nil || binary != nil else { throw words.error("give --store or --binary") }
+        let operation = ClusterOperation.upgrade(try words.targets(), store: store, binary: binary)
+        return Fault(.upgrade, operation, isForced: isForced)
+    } draw: { drawing in
+        guard drawing.roster.hasSpareVote else { return nil }
+        return Fault(.upgrade, .upgrade([.member(drawing.members[0])], store: "tern", binary: nil))
+    }
+
+    static let moveLeader = FaultDefinition(
+        arguments: "TARGET",
+        example: "n2",
+        summary: "Transfer leadership to a member.",
+        details: "With @followers, one of the followers is chosen at random."
+    ) { words throws(FaultSyntaxError) in
+        Fault(.moveLeader, .moveLeader(try words.target()))
+    } draw: { drawing in
+        drawing.members.first { !drawing.roster.learners.contains($0) }
+            .map { Fault(.moveLeader, .moveLeader(.member($0))) }
+    }
+
+    static let compact = FaultDefinition(
+        arguments: "[REVISION]",
+        example: "",
+        summary: "Compact the key history up to a revision (default: the current one)."
+    ) { words throws(FaultSyntaxError) in
+        guard let text = words.optionalWord() else {
+            return Fault(.compact, .compact(revision: nil))
+        }
+        return Fault(.compact, .compact(revision: try words.revision(text)))
+    } draw: { _ in
+        Fault(.compact, .compact(revision: nil))
+    }
+
+    static let defrag = FaultDefinition(
+        arguments: "TARGET...",
+        example: "@all",
+        summary: "Defragment members' backends, one at a time."
+    ) { words throws(FaultSyntaxError) in
+        Fault(.defrag, .defrag(try words.targets()))
+    } draw: { drawing in
+        drawing.members.first { !drawing.roster.learners.contains($0) }
+            .map { Fault(.defrag, .defrag([.member($0)])) }
+    }
+}
+
+extension FaultWords {
+    /// A positive number of revisions, small enough to be added to any real revision.
+    func revision(_ text: String) throws(FaultSyntaxError) -> Int64 {
+        guard let number = Int64(text), (1...1 << 60).contains(number) else {
+            throw self.error("\"\(text)\" is not a number from 1 to 2^60")
+        }
+        return number
+    }
+}

@@ -1,0 +1,80 @@
+extension FaultDefinition {
+    static let add = FaultDefinition(
+        arguments: "[NAME] [--learner] [--force]",
+        example: "n4 --learner",
+        summary: "Add a member and wait until it has caught up.",
+        details: """
+            The member gets a unit, ports, links and a certificate, and the store and flags of the first member. \
+            Without NAME it gets the next free name. A learner does not vote until it is promoted. \(forceHelp)
+            """
+    ) { words throws(FaultSyntaxError) in
+        let (isLearner, isForced) = (words.flag("--learner"), words.flag("--force"))
+        let name = words.optionalWord()
+        if let name, !PlannedRoster.isName(name) {
+            throw words.error(
+                "\"\(name)\" is not a member name: use at most 63 letters, digits, dots, dashes"
+                    + " and underscores"
+            )
+        }
+        return Fault(.add, .add(name: name, isLearner: isLearner), isForced: isForced)
+    } draw: { drawing in
+        let roster = drawing.roster
+        // etcd allows one learner.
+        guard roster.members.count < roster.initialCount + 2, roster.learners.isEmpty else {
+            return nil
+        }
+        // A second voter would be needed for the quorum before it has started.
+        let isLearner = drawing.flip || roster.members.count == 1
+        return Fault(.add, .add(name: roster.nextName, isLearner: isLearner))
+    }
+
+    static let promote = FaultDefinition(
+        arguments: "NAME [--force]",
+        example: "n4",
+        summary: "Promote a learner to a voting member.",
+        details: forceHelp
+    ) { words throws(FaultSyntaxError) in
+        let isForced = words.flag("--force")
+        return Fault(.promote, .promote(try words.target()), isForced: isForced)
+    } draw: { drawing in
+        drawing.roster.learners.first.map { Fault(.promote, .promote(.member($0))) }
+    }
+
+    static let remove = FaultDefinition(
+        arguments: "TARGET [--force]",
+        example: "n4",
+        summary: "Remove a member from the cluster and delete its data.",
+        details: forceHelp
+    ) { words throws(FaultSyntaxError) in
+        let isForced = words.flag("--force")
+        return Fault(.remove, .remove(try words.target()), isForced: isForced)
+    } draw: { drawing in
+        let roster = drawing.roster
+        let hasSpareVoter = roster.members.count - roster.learners.count > roster.initialCount
+        let name = hasSpareVoter ? drawing.members.first : roster.learners.first
+        return name.map { Fault(.remove, .remove(.member($0))) }
+    }
+
+    static let replace = FaultDefinition(
+        arguments: "TARGET [--force]",
+        example: "n2",
+        summary: "Replace a member with an empty one of the same name.",
+        details: """
+            The member is removed, its data is deleted, and it is added and started again. The command returns \
+            when it has caught up. The member may be down. \(forceHelp)
+            """
+    ) { words throws(FaultSyntaxError) in
+        let isForced = words.flag("--force")
+        return Fault(.replace, .replace(try words.target()), isForced: isForced)
+    } draw: { drawing in
+        drawing.roster.hasSpareVote ? Fault(.replace, .replace(.member(drawing.members[0]))) : nil
+    }
+
+    static let forceHelp = "If the cluster would lose its quorum, the command requires --force."
+}
+
+extension FaultWords {
+    mutating func target() throws(FaultSyntaxError) -> Target {
+        try Target(parsing: self.word("a target"))
+    }
+}

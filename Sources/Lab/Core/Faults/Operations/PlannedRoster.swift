@@ -1,0 +1,56 @@
+/// The members that a cluster will have if the operations of a schedule succeed.
+public struct PlannedRoster: Hashable, Sendable {
+    /// The current members, in order of joining.
+    public private(set) var members: [String]
+    /// The current members that do not vote.
+    public private(set) var learners: [String] = []
+    /// Every name so far, including those of removed members.
+    public private(set) var names: [String]
+    /// The files of the backups so far.
+    public private(set) var backups: Set<String> = []
+    let initialCount: Int
+
+    public init(members: [String]) {
+        self.members = members
+        self.names = members
+        self.initialCount = members.count
+    }
+
+    /// The name of a member that is added without one.
+    public var nextName: String { Self.name(after: self.names) }
+
+    /// Whether the quorum survives the loss of one voter.
+    var hasSpareVote: Bool { self.members.count - self.learners.count > 2 }
+
+    /// Takes the effect of a fault into account.
+    ///
+    /// The removal of a role such as `@leader` is ignored, since its member is not known yet.
+    public mutating func apply(_ fault: Fault) {
+        switch fault.operation {
+        case .add(let name, let isLearner):
+            let name = name ?? self.nextName
+            if !self.members.contains(name) { self.members.append(name) }
+            if !self.names.contains(name) { self.names.append(name) }
+            if isLearner { self.learners.append(name) }
+        case .promote(.member(let name)): self.learners.removeAll { $0 == name }
+        case .remove(.member(let name)):
+            self.members.removeAll { $0 == name }
+            self.learners.removeAll { $0 == name }
+        case .backup(let file): self.backups.insert(file)
+        case .restore: self.learners = []
+        default: break
+        }
+    }
+
+    /// `nK` with the lowest K above the number of these names and the K of any of them.
+    static func name(after names: [String]) -> String {
+        let numbers = names.filter { $0.first == "n" }.compactMap { Int32($0.dropFirst()) }
+        return "n\(max(names.count, Int(numbers.max() ?? 0)) + 1)"
+    }
+
+    /// Whether a text can name a member, and so a unit and a directory.
+    static func isName(_ text: String) -> Bool {
+        text.count <= 63 && text.first.map { $0.isLetter || $0.isNumber } == true
+            && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
+    }
+}

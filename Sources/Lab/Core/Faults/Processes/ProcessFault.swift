@@ -1,0 +1,53 @@
+public enum ProcessEffect: Hashable, Sendable {
+    /// It gets a signal that ends it, and stays down until the fault is healed.
+    case signal(Int32)
+    /// It is ended in an orderly way, and stays down until the fault is healed.
+    case stop
+    case freeze
+    case restart
+}
+
+/// A fault that ends or freezes member processes.
+struct ProcessFault: FaultClass {
+    let effect: ProcessEffect
+    let targets: [Target]
+
+    var words: [String] { self.targets.map(\.description) + self.effect.words }
+
+    var isInstant: Bool { self.effect == .restart }
+
+    var keepsDown: Bool {
+        switch self.effect {
+        case .signal, .stop: true
+        case .freeze, .restart: false
+        }
+    }
+
+    /// A graceful stop has taken effect when its last member has exited, which may take seconds.
+    var beginsAtRequest: Bool {
+        switch self.effect {
+        case .stop, .restart: true
+        case .signal, .freeze: false
+        }
+    }
+
+    func resolve(by resolver: inout TargetResolver) throws(UnfitFault) -> FaultAction {
+        FaultAction(members: try resolver.members(of: self.targets))
+    }
+
+    func impair(_ cluster: inout Reachability, resolved: [String]) {
+        switch self.effect {
+        case .freeze: cluster.frozen.formUnion(resolved)
+        case .signal, .stop, .restart: cluster.down.formUnion(resolved)
+        }
+    }
+
+    func conflicts(with other: any FaultClass) -> Bool { other is ProcessFault }
+}
+
+extension ProcessEffect {
+    fileprivate var words: [String] {
+        guard case .signal(let number) = self, number != 9 else { return [] }
+        return ["--signal", Signals.name(of: number)]
+    }
+}

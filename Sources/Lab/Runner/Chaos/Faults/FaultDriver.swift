@@ -1,0 +1,49 @@
+package import Faults
+
+/// Applies, probes and undoes one fault of one class.
+///
+/// The injector decides when, and keeps the record.
+package protocol FaultDriver: Sendable {
+    /// Throws if the fault cannot be injected; `FaultNotReady` if it may be possible later.
+    func check(_ fault: Fault, _ action: FaultAction) async throws
+
+    /// Injects the fault. If this throws, `undo` follows.
+    func apply(_ fault: ActiveFault) async throws
+
+    /// Observes the cluster: it works before the fault, is affected during it, and works again after it.
+    func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult]
+
+    /// Waits for a fault without a duration to end by itself; false if only a heal ends it.
+    func awaitEnd(of fault: ActiveFault) async throws -> Bool
+
+    func undo(_ fault: ActiveFault) async throws
+}
+
+/// Makes the driver for a fault; nil for a fault of another class.
+package typealias FaultDriverFactory = @Sendable (Fault, FaultInjector) -> (any FaultDriver)?
+
+extension FaultInjector {
+    /// The drivers that need nothing but units and links.
+    ///
+    /// The supervisor registers the others.
+    static let standardDrivers: [FaultDriverFactory] = [
+        { ProcessFaultDriver($0, injector: $1) },
+        { LinkFaultDriver($0, injector: $1) },
+    ]
+}
+
+extension Array where Element: Sendable {
+    /// Probes all elements concurrently, and returns the results in their order.
+    func probeEach(
+        _ probe: @escaping @Sendable (Element) async -> [ProbeResult]
+    ) async -> [ProbeResult] {
+        await withTaskGroup(of: (Int, [ProbeResult]).self) { group in
+            for (index, element) in self.enumerated() {
+                group.addTask { (index, await probe(element)) }
+            }
+            var results: [Int: [ProbeResult]] = [:]
+            for await (index, found) in group { results[index] = found }
+            return self.indices.flatMap { results[$0] ?? [] }
+        }
+    }
+}

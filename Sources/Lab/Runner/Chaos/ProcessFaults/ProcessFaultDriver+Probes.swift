@@ -1,0 +1,132 @@
+import Basics
+import Clusters
+import Faults
+import Platform
+
+extension ProcessFaultDriver {
+    func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
+        await fault.action.members.probeEach { [await self.look(at: $0, phase, fault)] }
+    }
+
+    private func look(
+        at member: String,
+        _ phase: ProbeResult.Phase,
+        _ fault: ActiveFault
+    ) async -> ProbeResult {
+        switch phase {
+        case .before:
+            let isStarting = await self.injector.recovery(of: member, besides: fault.id) != nil
+            var result = await self.processWorks(member, phase, fault, within: self.limits.working)
+            if !result.passed, isStarting {
+                result = await self.processWorks(member, phase, fault, within: self.limits.starting)
+            }
+            self.processes[member] = try? await self.units.invocation(of: member)
+            return result
+        case .during: return await self.processIsHit(member, fault)
+        case .after:
+            return await self.processWorks(member, phase, fault, within: self.limits.starting)
+        }
+    }
+
+    /// Whether a member runs and answers; another fault that hinders it is an excuse.
+    private func processWorks(
+        _ member: String,
+        _ phase: ProbeResult.Phase,
+        _ fault: ActiveFault,
+        within limit: Duration
+    ) async -> ProbeResult {
+        let name = "process \(member)"
+        let deadline = ContinuousClock.now + limit
+        var seen = "no process is running"
+        var runs = false
+        repeat {
+            if let other = await self.injector.hindrance(of: member, besides: fault.id) {
+                let detail = ProbeResult.notAsked + "\(other.title) interferes"
+                return ProbeResult(phase: phase, name: name, passed: true, detail: detail)
+            }
+            if await self.injector.member(member) == nil {
+                let detail = ProbeResult.notAsked + "\(member) was removed"
+                return ProbeResult(phase: phase, name: name, passed: true, detail: detail)
+            }
+            if let process = try? await self.units.invocation(of: member) {
+                let answer = await self.version(of: member, within: .seconds(1))
+                seen = "\(process) \(answer.inWords)"
+                runs = true
+                if answer.answered {
+                    return ProbeResult(phase: phase, name: name, passed: true, detail: seen)
+                }
+            }
+            try? await Task.sleep(for: .milliseconds(20))
+        } while ContinuousClock.now < deadline
+        // One that was started while it is cut off serves nobody before it has heard from the others.
+        let reason = runs ? await self.separation(of: member, besides: fault.id) : nil
+        if let reason { seen += ", \(reason)" }
+        return ProbeResult(phase: phase, name: name, passed: reason != nil, detail: seen)
+    }
+
+    private func processIsHit(
+        _ member: String,
+        _ fault: ActiveFault
+    ) async -> ProbeResult {
+        let name = "process \(member)"
+        guard let process = self.processes[member] else {
+            return ProbeResult(
+                phase: .during,
+                name: name,
+                passed: false,
+                detail: "no process was running"
+            )
+        }
+        if self.effect == .freeze {
+            return await self.processIsFrozen(member, process, fault.silence(self.limits))
+        }
+        let deadline = ContinuousClock.now + self.limits.dying
+        while await self.units.condition(of: process) != .ended, ContinuousClock.now < deadline {
+            try? await Task.sleep(for: .milliseconds(2))
+        }
+        let gone = await self.units.condition(of: process) == .ended
+        let detail = "\(process) is \(gone ? "gone" : "still running")"
+        return ProbeResult(phase: .during, name: name, passed: gone, detail: detail)
+    }
+
+    private func processIsFrozen(
+        _ member: String,
+        _ process: UnitInvocation,
+        _ silence: Duration
+    ) async -> ProbeResult {
+        let answer = await self.version(of: member, within: silence)
+        let condition = await self.units.condition(of: process)
+        let state = condition == .frozen ? "frozen" : condition == .running ? "running" : "gone"
+        return ProbeResult(
+            phase: .during,
+            name: "process \(member)",
+            passed: condition == .frozen && !answer.answered,
+            detail: "\(process) is \(state) and \(answer.inWords)"
+        )
+    }
+
+    private func version(
+        of member: String,
+        within limit: Duration
+    ) async -> VersionAnswer {
+        guard let member = await self.injector.member(member) else { return VersionAnswer() }
+        return await self.injector.fabric.ask(member, limit: limit)
+    }
+
+    /// What else keeps a member that runs from whoever leads, or from everybody who could; nil when
+    /// nothing does.
+    private func separation(of member: String, besides id: Int) async -> String? {
+        let leader = await self.injector.observation.confirmedLeader()
+        let members = await self.injector.members.map(\.name)
+        let cluster = await self.injector.reachability(of: members, besides: id)
+        let isHeard = leader.map { cluster.hear(member, $0) } ?? !cluster.isCutOff(member)
+        guard !isHeard else { return nil }
+        let (now, healthy) = (MonotonicClock.now(), Reachability(members: members))
+        let titles = await self.injector.active.filter { other in
+            other.id != id && !other.isUndone
+                && Reachability(members: members, under: [other.record], at: now) != healthy
+        }
+        .map(\.title).joined(separator: " and ")
+        return titles.isEmpty ? "while too few members are running" : "cut off by \(titles)"
+    }
+}

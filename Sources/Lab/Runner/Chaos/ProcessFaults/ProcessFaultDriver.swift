@@ -1,0 +1,126 @@
+import Clusters
+import Faults
+
+/// Kills, stops, freezes or restarts member processes through their units.
+actor ProcessFaultDriver: FaultDriver {
+    let effect: ProcessEffect
+    let injector: FaultInjector
+    /// The processes that the fault found, by member.
+    var processes: [String: UnitInvocation] = [:]
+
+    init?(_ fault: Fault, injector: FaultInjector) {
+        guard case .processes(let effect, _) = fault.meaning else { return nil }
+        self.effect = effect
+        self.injector = injector
+    }
+
+    nonisolated var units: any UnitControl { self.injector.units }
+    nonisolated var limits: ProbeLimits { self.injector.limits }
+
+    /// A member that somebody has stopped cannot be hit, and must not be started by the attempt.
+    func check(_ fault: Fault, _ action: FaultAction) async throws {
+        for member in action.members {
+            guard let state = try await self.units.absence(of: member) else { continue }
+            let advice =
+                await self.injector.hindrance(of: member, besides: 0).map {
+                    "\($0.title) keeps it down; end it with tern heal \($0.id)"
+                }
+                ?? "start it first with tern start \(member)"
+            throw ChaosError(
+                .unusable,
+                "\(fault)",
+                "\(member) is \(state) and has no process; \(advice)"
+            )
+        }
+    }
+
+    func apply(_ fault: ActiveFault) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for member in fault.action.members {
+                group.addTask { try await self.apply(fault, to: member) }
+            }
+            try await group.waitForAll()
+        }
+    }
+
+    private func apply(_ fault: ActiveFault, to member: String) async throws {
+        let process = try await self.units.invocation(of: member)
+        // A stop cancels the restart that the member is waiting for.
+        let isAwaited = try await self.units.absence(of: member) == nil
+        // Before it is done, since what fails halfway must be undone too.
+        if process != nil || self.effect == .stop && isAwaited {
+            self.processes[member] = process ?? self.processes[member]
+            await self.injector.noteStruck(member, by: fault.id)
+        }
+        switch self.effect {
+        case .signal(let number):
+            try await self.units.kill(member, signal: number, hold: fault.holdsDown)
+        case .stop: try await self.units.stop(member)
+        case .freeze: try await self.units.pause(member)
+        case .restart:
+            try await self.units.stop(member)
+            try await self.units.start(member)
+        }
+    }
+
+    /// A kill that does not hold its members down is over when their units have restarted them all.
+    func awaitEnd(of fault: ActiveFault) async throws -> Bool {
+        guard case .signal = self.effect, !fault.holdsDown else { return false }
+        while await !self.haveReturned(fault.action.members) {
+            try await Task.sleep(for: .milliseconds(50))
+        }
+        return true
+    }
+
+    private func haveReturned(_ members: [String]) async -> Bool {
+        for member in members where await self.injector.member(member) != nil {
+            guard let process = try? await self.units.invocation(of: member),
+                process != self.processes[member]
+            else { return false }
+        }
+        return true
+    }
+
+    /// Brings members back; one that cannot be does not keep the others away.
+    func undo(_ fault: ActiveFault) async throws {
+        var failure: (any Error)?
+        for member in fault.action.members where fault.struck.contains(member) {
+            guard await self.injector.member(member) != nil else { continue }
+            do {
+                try await self.effect == .freeze ? self.thaw(member) : self.startAgain(member)
+            } catch { failure = failure ?? error }
+        }
+        if let failure { throw failure }
+    }
+
+    private func thaw(_ member: String) async throws {
+        guard let process = try await self.units.invocation(of: member),
+            await !self.injector.holders(of: member).contains(where: {
+                $0.record.fault.kind == .pause
+            })
+        else { return }
+        do {
+            try await self.units.unpause(member)
+        } catch {
+            // A process that has ended meanwhile is not frozen.
+            if await self.units.condition(of: process) != .ended { throw error }
+        }
+    }
+
+    private func startAgain(_ member: String) async throws {
+        // A signalled process that is slow or frozen is still there. A start would leave it alone, and
+        // the member would stay down once it has ended.
+        if let process = try await self.units.invocation(of: member),
+            process == self.processes[member], await !self.isHeldDown(member)
+        {
+            try await self.units.stop(member)
+        }
+        if await !self.isHeldDown(member) { try await self.units.start(member) }
+    }
+
+    private func isHeldDown(_ member: String) async -> Bool {
+        await self.injector.holders(of: member).contains {
+            $0.record.fault.keepsDown || $0.isOperation
+        }
+    }
+}

@@ -1,0 +1,40 @@
+import Platform
+
+extension MemberStore {
+    /// Finds the store that an upgrade asks for by kind, by executable, or by both.
+    package static func find(kind: StoreKind?, binary: String?) throws -> MemberStore {
+        let search = StoreBinary.SearchPath(
+            environment: Environment.all(),
+            directory: "/",
+            programs: StoreBinary.SearchPath.ownDirectory
+        )
+        guard let binary else {
+            let found = try StoreBinary.find(kind ?? .etcd, asWritten: nil, in: search)
+            return MemberStore(kind: kind ?? .etcd, binary: found.path, version: found.version)
+        }
+        func refusal(_ reason: String) -> ClustersError {
+            ClustersError("--binary \(binary)", reason, exitCode: 64)
+        }
+        guard let path = Executables.find(binary, path: search.environment["PATH"]),
+            Files.isFile(path)
+        else { throw refusal("there is no such executable") }
+        let output = try BriefCommand.output(of: path, ["--version"])
+        guard let version = StoreBinary.version(inOutput: output, of: .etcd) else {
+            throw refusal("it is neither etcd nor ternd")
+        }
+        let found: StoreKind =
+            StoreBinary.version(inOutput: output, of: .tern) == nil ? .etcd : .tern
+        guard kind == nil || kind == found else {
+            throw refusal("its kind is \(found.rawValue); omit --store")
+        }
+        return MemberStore(kind: found, binary: StoreBinary.absolute(path), version: version)
+    }
+
+    /// The store's complaint about a member's flags; nil when it accepts them.
+    package func objection(to member: ResolvedMember) throws -> String? {
+        let arguments = member.extraFlags.map(\.argument) + ["--version"]
+        let output = try BriefCommand.output(of: self.binary, arguments)
+        guard StoreBinary.version(inOutput: output, of: self.kind) == nil else { return nil }
+        return String(output.prefix { !$0.isNewline })
+    }
+}

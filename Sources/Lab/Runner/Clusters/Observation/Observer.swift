@@ -1,0 +1,273 @@
+package import Faults
+import Platform
+import Synchronization
+
+/// What one member said about itself when it was last asked.
+package struct MemberObservation: Codable, Hashable, Sendable {
+    /// When the answer came, or was given up; monotonic nanoseconds.
+    package var time: Int64
+    package var member: String
+    package var isReachable: Bool
+    /// Why it did not, in words.
+    package var problem: String?
+    /// Whether nobody listens where the member should: it has no process, rather than being slow.
+    package var isRefused = false
+    /// The cluster that it last answered for; nil when it never answered.
+    package var clusterID: UInt64?
+    package var memberID: UInt64 = 0
+    /// Whom it takes for the leader; 0 for nobody.
+    package var leaderID: UInt64 = 0
+    package var term: UInt64 = 0
+    package var revision: Int64 = 0
+    /// The last index of the log it knows of.
+    package var raftIndex: UInt64 = 0
+    package var appliedIndex: UInt64 = 0
+    package var databaseBytes: Int64 = 0
+    package var version = ""
+
+    package static func unreachable(
+        _ member: String,
+        _ problem: String,
+        isRefused: Bool
+    ) -> MemberObservation {
+        var observation = MemberObservation(member: member, isReachable: false)
+        observation.problem = problem
+        observation.isRefused = isRefused
+        return observation
+    }
+
+    /// An observation made now, with nothing in it yet.
+    package init(member: String, isReachable: Bool) {
+        self.time = MonotonicClock.now()
+        self.member = member
+        self.isReachable = isReachable
+    }
+}
+
+package struct LeaderChange: Codable, Hashable, Sendable {
+    /// When it was seen, monotonic nanoseconds.
+    package var time: Int64
+    /// The leader; empty while there is none.
+    package var member: String
+    /// The leader's term; without a leader, the highest term of any member.
+    package var term: UInt64
+}
+
+/// A member that was down or behind has applied all that the leader had committed.
+package struct CatchUp: Codable, Hashable, Sendable {
+    /// Monotonic nanoseconds.
+    package var time: Int64
+    package var member: String
+}
+
+/// Asks every member, all the time, who leads and how far it is.
+///
+/// Members are asked where their process really listens, not through the lab's proxies, so that a
+/// cut link blinds the members and not the observer.
+package final class Observer: Sendable {
+    /// One question to a member; answers with an unreachable observation rather than throwing.
+    package typealias Probe = @Sendable (ResolvedMember) async -> MemberObservation
+
+    private struct State {
+        var observations: [String: MemberObservation] = [:]
+        var leader = LeaderChange(time: 0, member: "", term: 0)
+        var tracker: LeaderTracker
+        var clusterID: UInt64?
+        var delays = DelayLog()
+        var members: [ResolvedMember]
+        var tasks: [String: Task<Void, Never>] = [:]
+        var catchUp = CatchUpTracker()
+    }
+
+    private let interval: Duration
+    private let probe: Probe
+    private let state: Mutex<State>
+    private let broadcast = Broadcast<LeaderChange>()
+    private let catchUpBroadcast = Broadcast<CatchUp>()
+
+    /// An observer that will ask each of the members every `interval`.
+    package init(
+        members: [ResolvedMember],
+        interval: Duration = .nanoseconds(LeaderTracker.pollInterval),
+        probe: @escaping Probe
+    ) {
+        self.interval = interval
+        self.probe = probe
+        self.state = Mutex(
+            State(tracker: LeaderTracker(members: members.map(\.name)), members: members)
+        )
+    }
+
+    package func start() {
+        self.state.withLock { state in
+            for member in state.members where state.tasks[member.name] == nil {
+                state.tasks[member.name] = Task {
+                    while !Task.isCancelled {
+                        self.take(await self.probe(member))
+                        await self.rest(after: member)
+                    }
+                }
+            }
+        }
+    }
+
+    /// Adopts a changed roster, and starts polling its members.
+    package func follow(_ members: [ResolvedMember]) {
+        self.state.withLock { state in
+            let before = state.members.map(\.name)
+            let names = members.map(\.name)
+            for name in before where !names.contains(name) {
+                state.tasks.removeValue(forKey: name)?.cancel()
+                state.observations[name] = nil
+            }
+            state.members = members
+            state.tracker.follow(names)
+        }
+        self.start()
+    }
+
+    /// Forgets the cluster ID, terms and indexes.
+    ///
+    /// Call it while all members are down for a restore.
+    package func reset() {
+        self.state.withLock { state in
+            state.observations = [:]
+            state.clusterID = nil
+            state.tracker = LeaderTracker(members: state.members.map(\.name))
+            state.catchUp = CatchUpTracker()
+        }
+    }
+
+    /// Waits until a member is to be asked again, and notes by how much that was too long.
+    private func rest(after member: ResolvedMember) async {
+        let start = MonotonicClock.now()
+        guard (try? await Task.sleep(for: self.interval)) != nil else { return }
+        let now = MonotonicClock.now()
+        let late = now - start - Int64(self.interval / .nanoseconds(1))
+        self.state.withLock { $0.delays.note(late, at: now, of: "observer of \(member.name)") }
+    }
+
+    /// Stops asking, and returns when nobody is being asked any more.
+    package func stop() async {
+        let tasks = self.state.withLock { state in
+            defer { state.tasks = [:] }
+            return Array(state.tasks.values)
+        }
+        for task in tasks { task.cancel() }
+        for task in tasks { await task.value }
+        self.catchUpBroadcast.finish()
+        self.broadcast.finish()
+    }
+
+    /// What each member last said, in the order of the cluster file; members never asked are absent.
+    package var observations: [MemberObservation] {
+        self.state.withLock { state in
+            state.members.compactMap { state.observations[$0.name] }
+        }
+    }
+
+    /// The last answers, divided by the cluster that they are of.
+    package var census: ClusterCensus {
+        self.state.withLock { self.census(of: $0) }
+    }
+
+    private func census(of state: State) -> ClusterCensus {
+        ClusterCensus(
+            state.members.compactMap { state.observations[$0.name] },
+            previous: state.clusterID
+        )
+    }
+
+    package func observation(of member: String) -> MemberObservation? {
+        self.state.withLock { $0.observations[member] }
+    }
+
+    /// How late members were asked, which makes a new leader look late.
+    package var delays: [LabDelay] { self.state.withLock { $0.delays.delays } }
+
+    package var leader: LeaderChange {
+        self.state.withLock { $0.leader }
+    }
+
+    /// Every change of leader or term from now on.
+    package func leaderChanges() -> AsyncStream<LeaderChange> {
+        self.broadcast.listen()
+    }
+
+    /// Every member that catches up from this call on.
+    package func catchUps() -> AsyncStream<CatchUp> {
+        self.catchUpBroadcast.listen()
+    }
+
+    private func take(_ observation: MemberObservation) {
+        self.trackLeader(observation)
+        if self.state.withLock({ Self.hasCaughtUp(observation, &$0) }) {
+            self.catchUpBroadcast.send(CatchUp(time: observation.time, member: observation.member))
+        }
+    }
+
+    private static func hasCaughtUp(_ observation: MemberObservation, _ state: inout State) -> Bool
+    {
+        guard observation.isReachable, observation.clusterID == state.clusterID,
+            let leader = state.observations[state.leader.member],
+            observation.leaderID == leader.memberID, observation.term == leader.term
+        else {
+            state.catchUp.lost(observation.member)
+            return false
+        }
+        if observation.claimsToLead {
+            state.catchUp.leaderCommitted(observation.raftIndex, at: observation.time)
+        }
+        return state.catchUp.applied(
+            observation.appliedIndex,
+            by: observation.member,
+            at: observation.time
+        )
+    }
+
+    private func trackLeader(_ observation: MemberObservation) {
+        let change: LeaderChange? = self.state.withLock { state in
+            guard state.members.contains(where: { $0.name == observation.member }) else {
+                return nil
+            }
+            var observation = observation
+            // Who a silent member is does not change; others may still name it as the leader.
+            if !observation.isReachable {
+                observation.memberID = state.observations[observation.member]?.memberID ?? 0
+                observation.clusterID = state.observations[observation.member]?.clusterID
+            }
+            state.observations[observation.member] = observation
+            let census = self.census(of: state)
+            var news = [observation]
+            if census.clusterID != state.clusterID {
+                // Another cluster has terms of its own.
+                state.clusterID = census.clusterID
+                state.tracker = LeaderTracker(members: state.members.map(\.name))
+                news = census.own + census.foreign
+            }
+            for new in news { state.tracker.take(Self.answer(new, in: census), from: new.member) }
+            let leader = LeaderChange(
+                time: MonotonicClock.now(),
+                member: state.tracker.leader ?? "",
+                term: state.tracker.term
+            )
+            guard leader.member != state.leader.member || leader.term != state.leader.term else {
+                return nil
+            }
+            state.leader = leader
+            return leader
+        }
+        if let change { self.broadcast.send(change) }
+    }
+
+    /// A member of another cluster is as good as down for this one.
+    private static func answer(
+        _ observation: MemberObservation,
+        in census: ClusterCensus
+    ) -> LeaderTracker.Answer {
+        if observation.isRefused || census.foreign.contains(observation) { return .down }
+        guard observation.isReachable else { return .silent }
+        let leader = census.own.first { $0.memberID != 0 && $0.memberID == observation.leaderID }
+        return .status(leader: leader?.member, term: observation.term)
+    }
+}

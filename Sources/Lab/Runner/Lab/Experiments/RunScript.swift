@@ -1,0 +1,25 @@
+import Basics
+package import Faults
+
+/// Everything about a run that follows from its experiment, its members and its seed.
+///
+/// It involves no I/O.
+package struct RunScript: Hashable, Sendable {
+    /// The faults, each with its own seed.
+    package let schedule: FaultSchedule
+    package let workloadSeed: UInt64
+    /// The initial members, and then those that the schedule adds.
+    package let members: [String]
+
+    /// Each use of the seed has a stream of its own, so that a change to one shifts no other.
+    package init(_ experiment: Experiment, members: [String], seed: UInt64) {
+        var random = SeededRandom(seed: seed)
+        let schedule = experiment.schedule(members: members, seed: random.next())
+        self.workloadSeed = random.next()
+        self.schedule = schedule.resolved(members: members, random: &random)
+        self.members = self.schedule.roster(from: members).names
+    }
+
+    /// Whether the history has a restore, which needs history format 3.
+    var hasRestore: Bool { self.schedule.steps.contains { $0.fault.kind == .restore } }
+}

@@ -1,0 +1,130 @@
+import Chaos
+import Clusters
+import EtcdAPI
+import EtcdClient
+import Faults
+import FoundationEssentials
+import Glibc
+import Platform
+
+extension ClusterAdmin {
+    /// The path of a backup file; a relative one is in the cluster's or the run's directory.
+    func path(ofBackup file: String) -> String {
+        file.hasPrefix("/") ? file : "\(self.roster.directory.path)/\(file)"
+    }
+
+    /// Saves the leader's snapshot.
+    ///
+    /// An existing file is replaced only by a complete one.
+    func backUp(to file: String) async throws -> ProbeResult {
+        let path = self.path(ofBackup: file)
+        let partial = "\(path).part"
+        defer { try? Files.remove(partial) }
+        let (leader, size, revision) = try await self.retry("save a snapshot") {
+            let (leader, client) = try await self.leader()
+            let revision = try await Self.read(through: client)
+            try Files.writeAtomically([], to: partial, mode: 0o600)
+            let descriptor = try Files.openForAppending(partial)
+            defer { Files.close(descriptor) }
+            for try await chunk in try await client.snapshot(timeout: Self.transferLimit) {
+                try Files.write(chunk.blob, to: descriptor, path: partial)
+            }
+            guard fsync(descriptor) == 0 else { throw PlatformError("syncing", partial) }
+            return (leader.name, Files.size(partial) ?? 0, revision)
+        }
+        guard rename(partial, path) == 0 else { throw PlatformError("replacing", path) }
+        if self.isOwnedByRun { await self.roster.noteBackup(file, after: revision) }
+        return .result(leader, "sent a snapshot of \(size) bytes", passed: size > 0)
+    }
+
+    /// Restores a backup beside each member's directories, which verifies it while the members still run.
+    ///
+    /// The new token gives the cluster new IDs, so that no old member could join it.
+    func stageRestore(from file: String, bump: Int64) async throws {
+        let cluster = await self.roster.cluster
+        let shared =
+            ["snapshot", "restore", self.path(ofBackup: file)]
+            + ["--initial-cluster", cluster.initialCluster]
+            + ["--initial-cluster-token", "\(cluster.token)-\(UInt64.random(in: .min ... .max))"]
+            + (bump > 0 ? ["--bump-revision", "\(bump)", "--mark-compacted"] : [])
+        try await self.discardStaged()
+        do {
+            for member in cluster.members {
+                let wal = cluster.walDirectory(of: member).map(ResolvedCluster.staged)
+                let own =
+                    [
+                        "--name", member.name, "--data-dir",
+                        ResolvedCluster.staged(member.dataDirectory),
+                    ]
+                    + ["--initial-advertise-peer-urls", "\(member.advertisePeerURL)"]
+                    + (wal.map { ["--wal-dir", $0] } ?? [])
+                _ = try await self.host.run(Ternctl.path(), shared + own)
+            }
+        } catch {
+            try await self.discardStaged()
+            let reason = (error as? ClustersError)?.reason ?? "\(error)"
+            throw ControlError("cannot restore \(file), and no member was stopped: \(reason)")
+        }
+    }
+
+    /// The store revision in a backup.
+    func revision(ofBackup file: String) async throws -> Int64 {
+        struct Status: Decodable {
+            var revision: Int64
+        }
+        let arguments = ["snapshot", "status", self.path(ofBackup: file), "--write-out", "json"]
+        let output = try await self.host.run(Ternctl.path(), arguments)
+        // The status gives the newest revision of a key. An empty store has none, and a compaction may have
+        // discarded a deletion at the store's revision.
+        let floor = await self.roster.revisionsAtBackup[file] ?? 1
+        return max(floor, try JSONDecoder().decode(Status.self, from: Data(output.utf8)).revision)
+    }
+
+    /// Stops all members, moves the staged directories into place, and starts the members as voters.
+    func restore(_ pending: PendingOperation, bump: Int64) async throws -> [ProbeResult] {
+        for name in pending.members { await self.injector.claim(name, for: self.faultID) }
+        for name in pending.members { try await self.destroy(name) }
+        // All directories are replaced before any member starts, so a second pass loses nothing.
+        for path in await self.roster.cluster.localStorage {
+            let staged = ResolvedCluster.staged(path)
+            guard await self.host.exists(staged) else { continue }
+            try await self.host.remove(path)
+            try await self.host.move(staged, to: path)
+        }
+        try await self.roster.update { cluster in
+            for name in pending.members { cluster.change(name) { $0.isLearner = nil } }
+        }
+        self.roster.observer.reset()
+        let revision = pending.backupRevision ?? 1
+        if case .restore(let file, _) = pending.fault.operation {
+            let event = SupervisorEvent.Restore(
+                time: MonotonicClock.now(),
+                file: file,
+                revision: revision,
+                bump: bump
+            )
+            self.roster.announce(.restore(event))
+        }
+        for name in pending.members { try await self.injector.start(name) }
+        var results: [ProbeResult] = []
+        for member in await self.roster.cluster.members {
+            let current = try await self.startAndCatchUp(member).header?.revision ?? 0
+            let detail = "serves the restored data, at revision \(current)"
+            results.append(.result(member.name, detail, passed: current >= revision + bump))
+        }
+        return results
+    }
+
+    func hasStagedDirectories(for pending: PendingOperation) async -> Bool {
+        guard pending.fault.kind == .restore else { return false }
+        for path in await self.roster.cluster.localStorage
+        where await self.host.exists(ResolvedCluster.staged(path)) { return true }
+        return false
+    }
+
+    private func discardStaged() async throws {
+        for path in await self.roster.cluster.localStorage {
+            try await self.host.remove(ResolvedCluster.staged(path))
+        }
+    }
+}

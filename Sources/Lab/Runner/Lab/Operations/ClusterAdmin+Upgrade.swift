@@ -1,0 +1,155 @@
+import Basics
+import Chaos
+import Clusters
+import EtcdAPI
+import Faults
+import FoundationEssentials
+import HTTP
+import NIOCore
+import NIOPosix
+
+extension ClusterAdmin {
+    /// The setting with which `ternd` reports an older version, and so keeps the cluster version down.
+    private static let compatibility = "compat-version"
+
+    /// Throws unless a store can take the place of each of these members.
+    func checkUpgrade(of members: [ResolvedMember], to store: MemberStore) async throws {
+        let cluster = await self.roster.cluster
+        let current = try await self.clusterVersion()
+        for member in members {
+            func refusal(_ reason: String) -> ControlError {
+                ControlError("cannot upgrade \(member.name): \(reason)", exitCode: 64)
+            }
+            let changed = Self.member(member, of: cluster, running: store, clusterVersion: current)
+            if let objection = try store.objection(to: changed) {
+                throw refusal("\(store.binary) rejects its flags: \(objection)")
+            }
+            guard store.kind == .etcd, let version = MinorVersion(store.version) else { continue }
+            guard version >= current else {
+                let isOnTernd = cluster.stores.contains { $0.kind == .tern } && version.minor == 5
+                throw refusal(
+                    "etcd \(version) cannot join a cluster at version \(current)"
+                        + (isOnTernd ? "; ternd must run with --compat-version 3.5 for that" : "")
+                )
+            }
+            guard version.minor <= current.minor + 1 else {
+                throw refusal(
+                    "a cluster at version \(current) can go up only one minor version, not to \(version)"
+                )
+            }
+            if cluster.store(of: member).kind == .tern { _ = try Ternctl.path() }
+        }
+    }
+
+    /// Stops a member gracefully, converts its data if necessary, and starts it on the new store.
+    func upgrade(_ member: ResolvedMember, _ pending: PendingOperation) async throws -> ProbeResult
+    {
+        guard let store = pending.store else {
+            throw ControlError("\(pending.fault) has no store on record")
+        }
+        // A member that is down costs the quorum nothing more.
+        if try await self.host.absence(of: member.name) == nil,
+            case .operation(_, isForced: false) = pending.fault.meaning
+        {
+            try await self.retry("stop \(member.name)") {
+                try await self.requireQuorum(without: member.name)
+            }
+        }
+        let version = try? await self.clusterVersion()
+        await self.injector.claim(member.name, for: self.faultID)
+        try await self.host.stop(member.name)
+        let cluster = await self.roster.cluster
+        if store.kind == .etcd, cluster.store(of: member).kind == .tern {
+            try await self.migrateToEtcd(member, of: cluster, version: MinorVersion(store.version))
+        }
+        let changed = Self.member(member, of: cluster, running: store, clusterVersion: version)
+        try await self.roster.update { $0.change(member.name) { $0 = changed } }
+        let status = try await self.startAndCatchUp(changed)
+        let name = ClusterText.store(store.kind, status.version)
+        return .result(member.name, "runs \(name) and has caught up")
+    }
+
+    /// Converts a stopped member's data for etcd.
+    ///
+    /// If that is refused, the member is started as it was.
+    private func migrateToEtcd(
+        _ member: ResolvedMember,
+        of cluster: ResolvedCluster,
+        version: MinorVersion?
+    ) async throws {
+        let arguments =
+            ["util", "migrate", "--to", "etcd", "--data-dir", member.dataDirectory]
+            + (cluster.walDirectory(of: member).map { ["--wal-dir", $0] } ?? [])
+            + (version.map { ["--target-version", "\($0)"] } ?? [])
+        do {
+            _ = try await self.host.run(Ternctl.path(), arguments)
+        } catch {
+            _ = try await self.startAndCatchUp(member)
+            throw ControlError("\(member.name) stays on ternd: \(error)")
+        }
+    }
+
+    /// A member as it runs on another store.
+    ///
+    /// `ternd` takes over from etcd 3.4 or 3.5 reporting 3.5, which keeps the way back open.
+    private static func member(
+        _ member: ResolvedMember,
+        of cluster: ResolvedCluster,
+        running store: MemberStore,
+        clusterVersion: MinorVersion?
+    ) -> ResolvedMember {
+        var changed = member
+        let former = cluster.store(of: member)
+        let variable = ResolvedMember.variable(for: Self.compatibility)
+        let version = clusterVersion ?? MinorVersion(former.version)
+        if store.kind == .etcd {
+            changed.extraFlags.removeAll { $0.name == Self.compatibility }
+            changed.environment.removeAll { $0.name == variable }
+        } else if former.kind == .etcd, version?.minor ?? 6 < 6,
+            member.setting(Self.compatibility) == nil
+        {
+            changed.environment.append(EnvironmentVariable(variable, "3.5"))
+        }
+        changed.store = nil
+        if cluster.store(of: changed) != store { changed.store = store }
+        return changed
+    }
+
+    /// The cluster version, as the leader's `/version` reports it.
+    private func clusterVersion() async throws -> MinorVersion {
+        struct Versions: Decodable {
+            var etcdcluster: String
+        }
+        return try await self.retry("get the cluster version", within: .seconds(5)) {
+            let leader = try await self.leader().member
+            let response = try? await HTTPClient.get(
+                leader.listenClientURL,
+                path: "/version",
+                tls: self.clients.access.tls(of: leader, at: .client),
+                timeout: .seconds(2),
+                on: MultiThreadedEventLoopGroup.singleton.any()
+            ).get()
+            let versions = try? JSONDecoder().decode(
+                Versions.self,
+                from: Data(response?.body ?? [])
+            )
+            // A new cluster starts at 3.0, until its leader has collected the members' versions.
+            return MinorVersion(versions?.etcdcluster).flatMap { $0.minor > 0 ? $0 : nil }
+        }
+    }
+}
+
+/// An etcd 3 version without its patch level.
+struct MinorVersion: Comparable, CustomStringConvertible {
+    let minor: Int
+
+    init?(_ text: String?) {
+        let parts = (text ?? "").split(separator: ".")
+        guard parts.count >= 2, parts[0] == "3", let minor = Int(parts[1]) else { return nil }
+        self.minor = minor
+    }
+
+    var description: String { "3.\(self.minor)" }
+
+    static func < (left: Self, right: Self) -> Bool { left.minor < right.minor }
+}

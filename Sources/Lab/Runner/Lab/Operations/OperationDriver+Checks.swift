@@ -1,0 +1,104 @@
+import Chaos
+import Clusters
+import Faults
+import Platform
+
+/// The refusals that come before an operation changes anything.
+extension OperationDriver {
+    func check(_ fault: Fault, _ action: FaultAction) async throws {
+        let cluster = await self.admin.roster.cluster
+        if let pending = cluster.pendingOperation {
+            throw FaultNotReady(
+                "\(fault): \(pending.fault) is unfinished; if it has failed, tern down and tern up resume it"
+            )
+        }
+        if let problem = try await self.problem(with: action.members, in: cluster) {
+            throw ControlError("\(fault): \(problem)", exitCode: 64)
+        }
+        do {
+            try await self.checkState(for: action.members, in: cluster)
+        } catch let error as FaultNotReady {
+            throw FaultNotReady("\(fault): \(error)")
+        }
+        guard !self.isForced else { return }
+        do {
+            try await self.checkQuorum(for: action.members, in: cluster)
+        } catch let error as FaultNotReady {
+            throw FaultNotReady("\(fault): \(error); add --force to proceed")
+        }
+    }
+
+    /// The reason why the operation makes no sense for this cluster; nil if it does.
+    private func problem(with names: [String], in cluster: ResolvedCluster) async throws -> String?
+    {
+        if let remote = cluster.members.first(where: { !$0.isLocal }) {
+            return
+                "\(remote.name) runs on \(remote.host), but operations need all members on this machine"
+        }
+        let learner = names.first { cluster[$0]?.isLearner == true }
+        switch self.operation {
+        case .add:
+            let data = "\(cluster.stateDirectory)/data/\(names[0])"
+            if cluster[names[0]] != nil { return "\(names[0]) is already a member" }
+            return await self.admin.host.exists(data)
+                ? "\(data) already exists; delete it or choose another name" : nil
+        case .promote: return learner == nil ? "\(names[0]) is not a learner" : nil
+        case .remove, .replace:
+            return cluster.voters.map(\.name) == names
+                ? "\(names[0]) is the only voting member" : nil
+        case .moveLeader, .defrag: return learner.map { "\($0) is a learner; promote it first" }
+        case .backup(let file):
+            let path = self.admin.path(ofBackup: file)
+            if Files.isDirectory(path) { return "\(path) is a directory" }
+            return Files.isDirectory(Files.parent(of: path))
+                ? nil : "there is no directory \(Files.parent(of: path))"
+        case .restore(let file, _):
+            _ = try Ternctl.path()
+            let nested = cluster.members.first {
+                cluster.walDirectory(of: $0)?.hasPrefix($0.dataDirectory + "/") == true
+            }
+            if let nested { return "the wal-dir of \(nested.name) is inside its data directory" }
+            return Files.isFile(self.admin.path(ofBackup: file)) ? nil : "there is no such file"
+        case .upgrade(_, let kind, let binary):
+            self.store =
+                try self.store
+                ?? MemberStore.find(kind: kind.flatMap(StoreKind.init), binary: binary)
+            return nil
+        case .compact: return nil
+        }
+    }
+
+    /// The conditions without which the operation cannot succeed.
+    private func checkState(for names: [String], in cluster: ResolvedCluster) async throws {
+        if case .restore = self.operation { return }
+        try await self.admin.requireLeader()
+        switch self.operation {
+        case .promote, .moveLeader, .defrag: try await self.admin.requireHealth(of: names)
+        case .upgrade:
+            guard let store = self.store else { return }
+            try await self.admin.checkUpgrade(of: names.compactMap { cluster[$0] }, to: store)
+        default: break
+        }
+    }
+
+    /// The conditions that `--force` overrides.
+    private func checkQuorum(for names: [String], in cluster: ResolvedCluster) async throws {
+        let voters = cluster.voters.map(\.name)
+        let others = voters.filter { !names.contains($0) }
+        let strictCheck =
+            ", and by default a cluster accepts a member only while all voters are connected"
+        switch self.operation {
+        case .add(_, let isLearner):
+            if !isLearner { try await self.admin.requireQuorum(of: voters + names) }
+            try await self.admin.requireHealth(of: others, strictCheck)
+        case .replace:
+            try await self.admin.requireQuorum(of: voters, without: names)
+            try await self.admin.requireHealth(of: others, strictCheck)
+        case .promote: try await self.admin.requireQuorum(of: voters + names)
+        case .remove: try await self.admin.requireQuorum(of: others)
+        case .upgrade:
+            for name in names { try await self.admin.requireQuorum(without: name) }
+        case .moveLeader, .compact, .defrag, .backup, .restore: break
+        }
+    }
+}

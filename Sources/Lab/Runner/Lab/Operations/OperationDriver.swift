@@ -1,0 +1,77 @@
+import Chaos
+import Clusters
+import Faults
+
+/// Runs a cluster operation as a fault. Its probe is the result that the operation waited for.
+actor OperationDriver: FaultDriver {
+    let operation: ClusterOperation
+    let isForced: Bool
+    var admin: ClusterAdmin
+    /// The store of an upgrade, once it has been found.
+    var store: MemberStore?
+    private var results: [ProbeResult] = []
+
+    init?(_ fault: Fault, admin: ClusterAdmin) {
+        guard case .operation(let operation, let isForced) = fault.meaning else { return nil }
+        self.operation = operation
+        self.isForced = isForced
+        self.admin = admin
+    }
+
+    func apply(_ fault: ActiveFault) async throws {
+        self.admin.faultID = fault.id
+        let admin = self.admin
+        let cluster = await admin.roster.cluster
+        let members = fault.action.members.compactMap { cluster[$0] }
+        switch self.operation {
+        case .moveLeader: self.results = [try await admin.moveLeader(to: members[0])]
+        case .compact(let revision): self.results = [try await admin.compact(upTo: revision)]
+        case .defrag:
+            for member in members { self.results.append(try await admin.defragment(member)) }
+        case .backup(let file): self.results = [try await admin.backUp(to: file)]
+        case .add, .promote, .remove, .replace, .upgrade, .restore:
+            self.results = try await admin.complete(self.begin(fault, on: members))
+        }
+    }
+
+    /// Records the operation as pending, with all that is needed to complete it after a crash.
+    private func begin(
+        _ fault: ActiveFault,
+        on members: [ResolvedMember]
+    ) async throws -> PendingOperation {
+        var pending = PendingOperation(fault.record.fault, members: fault.action.members)
+        var added: ResolvedMember?
+        switch self.operation {
+        case .add(_, let isLearner):
+            added = try await self.admin.roster.newMember(pending.members[0], isLearner: isLearner)
+            await self.admin.injector.claim(pending.members[0], for: fault.id)
+        case .replace: pending.formerID = try await self.admin.listedID(of: members[0])
+        case .upgrade:
+            // The leader goes last, so that there is only one election.
+            let leader = self.admin.roster.observer.leader.member
+            pending.members =
+                pending.members.filter { $0 != leader } + pending.members.filter { $0 == leader }
+            pending.store = self.store
+        case .restore(let file, let bump):
+            try await self.admin.stageRestore(from: file, bump: bump)
+            pending.backupRevision = try await self.admin.revision(ofBackup: file)
+        default: break
+        }
+        try await self.admin.roster.update { [pending, added] cluster in
+            cluster.pendingOperation = pending
+            if let added { cluster.changeMembers { $0.append(added) } }
+        }
+        return pending
+    }
+
+    func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) -> [ProbeResult] {
+        guard phase == .during else { return [] }
+        return self.results.isEmpty
+            ? [.result("cluster", "no result was observed", passed: false)] : self.results
+    }
+
+    func awaitEnd(of fault: ActiveFault) -> Bool { false }
+
+    /// An operation is permanent.
+    func undo(_ fault: ActiveFault) {}
+}

@@ -1,0 +1,102 @@
+import Chaos
+import Clusters
+import Platform
+
+/// The current members of a supervised cluster. Its record, units, links and observer follow each change.
+actor Roster {
+    nonisolated let directory: ClusterDirectory
+    nonisolated let host: any Host
+    nonisolated let clients: MemberClients
+    nonisolated let observer: Observer
+    nonisolated let fabric: LinkFabric
+    private(set) var cluster: ResolvedCluster
+    private(set) var isEnded = false
+    /// The store revision just before each backup of a run, by file.
+    private(set) var revisionsAtBackup: [String: Int64] = [:]
+    private var injector: FaultInjector?
+    /// The ports of added members, held until the supervisor ends.
+    private var reservations: [PortReservation] = []
+    private nonisolated let listener: @Sendable (SupervisorEvent) -> Void
+
+    /// Installs the members' units and opens their links; starts nothing.
+    init(
+        _ access: ClusterAccess,
+        in directory: ClusterDirectory,
+        on host: any Host,
+        listener: @escaping @Sendable (SupervisorEvent) -> Void
+    ) async throws {
+        self.cluster = access.cluster
+        self.directory = directory
+        self.host = host
+        self.listener = listener
+        self.clients = MemberClients(access)
+        self.observer = Observer.etcd(self.clients)
+        for service in try directory.services(of: access.cluster) {
+            try await host.install(service)
+        }
+        self.fabric = try await LinkFabric.start(members: access.fabricMembers, seed: 0)
+    }
+
+    /// Makes an injector follow the roster too.
+    func attach(_ injector: FaultInjector) {
+        self.injector = injector
+    }
+
+    func noteBackup(_ file: String, after revision: Int64) {
+        self.revisionsAtBackup[file] = revision
+    }
+
+    /// A member that is not in the roster yet, with its ports reserved.
+    func newMember(_ name: String, isLearner: Bool) throws -> ResolvedMember {
+        let ports = try PortReservation(count: 4, for: "\(self.cluster.name)/\(name)")
+        self.reservations.append(ports)
+        return self.cluster.newMember(name, isLearner: isLearner, ports: ports)
+    }
+
+    /// Changes the cluster's record atomically, and then everything that depends on it.
+    ///
+    /// Only one operation runs at a time, so calls do not overlap.
+    func update(_ change: (inout ResolvedCluster) -> Void) async throws {
+        // An unfinished operation must stay on record for `tern up`.
+        guard !self.isEnded else { throw ControlError("cluster \(self.cluster.name) was stopped") }
+        let before = self.cluster
+        var cluster = before
+        change(&cluster)
+        try self.directory.write(cluster, to: self.directory.clusterPath)
+        self.cluster = cluster
+        defer {
+            if cluster.established.members != before.established.members {
+                self.listener(.roster(cluster.established, time: MonotonicClock.now()))
+            }
+        }
+        guard cluster.members != before.members else { return }
+        try self.directory.follow(cluster, after: before)
+        let access = try ClusterAccess(cluster)
+        for service in try self.directory.services(of: cluster) {
+            try await self.host.install(service)
+        }
+        try await self.fabric.follow(access.fabricMembers)
+        await self.injector?.follow(access.fabricMembers)
+        // The observer's first request needs the new member's TLS settings.
+        await self.clients.follow(access)
+        self.observer.follow(cluster.members)
+        for member in before.members where cluster[member.name] == nil {
+            try await self.host.uninstall(member.name)
+        }
+    }
+
+    nonisolated func announce(_ event: SupervisorEvent) { self.listener(event) }
+
+    /// Stops the observer and all members.
+    func end(isOrderly: Bool) async {
+        self.isEnded = true
+        let leader = self.observer.leader.member
+        await self.observer.stop()
+        await self.clients.shutdown()
+        await self.host.end(isOrderly: isOrderly, leader: leader)
+    }
+}
+
+extension ClusterAccess {
+    var fabricMembers: [FabricMember] { self.cluster.localMembers.map { FabricMember($0, self) } }
+}

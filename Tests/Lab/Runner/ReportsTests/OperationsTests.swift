@@ -1,0 +1,54 @@
+import Foundation
+import Reports
+import Testing
+import Verdicts
+
+@Suite struct OperationsTests {
+    private let report = OperationsRun.report()
+
+    @Test func `the verdict gives the cost of the restore`() {
+        #expect(
+            self.report.sentence == "Holds: 3 of 3 checks passed on 200 operations. "
+                + "The fault took effect and was healed. All 6 cluster operations completed. "
+                + "The restore rolled back 20 acknowledged writes. Service resumed after 3.00 s. "
+                + "1 watcher silently missed the rollback."
+        )
+    }
+
+    @Test func `verdict.json has the restore, the roster and the catch-up times`() throws {
+        let data = Data(self.report.text(as: .json).utf8)
+        let json = try #require(try JSONSerialization.jsonObject(with: data) as? [String: Any])
+        let restore = try #require((json["restores"] as? [[String: Any]])?.first)
+        #expect(restore["revision"] as? Int == 101 && restore["lostWrites"] as? Int == 20)
+        #expect(restore["timeToResume"] as? Int == 3_002_000_000)
+        let watcher = try #require((restore["silentWatchers"] as? [[String: Any]])?.first)
+        #expect(watcher["reached"] as? Int == 121 && watcher["skippedRevisions"] as? Int == 20)
+        let roster = try #require(json["roster"] as? [[String: Any]])
+        #expect(roster.map { $0["member"] as? String } == ["n1", "n2", "n2", "n3", "n4", "n4"])
+        #expect(
+            roster[4]["role"] as? String == "learner" && roster[4]["from"] as? Int == 1_100_000_000
+        )
+        #expect((json["faults"] as? [[String: Any]])?.first?["catchUp"] as? Int == 850_000_000)
+    }
+
+    @Test(arguments: [ReportForm.html, .markdown])
+    func `a report has the restore and the time to catch up`(_ form: ReportForm) {
+        let text = self.report.text(as: form)
+        let shown = [
+            "Restore at 13.000 s", "after 3.00 s", "of 1 that resumed", "client c2", "atch-up",
+            "850 ms", "12.000–15.000 s", "new cluster",
+        ]
+        for part in shown { #expect(text.contains(part), "no \(part)") }
+        #expect(text.contains("&lt;k") && !text.contains("<k>"))
+    }
+
+    @Test func `the timeline shows absent members, learners and stores`() {
+        let text = self.report.text(as: .html)
+        let shown = [
+            "n3 was not a member for 10.8 s", "n4: learner, etcd 3.5.16",
+            "n2: ternd 0.1.0 (as etcd 3.6.14)", #"class="epoch""#, #"class="operation""#,
+        ]
+        for part in shown { #expect(text.contains(part), "no \(part)") }
+        #expect(!DemoRun.report(.holds).text(as: .html).contains(#"class="absent""#))
+    }
+}
