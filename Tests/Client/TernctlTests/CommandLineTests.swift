@@ -44,28 +44,28 @@ import Testing
             Error: –prefix begins with a typographic dash; type --prefix
             [1]
             $ ternctl get a --command-timeout 5
-            Error: invalid argument "5" for "--command-timeout" flag: it has to be a time with its unit, such as 5s
+            Error: invalid argument "5" for "--command-timeout" flag: expected a duration with a unit, such as 5s
             [1]
             $ ternctl put a two words
             Error: put command needs 1 argument and input from stdin or 2 arguments
             [128]
             $ ternctl get a --cert c.crt
-            Error: --cert and --key go together
+            Error: --cert and --key must be used together
             [128]
             $ ternctl put a b --command-timeout 2s
             Error: context deadline exceeded: connecting to 127.0.0.1:1: connection refused
             [1]
             $ ETCDCTL_API=3 ternctl set a b
-            Error: set is a command of API v2, and ETCDCTL_API=3 chooses v3: set ETCDCTL_API=2
+            Error: set is a command of API v2, but ETCDCTL_API=3 selects v3: set ETCDCTL_API=2
             [1]
             $ ternctl --api-version=2 lease list
-            Error: lease list is a command of API v3, and --api-version=2 chooses v2: set ETCDCTL_API=3
+            Error: lease list is a command of API v3, but --api-version=2 selects v2: set ETCDCTL_API=3
             [1]
             $ ternctl get a --quorum
-            Error: unknown flag: --quorum; API v2 knows it: set ETCDCTL_API=2
+            Error: unknown flag: --quorum; it is available in API v2: set ETCDCTL_API=2
             [1]
             $ ternctl -w json set k v
-            Error: unknown shorthand flag: 'w' in -w; a key or value with a dash goes behind --
+            Error: unknown shorthand flag: 'w' in -w; put -- before a key or value that starts with a dash
             [1]
             $ ETCDCTL_API=4 ternctl get a
             Error: unsupported API version: ETCDCTL_API=4 is neither 2 nor 3

@@ -68,7 +68,7 @@ import Testing
                 a b
                 A
                 $ printf 'mod("k") >= "1"\n\n\n\n' | ternctl txn
-                Error: malformed comparison: mod("k") >= "1" (the relation is one of =, !=, < and >)
+                Error: malformed comparison: mod("k") >= "1" (the operator must be =, !=, < or >)
                 [3]
                 $ printf '\nput cut 1\n' | ternctl txn
                 Error: EOF: each of the three parts ends with an empty line

@@ -30,7 +30,7 @@ import Testing
                 Error: unknown flag: --limit
                 [1]
                 $ etcdctl --limit x get k
-                Error: invalid argument "x" for "--limit" flag: it has to be a whole number
+                Error: invalid argument "x" for "--limit" flag: expected a whole number
                 [1]
                 $ etcdctl u l; etcdctl he get | head -1 | grep -c .
                 1
