@@ -62,8 +62,7 @@ struct OutageTable {
         let (writes, reads) = (
             blame.longest(of: self.writes.silences), blame.longest(of: self.reads.silences)
         )
-        // A restore's own downtime is excluded from outages, and is reported with the restore.
-        for index in rows.indices where !self.faults[index].isRestore {
+        for index in rows.indices {
             if self.writes.wereAwaited(around: felt[index]) {
                 rows[index].writeOutage = writes[index]
             }

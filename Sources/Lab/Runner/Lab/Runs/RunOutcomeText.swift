@@ -33,10 +33,11 @@ package enum RunOutcomeText {
             case .changed(let after, let member, let term):
                 "\(Self.span(after)) (\(member), term \(term))"
             }
-        return [
-            Self.title(fault), leader, Self.gap(outage.writeOutage), Self.gap(outage.readOutage),
-            outage.recovery.map(Self.span) ?? "-",
-        ]
+        // The verdict gives a restore's own downtime; its outages are those after its completion.
+        let outages = [outage.writeOutage, outage.readOutage].map {
+            (fault.isRestore && $0 != nil ? "then " : "") + Self.gap($0)
+        }
+        return [Self.title(fault), leader] + outages + [outage.recovery.map(Self.span) ?? "-"]
     }
 
     /// The fault with its resolved targets, and its outcome if it failed.
