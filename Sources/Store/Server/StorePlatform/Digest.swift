@@ -25,7 +25,7 @@ package final class Digest {
         precondition(status == 1, "OpenSSL failed to hash \(bytes.count) bytes")
     }
 
-    /// Returns the hash. The digest cannot be updated afterwards.
+    /// Returns the hash, after which the digest cannot be updated.
     package func finish() -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: Int(EVP_MAX_MD_SIZE))
         var length: UInt32 = 0
