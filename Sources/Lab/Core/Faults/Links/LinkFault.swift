@@ -2,7 +2,7 @@
 public enum LinkEffect: Hashable, Sendable {
     /// They wait where they are, and pass when the fault is healed.
     case hold
-    /// They are lost, and nobody is told.
+    /// They are dropped silently.
     case swallow
     /// Each is so many nanoseconds late, more or less by a jitter.
     case delay(latency: Int64, jitter: Int64)

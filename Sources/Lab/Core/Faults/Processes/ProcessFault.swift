@@ -1,7 +1,7 @@
 public enum ProcessEffect: Hashable, Sendable {
     /// It gets a signal that ends it, and stays down until the fault is healed.
     case signal(Int32)
-    /// It is ended in an orderly way, and stays down until the fault is healed.
+    /// It is stopped gracefully, and stays down until the fault is healed.
     case stop
     case freeze
     case restart

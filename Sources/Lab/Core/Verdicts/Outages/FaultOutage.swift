@@ -4,7 +4,7 @@ package import Histories
 /// What one fault cost: a row of the outage table.
 package struct FaultOutage: Sendable, Hashable {
     package enum Leadership: Sendable, Hashable {
-        /// The fault did not hit whoever led, or it is a restore, which replaces the whole cluster.
+        /// The fault did not affect the leader, or it is a restore, which replaces the whole cluster.
         case notHit
         /// It hit the leader, who stayed.
         case kept(member: String)

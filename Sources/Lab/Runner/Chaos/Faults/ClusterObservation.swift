@@ -1,5 +1,5 @@
-/// What the fault injector needs of whoever watches the cluster.
+/// The fault injector's source of the current leader.
 package protocol ClusterObservation: Sendable {
-    /// The member that leads now, asked afresh; nil when there is none or nobody knows.
+    /// The leader according to fresh status responses; nil when there is none or it is unknown.
     func confirmedLeader() async -> String?
 }

@@ -58,7 +58,7 @@ extension ProcessFaultDriver {
             }
             try? await Task.sleep(for: .milliseconds(20))
         } while ContinuousClock.now < deadline
-        // One that was started while it is cut off serves nobody before it has heard from the others.
+        // A member that starts during a partition serves no clients until it reaches its peers.
         let reason = runs ? await self.separation(of: member, besides: fault.id) : nil
         if let reason { seen += ", \(reason)" }
         return ProbeResult(phase: phase, name: name, passed: reason != nil, detail: seen)
@@ -113,8 +113,8 @@ extension ProcessFaultDriver {
         return await self.injector.fabric.ask(member, limit: limit)
     }
 
-    /// What else keeps a member that runs from whoever leads, or from everybody who could; nil when
-    /// nothing does.
+    /// The other cause that separates a running member from the leader, or from every possible leader;
+    /// nil if there is none.
     private func separation(of member: String, besides id: Int) async -> String? {
         let leader = await self.injector.observation.confirmedLeader()
         let members = await self.injector.members.map(\.name)

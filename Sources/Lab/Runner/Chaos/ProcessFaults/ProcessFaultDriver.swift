@@ -17,7 +17,7 @@ actor ProcessFaultDriver: FaultDriver {
     nonisolated var units: any UnitControl { self.injector.units }
     nonisolated var limits: ProbeLimits { self.injector.limits }
 
-    /// A member that somebody has stopped cannot be hit, and must not be started by the attempt.
+    /// Refuses a stopped member, which the fault's heal would otherwise start.
     func check(_ fault: Fault, _ action: FaultAction) async throws {
         for member in action.members {
             guard let state = try await self.units.absence(of: member) else { continue }
