@@ -99,7 +99,7 @@ public enum OutcomeTable {
     private static let otherwise = OutcomeRule(
         outcome: .unknown,
         isTransient: false,
-        reason: "nothing proves that the request had no effect",
+        reason: "the error does not rule out that the request was applied",
         covers: { _ in true }
     )
 
@@ -113,19 +113,19 @@ public enum OutcomeTable {
         OutcomeRule(
             outcome: .definite,
             isTransient: false,
-            reason: "the request is larger than this client sends",
+            reason: "the request exceeds the client's size limit",
             covers: { !$0.ending.requestMayHaveLeft }
         ),
         OutcomeRule(
             outcome: .definite,
             isTransient: true,
-            reason: "a request that only reads has no effect, and the failure may pass",
+            reason: "the request is read-only, and the error may be transient",
             covers: { Self.onlyReads($0) && Self.mayPass($0.ending.code) }
         ),
         OutcomeRule(
             outcome: .definite,
             isTransient: false,
-            reason: "a request that only reads has no effect",
+            reason: "the request is read-only",
             covers: Self.onlyReads
         ),
         // Lock and Election make several proposals: a refusal of the second says nothing about the
@@ -133,7 +133,7 @@ public enum OutcomeTable {
         OutcomeRule(
             outcome: .unknown,
             isTransient: false,
-            reason: "the request takes several steps, and some may have been taken",
+            reason: "the request makes several changes, and some may have been applied",
             covers: { $0.shape.effect == .several }
         ),
         // The server checks how far applying is behind before it proposes. It answers with code
@@ -141,7 +141,7 @@ public enum OutcomeTable {
         OutcomeRule(
             outcome: .definite,
             isTransient: true,
-            reason: "the member refuses requests that it is too far behind to propose",
+            reason: "the member is overloaded and did not propose the request",
             covers: { $0.etcdError == .tooManyRequests }
         ),
         // Raft answers so before it appends: no leader to forward to, a transfer of leadership in
@@ -149,7 +149,7 @@ public enum OutcomeTable {
         OutcomeRule(
             outcome: .definite,
             isTransient: true,
-            reason: "raft dropped the proposal before appending it",
+            reason: "Raft dropped the proposal before appending it",
             covers: { $0.answered(.unknown) && $0.ending.message == "raft proposal dropped" }
         ),
         // The interceptor for `hasleader` stands before the handler, and no proposal ends with this
@@ -157,21 +157,21 @@ public enum OutcomeTable {
         OutcomeRule(
             outcome: .definite,
             isTransient: true,
-            reason: "a member without a leader refuses before it handles the request",
+            reason: "the member has no leader and did not process the request",
             covers: { $0.etcdError == .noLeader && $0.requiredLeader }
         ),
         // Both interceptors stand before the handler.
         OutcomeRule(
             outcome: .definite,
             isTransient: true,
-            reason: "the member refuses such requests before it handles them",
+            reason: "the member does not currently support the request",
             covers: { $0.etcdError == .notCapable || $0.etcdError == .notSupportedForLearner }
         ),
         // Checked against the connected members before the change of membership is proposed.
         OutcomeRule(
             outcome: .definite,
             isTransient: true,
-            reason: "the member checks the cluster's health before it proposes",
+            reason: "the cluster's health check failed before the change was proposed",
             covers: { $0.etcdError == .unhealthy || $0.etcdError == .memberNotEnoughStarted }
         ),
         // A put that is applied while the quota is just used up is executed and *then* answered with
@@ -179,14 +179,14 @@ public enum OutcomeTable {
         OutcomeRule(
             outcome: .unknown,
             isTransient: false,
-            reason: "etcd answers so also when it has executed the request that filled the quota",
+            reason: "etcd also returns this error after applying the write that exceeds the quota",
             covers: { $0.etcdError == .noSpace }
         ),
         // The transport counts bytes before any handler sees the request.
         OutcomeRule(
             outcome: .definite,
             isTransient: false,
-            reason: "the member's transport refused a request of this size",
+            reason: "the request exceeds the member's gRPC size limit",
             covers: {
                 $0.answered(.resourceExhausted)
                     && $0.ending.message.hasPrefix("grpc: received message larger than max")
@@ -197,7 +197,7 @@ public enum OutcomeTable {
         OutcomeRule(
             outcome: .definite,
             isTransient: false,
-            reason: "an invalid request is refused as a whole",
+            reason: "the request was rejected as invalid",
             covers: { $0.answered(.invalidArgument) }
         ),
         // The lease, member, user or revision is looked up before anything is changed; a transaction
@@ -205,32 +205,32 @@ public enum OutcomeTable {
         OutcomeRule(
             outcome: .definite,
             isTransient: false,
-            reason: "what the request names is not there, which is found before anything changes",
+            reason: "a lease, member or revision in the request is missing or out of range",
             covers: { $0.answered(.notFound, .outOfRange) }
         ),
         // Not proven to come before a proposal on every path and version.
         OutcomeRule(
             outcome: .unknown,
             isTransient: false,
-            reason: "leadership may have moved after the request was proposed",
+            reason: "the leader may have changed after the request was proposed",
             covers: { $0.etcdError == .notLeader }
         ),
         OutcomeRule(
             outcome: .definite,
             isTransient: false,
-            reason: "the cluster is not in the state that the request needs, and stays as it is",
+            reason: "a precondition of the request was not met",
             covers: { $0.answered(.failedPrecondition) && $0.etcdError != nil }
         ),
         OutcomeRule(
             outcome: .definite,
             isTransient: false,
-            reason: "a request that is not allowed changes nothing",
+            reason: "the request failed authentication or authorization",
             covers: { $0.answered(.permissionDenied, .unauthenticated) }
         ),
         OutcomeRule(
             outcome: .definite,
             isTransient: false,
-            reason: "the member has no such RPC",
+            reason: "the member does not implement this RPC",
             covers: { $0.answered(.unimplemented) }
         ),
     ]

@@ -110,6 +110,24 @@ import Testing
         }
     }
 
+    @Test func `mirrors to a list of endpoints of which the first is down`() async throws {
+        try await Session.withStore { session, _ in
+            try await session.expect(
+                #"""
+                $ ternctl put a/k v
+                OK
+                $ ternctl make-mirror --prefix a/ --dest-prefix b/ --command-timeout 60s "unix://absent:1,$ETCDCTL_ENDPOINTS" & mirror=$!
+                $ until_ 'ternctl get b/k | grep -q v'; kill $mirror; ternctl get b/k
+                b/k
+                v
+                $ ternctl make-mirror ,
+                Error: the destination is empty
+                [2]
+                """#
+            )
+        }
+    }
+
     @Test func `watches on when its member dies, and names the one that is unhealthy`() async throws
     {
         try await Session.withStore(members: 3) { session, store in

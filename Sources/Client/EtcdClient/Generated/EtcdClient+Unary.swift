@@ -3,14 +3,14 @@
 
 public import EtcdAPI
 
-/// Every RPC with one request and one response.
+/// The unary RPCs.
 extension EtcdClient {
     /// Calls `KV.Range`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func range(
         _ request: RangeRequest,
@@ -22,9 +22,9 @@ extension EtcdClient {
     /// Calls `KV.Put`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func put(
         _ request: PutRequest,
@@ -36,9 +36,9 @@ extension EtcdClient {
     /// Calls `KV.DeleteRange`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func deleteRange(
         _ request: DeleteRangeRequest,
@@ -50,9 +50,9 @@ extension EtcdClient {
     /// Calls `KV.Txn`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func txn(
         _ request: TxnRequest,
@@ -64,9 +64,9 @@ extension EtcdClient {
     /// Calls `KV.Compact`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func compact(
         _ request: CompactionRequest,
@@ -78,9 +78,9 @@ extension EtcdClient {
     /// Calls `Lease.LeaseGrant`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func leaseGrant(
         _ request: LeaseGrantRequest,
@@ -92,9 +92,9 @@ extension EtcdClient {
     /// Calls `Lease.LeaseRevoke`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func leaseRevoke(
         _ request: LeaseRevokeRequest,
@@ -106,9 +106,9 @@ extension EtcdClient {
     /// Calls `Lease.LeaseTimeToLive`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func leaseTimeToLive(
         _ request: LeaseTimeToLiveRequest,
@@ -120,9 +120,9 @@ extension EtcdClient {
     /// Calls `Lease.LeaseLeases`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func leaseLeases(
         _ request: LeaseLeasesRequest = LeaseLeasesRequest(),
@@ -134,9 +134,9 @@ extension EtcdClient {
     /// Calls `Cluster.MemberAdd`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func memberAdd(
         _ request: MemberAddRequest,
@@ -148,9 +148,9 @@ extension EtcdClient {
     /// Calls `Cluster.MemberRemove`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func memberRemove(
         _ request: MemberRemoveRequest,
@@ -162,9 +162,9 @@ extension EtcdClient {
     /// Calls `Cluster.MemberUpdate`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func memberUpdate(
         _ request: MemberUpdateRequest,
@@ -176,9 +176,9 @@ extension EtcdClient {
     /// Calls `Cluster.MemberList`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func memberList(
         _ request: MemberListRequest = MemberListRequest(),
@@ -190,9 +190,9 @@ extension EtcdClient {
     /// Calls `Cluster.MemberPromote`, since etcd 3.4.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func memberPromote(
         _ request: MemberPromoteRequest,
@@ -204,9 +204,9 @@ extension EtcdClient {
     /// Calls `Maintenance.Alarm`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func alarm(
         _ request: AlarmRequest,
@@ -218,9 +218,9 @@ extension EtcdClient {
     /// Calls `Maintenance.Status`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func status(
         _ request: StatusRequest = StatusRequest(),
@@ -232,9 +232,9 @@ extension EtcdClient {
     /// Calls `Maintenance.Defragment`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func defragment(
         _ request: DefragmentRequest = DefragmentRequest(),
@@ -246,9 +246,9 @@ extension EtcdClient {
     /// Calls `Maintenance.Hash`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func hash(
         _ request: HashRequest = HashRequest(),
@@ -260,9 +260,9 @@ extension EtcdClient {
     /// Calls `Maintenance.HashKV`, since etcd 3.3.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func hashKV(
         _ request: HashKVRequest = HashKVRequest(),
@@ -274,9 +274,9 @@ extension EtcdClient {
     /// Calls `Maintenance.MoveLeader`, since etcd 3.3.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func moveLeader(
         _ request: MoveLeaderRequest,
@@ -288,9 +288,9 @@ extension EtcdClient {
     /// Calls `Maintenance.Downgrade`, since etcd 3.5.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func downgrade(
         _ request: DowngradeRequest,
@@ -302,9 +302,9 @@ extension EtcdClient {
     /// Calls `Auth.AuthEnable`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func authEnable(
         _ request: AuthEnableRequest = AuthEnableRequest(),
@@ -316,9 +316,9 @@ extension EtcdClient {
     /// Calls `Auth.AuthDisable`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func authDisable(
         _ request: AuthDisableRequest = AuthDisableRequest(),
@@ -330,9 +330,9 @@ extension EtcdClient {
     /// Calls `Auth.AuthStatus`, since etcd 3.5.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func authStatus(
         _ request: AuthStatusRequest = AuthStatusRequest(),
@@ -344,9 +344,9 @@ extension EtcdClient {
     /// Calls `Auth.Authenticate`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func authenticate(
         _ request: AuthenticateRequest,
@@ -358,9 +358,9 @@ extension EtcdClient {
     /// Calls `Auth.UserAdd`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func userAdd(
         _ request: AuthUserAddRequest,
@@ -372,9 +372,9 @@ extension EtcdClient {
     /// Calls `Auth.UserGet`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func userGet(
         _ request: AuthUserGetRequest,
@@ -386,9 +386,9 @@ extension EtcdClient {
     /// Calls `Auth.UserList`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func userList(
         _ request: AuthUserListRequest = AuthUserListRequest(),
@@ -400,9 +400,9 @@ extension EtcdClient {
     /// Calls `Auth.UserDelete`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func userDelete(
         _ request: AuthUserDeleteRequest,
@@ -414,9 +414,9 @@ extension EtcdClient {
     /// Calls `Auth.UserChangePassword`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func userChangePassword(
         _ request: AuthUserChangePasswordRequest,
@@ -428,9 +428,9 @@ extension EtcdClient {
     /// Calls `Auth.UserGrantRole`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func userGrantRole(
         _ request: AuthUserGrantRoleRequest,
@@ -442,9 +442,9 @@ extension EtcdClient {
     /// Calls `Auth.UserRevokeRole`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func userRevokeRole(
         _ request: AuthUserRevokeRoleRequest,
@@ -456,9 +456,9 @@ extension EtcdClient {
     /// Calls `Auth.RoleAdd`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func roleAdd(
         _ request: AuthRoleAddRequest,
@@ -470,9 +470,9 @@ extension EtcdClient {
     /// Calls `Auth.RoleGet`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func roleGet(
         _ request: AuthRoleGetRequest,
@@ -484,9 +484,9 @@ extension EtcdClient {
     /// Calls `Auth.RoleList`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func roleList(
         _ request: AuthRoleListRequest = AuthRoleListRequest(),
@@ -498,9 +498,9 @@ extension EtcdClient {
     /// Calls `Auth.RoleDelete`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func roleDelete(
         _ request: AuthRoleDeleteRequest,
@@ -512,9 +512,9 @@ extension EtcdClient {
     /// Calls `Auth.RoleGrantPermission`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func roleGrantPermission(
         _ request: AuthRoleGrantPermissionRequest,
@@ -526,9 +526,9 @@ extension EtcdClient {
     /// Calls `Auth.RoleRevokePermission`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func roleRevokePermission(
         _ request: AuthRoleRevokePermissionRequest,
@@ -540,9 +540,9 @@ extension EtcdClient {
     /// Calls `Lock.Lock`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func lock(
         _ request: LockRequest,
@@ -554,9 +554,9 @@ extension EtcdClient {
     /// Calls `Lock.Unlock`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func unlock(
         _ request: UnlockRequest,
@@ -568,9 +568,9 @@ extension EtcdClient {
     /// Calls `Election.Campaign`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func campaign(
         _ request: CampaignRequest,
@@ -582,9 +582,9 @@ extension EtcdClient {
     /// Calls `Election.Proclaim`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func proclaim(
         _ request: ProclaimRequest,
@@ -596,9 +596,9 @@ extension EtcdClient {
     /// Calls `Election.Leader`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func leader(
         _ request: LeaderRequest,
@@ -610,9 +610,9 @@ extension EtcdClient {
     /// Calls `Election.Resign`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func resign(
         _ request: ResignRequest,
@@ -624,9 +624,9 @@ extension EtcdClient {
     /// Calls `Health.Check`.
     ///
     /// - Parameters:
-    ///   - request: What is asked.
-    ///   - timeout: How long the call may take; nil for the client's own timeout.
-    /// - Returns: What the member answered.
+    ///   - request: The request.
+    ///   - timeout: The call's timeout; nil for the client's default.
+    /// - Returns: The response.
     /// - Throws: `EtcdClientError`, which says whether the request may take effect.
     public func healthCheck(
         _ request: HealthCheckRequest,

@@ -48,10 +48,13 @@ struct Invocation: Sendable {
         return min(max(span, .zero), .year)
     }
 
-    /// Values are split at commas, and quotes around a field are dropped.
     func list(_ option: Option) -> [String] {
-        let fields = (self.values[option.name]?.map(\.text) ?? [option.standard])
-            .flatMap { $0.split(separator: ",") }.map { String($0).trimmed }
+        (self.values[option.name]?.map(\.text) ?? [option.standard]).flatMap(Self.fields)
+    }
+
+    /// Splits a list at commas, and drops empty fields and quotes around a field.
+    static func fields(of list: String) -> [String] {
+        let fields = list.split(separator: ",").map { String($0).trimmed }
         return fields.map { field in
             let isQuoted = field.hasPrefix("\"") && field.hasSuffix("\"")
             return isQuoted ? String(field.dropFirst().dropLast()).trimmed : field

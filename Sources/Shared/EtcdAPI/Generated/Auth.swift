@@ -8,17 +8,17 @@ public struct UserAddOptions: WireMessage {
     /// `no_password`, field 1.
     public var noPassword: Bool = false
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         noPassword: Bool = false
     ) {
         self.noPassword = noPassword
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -48,10 +48,10 @@ public struct User: WireMessage {
     /// `options`, field 4.
     public var options: UserAddOptions?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: [UInt8] = [],
         password: [UInt8] = [],
@@ -64,7 +64,7 @@ public struct User: WireMessage {
         self.options = options
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -89,7 +89,7 @@ public struct User: WireMessage {
     }
 }
 
-/// What a role may do with a range of keys.
+/// A role's access to a range of keys.
 public struct Permission: WireMessage {
     /// `permType`, field 1.
     public var permType: PermissionType = .read
@@ -98,10 +98,10 @@ public struct Permission: WireMessage {
     /// `range_end`, field 3.
     public var rangeEnd: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         permType: PermissionType = .read,
         key: [UInt8] = [],
@@ -112,14 +112,14 @@ public struct Permission: WireMessage {
         self.rangeEnd = rangeEnd
     }
 
-    /// What may be done.
+    /// The kind of access.
     ///
-    /// Open: a number that this version has no name for is kept as it came.
+    /// An open enum: unknown values are preserved.
     public struct PermissionType: RawRepresentable, Hashable, Sendable {
         /// The number on the wire.
         public var rawValue: Int32
 
-        /// Makes the value with this number.
+        /// Creates a value from its number.
         @inlinable
         public init(rawValue: Int32) {
             self.rawValue = rawValue
@@ -135,7 +135,7 @@ public struct Permission: WireMessage {
         public static let readWrite = Self(rawValue: 2)
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -165,10 +165,10 @@ public struct Role: WireMessage {
     /// `keyPermission`, field 2.
     public var keyPermission: [Permission] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: [UInt8] = [],
         keyPermission: [Permission] = []
@@ -177,7 +177,7 @@ public struct Role: WireMessage {
         self.keyPermission = keyPermission
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -198,12 +198,12 @@ public struct Role: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/AuthEnable` is asked.
+/// The request of `etcdserverpb.Auth/AuthEnable`.
 public struct AuthEnableRequest: WireMessage {
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -218,12 +218,12 @@ public struct AuthEnableRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/AuthDisable` is asked.
+/// The request of `etcdserverpb.Auth/AuthDisable`.
 public struct AuthDisableRequest: WireMessage {
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -238,14 +238,14 @@ public struct AuthDisableRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/AuthStatus` is asked.
+/// The request of `etcdserverpb.Auth/AuthStatus`.
 ///
 /// Since etcd 3.5.
 public struct AuthStatusRequest: WireMessage {
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -260,17 +260,17 @@ public struct AuthStatusRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/Authenticate` is asked.
+/// The request of `etcdserverpb.Auth/Authenticate`.
 public struct AuthenticateRequest: WireMessage {
     /// `name`, field 1.
     public var name: String = ""
     /// `password`, field 2.
     public var password: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: String = "",
         password: String = ""
@@ -279,7 +279,7 @@ public struct AuthenticateRequest: WireMessage {
         self.password = password
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -300,7 +300,7 @@ public struct AuthenticateRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserAdd` is asked.
+/// The request of `etcdserverpb.Auth/UserAdd`.
 public struct AuthUserAddRequest: WireMessage {
     /// `name`, field 1.
     public var name: String = ""
@@ -311,10 +311,10 @@ public struct AuthUserAddRequest: WireMessage {
     /// `hashedPassword`, field 4, since etcd 3.5.
     public var hashedPassword: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: String = "",
         password: String = "",
@@ -327,7 +327,7 @@ public struct AuthUserAddRequest: WireMessage {
         self.hashedPassword = hashedPassword
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -352,22 +352,22 @@ public struct AuthUserAddRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserGet` is asked.
+/// The request of `etcdserverpb.Auth/UserGet`.
 public struct AuthUserGetRequest: WireMessage {
     /// `name`, field 1.
     public var name: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: String = ""
     ) {
         self.name = name
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -386,22 +386,22 @@ public struct AuthUserGetRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserDelete` is asked.
+/// The request of `etcdserverpb.Auth/UserDelete`.
 public struct AuthUserDeleteRequest: WireMessage {
     /// `name`, field 1.
     public var name: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: String = ""
     ) {
         self.name = name
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -420,7 +420,7 @@ public struct AuthUserDeleteRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserChangePassword` is asked.
+/// The request of `etcdserverpb.Auth/UserChangePassword`.
 public struct AuthUserChangePasswordRequest: WireMessage {
     /// `name`, field 1.
     public var name: String = ""
@@ -429,10 +429,10 @@ public struct AuthUserChangePasswordRequest: WireMessage {
     /// `hashedPassword`, field 3, since etcd 3.5.
     public var hashedPassword: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: String = "",
         password: String = "",
@@ -443,7 +443,7 @@ public struct AuthUserChangePasswordRequest: WireMessage {
         self.hashedPassword = hashedPassword
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -466,17 +466,17 @@ public struct AuthUserChangePasswordRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserGrantRole` is asked.
+/// The request of `etcdserverpb.Auth/UserGrantRole`.
 public struct AuthUserGrantRoleRequest: WireMessage {
     /// `user`, field 1.
     public var user: String = ""
     /// `role`, field 2.
     public var role: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         user: String = "",
         role: String = ""
@@ -485,7 +485,7 @@ public struct AuthUserGrantRoleRequest: WireMessage {
         self.role = role
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -506,17 +506,17 @@ public struct AuthUserGrantRoleRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserRevokeRole` is asked.
+/// The request of `etcdserverpb.Auth/UserRevokeRole`.
 public struct AuthUserRevokeRoleRequest: WireMessage {
     /// `name`, field 1.
     public var name: String = ""
     /// `role`, field 2.
     public var role: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: String = "",
         role: String = ""
@@ -525,7 +525,7 @@ public struct AuthUserRevokeRoleRequest: WireMessage {
         self.role = role
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -546,22 +546,22 @@ public struct AuthUserRevokeRoleRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/RoleAdd` is asked.
+/// The request of `etcdserverpb.Auth/RoleAdd`.
 public struct AuthRoleAddRequest: WireMessage {
     /// `name`, field 1.
     public var name: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: String = ""
     ) {
         self.name = name
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -580,22 +580,22 @@ public struct AuthRoleAddRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/RoleGet` is asked.
+/// The request of `etcdserverpb.Auth/RoleGet`.
 public struct AuthRoleGetRequest: WireMessage {
     /// `role`, field 1.
     public var role: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         role: String = ""
     ) {
         self.role = role
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -614,12 +614,12 @@ public struct AuthRoleGetRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserList` is asked.
+/// The request of `etcdserverpb.Auth/UserList`.
 public struct AuthUserListRequest: WireMessage {
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -634,12 +634,12 @@ public struct AuthUserListRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/RoleList` is asked.
+/// The request of `etcdserverpb.Auth/RoleList`.
 public struct AuthRoleListRequest: WireMessage {
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -654,22 +654,22 @@ public struct AuthRoleListRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/RoleDelete` is asked.
+/// The request of `etcdserverpb.Auth/RoleDelete`.
 public struct AuthRoleDeleteRequest: WireMessage {
     /// `role`, field 1.
     public var role: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         role: String = ""
     ) {
         self.role = role
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -688,17 +688,17 @@ public struct AuthRoleDeleteRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/RoleGrantPermission` is asked.
+/// The request of `etcdserverpb.Auth/RoleGrantPermission`.
 public struct AuthRoleGrantPermissionRequest: WireMessage {
     /// `name`, field 1.
     public var name: String = ""
     /// `perm`, field 2.
     public var perm: Permission?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: String = "",
         perm: Permission? = nil
@@ -707,7 +707,7 @@ public struct AuthRoleGrantPermissionRequest: WireMessage {
         self.perm = perm
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -728,7 +728,7 @@ public struct AuthRoleGrantPermissionRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/RoleRevokePermission` is asked.
+/// The request of `etcdserverpb.Auth/RoleRevokePermission`.
 public struct AuthRoleRevokePermissionRequest: WireMessage {
     /// `role`, field 1.
     public var role: String = ""
@@ -737,10 +737,10 @@ public struct AuthRoleRevokePermissionRequest: WireMessage {
     /// `range_end`, field 3.
     public var rangeEnd: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         role: String = "",
         key: [UInt8] = [],
@@ -751,7 +751,7 @@ public struct AuthRoleRevokePermissionRequest: WireMessage {
         self.rangeEnd = rangeEnd
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -774,22 +774,22 @@ public struct AuthRoleRevokePermissionRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/AuthEnable` answers.
+/// The response of `etcdserverpb.Auth/AuthEnable`.
 public struct AuthEnableResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -808,22 +808,22 @@ public struct AuthEnableResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/AuthDisable` answers.
+/// The response of `etcdserverpb.Auth/AuthDisable`.
 public struct AuthDisableResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -842,7 +842,7 @@ public struct AuthDisableResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/AuthStatus` answers.
+/// The response of `etcdserverpb.Auth/AuthStatus`.
 ///
 /// Since etcd 3.5.
 public struct AuthStatusResponse: WireMessage {
@@ -853,10 +853,10 @@ public struct AuthStatusResponse: WireMessage {
     /// `authRevision`, field 3.
     public var authRevision: UInt64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         enabled: Bool = false,
@@ -867,7 +867,7 @@ public struct AuthStatusResponse: WireMessage {
         self.authRevision = authRevision
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -890,17 +890,17 @@ public struct AuthStatusResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/Authenticate` answers.
+/// The response of `etcdserverpb.Auth/Authenticate`.
 public struct AuthenticateResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
     /// `token`, field 2.
     public var token: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         token: String = ""
@@ -909,7 +909,7 @@ public struct AuthenticateResponse: WireMessage {
         self.token = token
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -930,22 +930,22 @@ public struct AuthenticateResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserAdd` answers.
+/// The response of `etcdserverpb.Auth/UserAdd`.
 public struct AuthUserAddResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -964,17 +964,17 @@ public struct AuthUserAddResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserGet` answers.
+/// The response of `etcdserverpb.Auth/UserGet`.
 public struct AuthUserGetResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
     /// `roles`, field 2.
     public var roles: [String] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         roles: [String] = []
@@ -983,7 +983,7 @@ public struct AuthUserGetResponse: WireMessage {
         self.roles = roles
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -1004,22 +1004,22 @@ public struct AuthUserGetResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserDelete` answers.
+/// The response of `etcdserverpb.Auth/UserDelete`.
 public struct AuthUserDeleteResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -1038,22 +1038,22 @@ public struct AuthUserDeleteResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserChangePassword` answers.
+/// The response of `etcdserverpb.Auth/UserChangePassword`.
 public struct AuthUserChangePasswordResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -1072,22 +1072,22 @@ public struct AuthUserChangePasswordResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserGrantRole` answers.
+/// The response of `etcdserverpb.Auth/UserGrantRole`.
 public struct AuthUserGrantRoleResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -1106,22 +1106,22 @@ public struct AuthUserGrantRoleResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserRevokeRole` answers.
+/// The response of `etcdserverpb.Auth/UserRevokeRole`.
 public struct AuthUserRevokeRoleResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -1140,22 +1140,22 @@ public struct AuthUserRevokeRoleResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/RoleAdd` answers.
+/// The response of `etcdserverpb.Auth/RoleAdd`.
 public struct AuthRoleAddResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -1174,17 +1174,17 @@ public struct AuthRoleAddResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/RoleGet` answers.
+/// The response of `etcdserverpb.Auth/RoleGet`.
 public struct AuthRoleGetResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
     /// `perm`, field 2.
     public var perm: [Permission] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         perm: [Permission] = []
@@ -1193,7 +1193,7 @@ public struct AuthRoleGetResponse: WireMessage {
         self.perm = perm
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -1214,17 +1214,17 @@ public struct AuthRoleGetResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/RoleList` answers.
+/// The response of `etcdserverpb.Auth/RoleList`.
 public struct AuthRoleListResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
     /// `roles`, field 2.
     public var roles: [String] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         roles: [String] = []
@@ -1233,7 +1233,7 @@ public struct AuthRoleListResponse: WireMessage {
         self.roles = roles
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -1254,17 +1254,17 @@ public struct AuthRoleListResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/UserList` answers.
+/// The response of `etcdserverpb.Auth/UserList`.
 public struct AuthUserListResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
     /// `users`, field 2.
     public var users: [String] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         users: [String] = []
@@ -1273,7 +1273,7 @@ public struct AuthUserListResponse: WireMessage {
         self.users = users
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -1294,22 +1294,22 @@ public struct AuthUserListResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/RoleDelete` answers.
+/// The response of `etcdserverpb.Auth/RoleDelete`.
 public struct AuthRoleDeleteResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -1328,22 +1328,22 @@ public struct AuthRoleDeleteResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/RoleGrantPermission` answers.
+/// The response of `etcdserverpb.Auth/RoleGrantPermission`.
 public struct AuthRoleGrantPermissionResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -1362,22 +1362,22 @@ public struct AuthRoleGrantPermissionResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Auth/RoleRevokePermission` answers.
+/// The response of `etcdserverpb.Auth/RoleRevokePermission`.
 public struct AuthRoleRevokePermissionResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

@@ -20,10 +20,10 @@ public struct Member: WireMessage {
     /// `isLearner`, field 5, since etcd 3.4.
     public var isLearner: Bool = false
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: UInt64 = 0,
         name: String = "",
@@ -38,7 +38,7 @@ public struct Member: WireMessage {
         self.isLearner = isLearner
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -65,17 +65,17 @@ public struct Member: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Cluster/MemberAdd` is asked.
+/// The request of `etcdserverpb.Cluster/MemberAdd`.
 public struct MemberAddRequest: WireMessage {
     /// `peerURLs`, field 1.
     public var peerURLs: [String] = []
     /// `isLearner`, field 2, since etcd 3.4.
     public var isLearner: Bool = false
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         peerURLs: [String] = [],
         isLearner: Bool = false
@@ -84,7 +84,7 @@ public struct MemberAddRequest: WireMessage {
         self.isLearner = isLearner
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -105,7 +105,7 @@ public struct MemberAddRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Cluster/MemberAdd` answers.
+/// The response of `etcdserverpb.Cluster/MemberAdd`.
 public struct MemberAddResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
@@ -114,10 +114,10 @@ public struct MemberAddResponse: WireMessage {
     /// `members`, field 3.
     public var members: [Member] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         member: Member? = nil,
@@ -128,7 +128,7 @@ public struct MemberAddResponse: WireMessage {
         self.members = members
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -151,22 +151,22 @@ public struct MemberAddResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Cluster/MemberRemove` is asked.
+/// The request of `etcdserverpb.Cluster/MemberRemove`.
 public struct MemberRemoveRequest: WireMessage {
     /// `ID`, field 1.
     public var id: UInt64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: UInt64 = 0
     ) {
         self.id = id
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -185,17 +185,17 @@ public struct MemberRemoveRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Cluster/MemberRemove` answers.
+/// The response of `etcdserverpb.Cluster/MemberRemove`.
 public struct MemberRemoveResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
     /// `members`, field 2.
     public var members: [Member] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         members: [Member] = []
@@ -204,7 +204,7 @@ public struct MemberRemoveResponse: WireMessage {
         self.members = members
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -225,17 +225,17 @@ public struct MemberRemoveResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Cluster/MemberUpdate` is asked.
+/// The request of `etcdserverpb.Cluster/MemberUpdate`.
 public struct MemberUpdateRequest: WireMessage {
     /// `ID`, field 1.
     public var id: UInt64 = 0
     /// `peerURLs`, field 2.
     public var peerURLs: [String] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: UInt64 = 0,
         peerURLs: [String] = []
@@ -244,7 +244,7 @@ public struct MemberUpdateRequest: WireMessage {
         self.peerURLs = peerURLs
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -265,17 +265,17 @@ public struct MemberUpdateRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Cluster/MemberUpdate` answers.
+/// The response of `etcdserverpb.Cluster/MemberUpdate`.
 public struct MemberUpdateResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
     /// `members`, field 2, since etcd 3.1.
     public var members: [Member] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         members: [Member] = []
@@ -284,7 +284,7 @@ public struct MemberUpdateResponse: WireMessage {
         self.members = members
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -305,24 +305,24 @@ public struct MemberUpdateResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Cluster/MemberList` is asked.
+/// The request of `etcdserverpb.Cluster/MemberList`.
 public struct MemberListRequest: WireMessage {
     /// Whether the list is confirmed by the cluster.
     ///
     /// `linearizable`, field 1, since etcd 3.5.
     public var linearizable: Bool = false
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         linearizable: Bool = false
     ) {
         self.linearizable = linearizable
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -341,17 +341,17 @@ public struct MemberListRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Cluster/MemberList` answers.
+/// The response of `etcdserverpb.Cluster/MemberList`.
 public struct MemberListResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
     /// `members`, field 2.
     public var members: [Member] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         members: [Member] = []
@@ -360,7 +360,7 @@ public struct MemberListResponse: WireMessage {
         self.members = members
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -381,24 +381,24 @@ public struct MemberListResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Cluster/MemberPromote` is asked.
+/// The request of `etcdserverpb.Cluster/MemberPromote`.
 ///
 /// Since etcd 3.4.
 public struct MemberPromoteRequest: WireMessage {
     /// `ID`, field 1.
     public var id: UInt64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: UInt64 = 0
     ) {
         self.id = id
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -417,7 +417,7 @@ public struct MemberPromoteRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Cluster/MemberPromote` answers.
+/// The response of `etcdserverpb.Cluster/MemberPromote`.
 ///
 /// Since etcd 3.4.
 public struct MemberPromoteResponse: WireMessage {
@@ -426,10 +426,10 @@ public struct MemberPromoteResponse: WireMessage {
     /// `members`, field 2.
     public var members: [Member] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         members: [Member] = []
@@ -438,7 +438,7 @@ public struct MemberPromoteResponse: WireMessage {
         self.members = members
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

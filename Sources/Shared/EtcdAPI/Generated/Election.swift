@@ -3,7 +3,7 @@
 
 public import Basics
 
-/// What `v3electionpb.Election/Campaign` is asked.
+/// The request of `v3electionpb.Election/Campaign`.
 public struct CampaignRequest: WireMessage {
     /// `name`, field 1.
     public var name: [UInt8] = []
@@ -11,15 +11,15 @@ public struct CampaignRequest: WireMessage {
     ///
     /// `lease`, field 2.
     public var lease: Int64 = 0
-    /// What the leader has to say.
+    /// The value that the leader announces.
     ///
     /// `value`, field 3.
     public var value: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: [UInt8] = [],
         lease: Int64 = 0,
@@ -30,7 +30,7 @@ public struct CampaignRequest: WireMessage {
         self.value = value
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -53,17 +53,17 @@ public struct CampaignRequest: WireMessage {
     }
 }
 
-/// What `v3electionpb.Election/Campaign` answers.
+/// The response of `v3electionpb.Election/Campaign`.
 public struct CampaignResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
     /// `leader`, field 2.
     public var leader: LeaderKey?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         leader: LeaderKey? = nil
@@ -72,7 +72,7 @@ public struct CampaignResponse: WireMessage {
         self.leader = leader
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -106,10 +106,10 @@ public struct LeaderKey: WireMessage {
     /// `lease`, field 4.
     public var lease: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: [UInt8] = [],
         key: [UInt8] = [],
@@ -122,7 +122,7 @@ public struct LeaderKey: WireMessage {
         self.lease = lease
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -147,22 +147,22 @@ public struct LeaderKey: WireMessage {
     }
 }
 
-/// Names an election to look at.
+/// Names the election to query.
 public struct LeaderRequest: WireMessage {
     /// `name`, field 1.
     public var name: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: [UInt8] = []
     ) {
         self.name = name
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -181,17 +181,17 @@ public struct LeaderRequest: WireMessage {
     }
 }
 
-/// Who leads an election.
+/// The leader of an election.
 public struct LeaderResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
     /// `kv`, field 2.
     public var kv: KeyValue?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         kv: KeyValue? = nil
@@ -200,7 +200,7 @@ public struct LeaderResponse: WireMessage {
         self.kv = kv
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -221,22 +221,22 @@ public struct LeaderResponse: WireMessage {
     }
 }
 
-/// What `v3electionpb.Election/Resign` is asked.
+/// The request of `v3electionpb.Election/Resign`.
 public struct ResignRequest: WireMessage {
     /// `leader`, field 1.
     public var leader: LeaderKey?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         leader: LeaderKey? = nil
     ) {
         self.leader = leader
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -255,22 +255,22 @@ public struct ResignRequest: WireMessage {
     }
 }
 
-/// What `v3electionpb.Election/Resign` answers.
+/// The response of `v3electionpb.Election/Resign`.
 public struct ResignResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -289,17 +289,17 @@ public struct ResignResponse: WireMessage {
     }
 }
 
-/// What `v3electionpb.Election/Proclaim` is asked.
+/// The request of `v3electionpb.Election/Proclaim`.
 public struct ProclaimRequest: WireMessage {
     /// `leader`, field 1.
     public var leader: LeaderKey?
     /// `value`, field 2.
     public var value: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         leader: LeaderKey? = nil,
         value: [UInt8] = []
@@ -308,7 +308,7 @@ public struct ProclaimRequest: WireMessage {
         self.value = value
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -329,22 +329,22 @@ public struct ProclaimRequest: WireMessage {
     }
 }
 
-/// What `v3electionpb.Election/Proclaim` answers.
+/// The response of `v3electionpb.Election/Proclaim`.
 public struct ProclaimResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

@@ -3,22 +3,22 @@
 
 public import Basics
 
-/// Names the service whose health is asked; empty for the whole member.
+/// Names the service to check; empty for the whole member.
 public struct HealthCheckRequest: WireMessage {
     /// `service`, field 1.
     public var service: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         service: String = ""
     ) {
         self.service = service
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -37,15 +37,15 @@ public struct HealthCheckRequest: WireMessage {
     }
 }
 
-/// How a service is.
+/// The health of a service.
 public struct HealthCheckResponse: WireMessage {
     /// `status`, field 1.
     public var status: ServingStatus = .unknown
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         status: ServingStatus = .unknown
     ) {
@@ -54,12 +54,12 @@ public struct HealthCheckResponse: WireMessage {
 
     /// Whether a service can be used.
     ///
-    /// Open: a number that this version has no name for is kept as it came.
+    /// An open enum: unknown values are preserved.
     public struct ServingStatus: RawRepresentable, Hashable, Sendable {
         /// The number on the wire.
         public var rawValue: Int32
 
-        /// Makes the value with this number.
+        /// Creates a value from its number.
         @inlinable
         public init(rawValue: Int32) {
             self.rawValue = rawValue
@@ -78,7 +78,7 @@ public struct HealthCheckResponse: WireMessage {
         public static let serviceUnknown = Self(rawValue: 3)
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

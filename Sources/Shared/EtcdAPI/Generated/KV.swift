@@ -3,17 +3,17 @@
 
 public import Basics
 
-/// Which member answered, and what it knew.
+/// The responding member, with its revision and term.
 public struct ResponseHeader: WireMessage {
-    /// The cluster that the answering member belongs to.
+    /// The cluster of the responding member.
     ///
     /// `cluster_id`, field 1.
     public var clusterID: UInt64 = 0
-    /// The answering member.
+    /// The responding member.
     ///
     /// `member_id`, field 2.
     public var memberID: UInt64 = 0
-    /// The store's revision when the request was applied; 0 in answers about membership.
+    /// The store's revision when the request was applied; 0 in membership responses.
     ///
     /// `revision`, field 3.
     public var revision: Int64 = 0
@@ -22,10 +22,10 @@ public struct ResponseHeader: WireMessage {
     /// `raft_term`, field 4.
     public var raftTerm: UInt64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         clusterID: UInt64 = 0,
         memberID: UInt64 = 0,
@@ -38,7 +38,7 @@ public struct ResponseHeader: WireMessage {
         self.raftTerm = raftTerm
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -85,7 +85,7 @@ public struct RangeRequest: WireMessage {
     public var sortOrder: SortOrder = .none
     /// `sort_target`, field 6.
     public var sortTarget: SortTarget = .key
-    /// Whether the member may answer from what it has, without asking the cluster: cheap, but possibly stale.
+    /// Whether the member may respond from its local state: cheap, but possibly stale.
     ///
     /// `serializable`, field 7.
     public var serializable: Bool = false
@@ -114,10 +114,10 @@ public struct RangeRequest: WireMessage {
     /// `max_create_revision`, field 13, since etcd 3.1.
     public var maxCreateRevision: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         key: [UInt8] = [],
         rangeEnd: [UInt8] = [],
@@ -148,14 +148,14 @@ public struct RangeRequest: WireMessage {
         self.maxCreateRevision = maxCreateRevision
     }
 
-    /// In which order a range comes.
+    /// The sort direction.
     ///
-    /// Open: a number that this version has no name for is kept as it came.
+    /// An open enum: unknown values are preserved.
     public struct SortOrder: RawRepresentable, Hashable, Sendable {
         /// The number on the wire.
         public var rawValue: Int32
 
-        /// Makes the value with this number.
+        /// Creates a value from its number.
         @inlinable
         public init(rawValue: Int32) {
             self.rawValue = rawValue
@@ -171,14 +171,14 @@ public struct RangeRequest: WireMessage {
         public static let descend = Self(rawValue: 2)
     }
 
-    /// By what a range is ordered.
+    /// The sort field.
     ///
-    /// Open: a number that this version has no name for is kept as it came.
+    /// An open enum: unknown values are preserved.
     public struct SortTarget: RawRepresentable, Hashable, Sendable {
         /// The number on the wire.
         public var rawValue: Int32
 
-        /// Makes the value with this number.
+        /// Creates a value from its number.
         @inlinable
         public init(rawValue: Int32) {
             self.rawValue = rawValue
@@ -200,7 +200,7 @@ public struct RangeRequest: WireMessage {
         public static let value = Self(rawValue: 4)
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -247,7 +247,7 @@ public struct RangeRequest: WireMessage {
 public struct RangeResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
-    /// The keys found; empty when only the count was asked.
+    /// The keys found; empty if only the count was requested.
     ///
     /// `kvs`, field 2.
     public var kvs: [KeyValue] = []
@@ -260,10 +260,10 @@ public struct RangeResponse: WireMessage {
     /// `count`, field 4.
     public var count: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         kvs: [KeyValue] = [],
@@ -276,7 +276,7 @@ public struct RangeResponse: WireMessage {
         self.count = count
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -301,26 +301,26 @@ public struct RangeResponse: WireMessage {
     }
 }
 
-/// A piece of a range's answer; all pieces merged are the whole.
+/// One part of a range response; merge the parts to get the whole.
 ///
 /// Since etcd 3.7.
 public struct RangeStreamResponse: WireMessage {
-    /// Header, `more` and `count` stand in the last piece alone.
+    /// Only the last part has the header, `more` and `count`.
     ///
     /// `range_response`, field 1.
     public var rangeResponse: RangeResponse?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         rangeResponse: RangeResponse? = nil
     ) {
         self.rangeResponse = rangeResponse
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -351,7 +351,7 @@ public struct PutRequest: WireMessage {
     ///
     /// `lease`, field 3.
     public var lease: Int64 = 0
-    /// Whether to return what was there before.
+    /// Whether to return the previous key-values.
     ///
     /// `prev_kv`, field 4, since etcd 3.1.
     public var prevKV: Bool = false
@@ -364,10 +364,10 @@ public struct PutRequest: WireMessage {
     /// `ignore_lease`, field 6, since etcd 3.2.
     public var ignoreLease: Bool = false
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         key: [UInt8] = [],
         value: [UInt8] = [],
@@ -384,7 +384,7 @@ public struct PutRequest: WireMessage {
         self.ignoreLease = ignoreLease
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -413,19 +413,19 @@ public struct PutRequest: WireMessage {
     }
 }
 
-/// What a put did.
+/// The result of a put.
 public struct PutResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
-    /// What was there before, if asked for and present.
+    /// The previous key-value, if requested and present.
     ///
     /// `prev_kv`, field 2, since etcd 3.1.
     public var prevKV: KeyValue?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         prevKV: KeyValue? = nil
@@ -434,7 +434,7 @@ public struct PutResponse: WireMessage {
         self.prevKV = prevKV
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -463,15 +463,15 @@ public struct DeleteRangeRequest: WireMessage {
     ///
     /// `range_end`, field 2.
     public var rangeEnd: [UInt8] = []
-    /// Whether to return what was there before.
+    /// Whether to return the previous key-values.
     ///
     /// `prev_kv`, field 3, since etcd 3.1.
     public var prevKV: Bool = false
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         key: [UInt8] = [],
         rangeEnd: [UInt8] = [],
@@ -482,7 +482,7 @@ public struct DeleteRangeRequest: WireMessage {
         self.prevKV = prevKV
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -505,7 +505,7 @@ public struct DeleteRangeRequest: WireMessage {
     }
 }
 
-/// What a deletion did.
+/// The result of a deletion.
 public struct DeleteRangeResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
@@ -513,15 +513,15 @@ public struct DeleteRangeResponse: WireMessage {
     ///
     /// `deleted`, field 2.
     public var deleted: Int64 = 0
-    /// What was there before, if asked for.
+    /// The deleted key-values, if requested.
     ///
     /// `prev_kvs`, field 3, since etcd 3.1.
     public var prevKVs: [KeyValue] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         deleted: Int64 = 0,
@@ -532,7 +532,7 @@ public struct DeleteRangeResponse: WireMessage {
         self.prevKVs = prevKVs
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -560,10 +560,10 @@ public struct RequestOp: WireMessage {
     /// The operation; etcd refuses an empty one.
     public var request: Request?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         request: Request? = nil
     ) {
@@ -582,7 +582,7 @@ public struct RequestOp: WireMessage {
         case requestTxn(TxnRequest)
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -622,15 +622,15 @@ public struct RequestOp: WireMessage {
     }
 }
 
-/// The answer to one operation of a transaction.
+/// The response to one operation of a transaction.
 public struct ResponseOp: WireMessage {
-    /// The answer.
+    /// The response.
     public var response: Response?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         response: Response? = nil
     ) {
@@ -649,7 +649,7 @@ public struct ResponseOp: WireMessage {
         case responseTxn(TxnResponse)
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -691,7 +691,7 @@ public struct ResponseOp: WireMessage {
 
 /// One condition of a transaction.
 public struct Compare: WireMessage {
-    /// The relation between what the key has and what is given here.
+    /// The comparison operator.
     ///
     /// `result`, field 1.
     public var result: CompareResult = .equal
@@ -701,17 +701,17 @@ public struct Compare: WireMessage {
     public var target: CompareTarget = .version
     /// `key`, field 3.
     public var key: [UInt8] = []
-    /// What to compare with.
+    /// The value to compare with.
     public var targetUnion: TargetUnion?
     /// Compares every key of the range, if set.
     ///
     /// `range_end`, field 64, since etcd 3.3.
     public var rangeEnd: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         result: CompareResult = .equal,
         target: CompareTarget = .version,
@@ -728,7 +728,7 @@ public struct Compare: WireMessage {
 
     /// The cases of `target_union`.
     public enum TargetUnion: Equatable, Sendable {
-        /// How often the key was written since its creation.
+        /// The number of writes to the key since its creation.
         ///
         /// `version`, field 4.
         case version(Int64)
@@ -750,14 +750,14 @@ public struct Compare: WireMessage {
         case lease(Int64)
     }
 
-    /// The relation that a condition asks for.
+    /// A comparison operator.
     ///
-    /// Open: a number that this version has no name for is kept as it came.
+    /// An open enum: unknown values are preserved.
     public struct CompareResult: RawRepresentable, Hashable, Sendable {
         /// The number on the wire.
         public var rawValue: Int32
 
-        /// Makes the value with this number.
+        /// Creates a value from its number.
         @inlinable
         public init(rawValue: Int32) {
             self.rawValue = rawValue
@@ -776,14 +776,14 @@ public struct Compare: WireMessage {
         public static let notEqual = Self(rawValue: 3)
     }
 
-    /// Which property of a key a condition looks at.
+    /// The property of a key that a condition compares.
     ///
-    /// Open: a number that this version has no name for is kept as it came.
+    /// An open enum: unknown values are preserved.
     public struct CompareTarget: RawRepresentable, Hashable, Sendable {
         /// The number on the wire.
         public var rawValue: Int32
 
-        /// Makes the value with this number.
+        /// Creates a value from its number.
         @inlinable
         public init(rawValue: Int32) {
             self.rawValue = rawValue
@@ -805,7 +805,7 @@ public struct Compare: WireMessage {
         public static let lease = Self(rawValue: 4)
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -843,25 +843,25 @@ public struct Compare: WireMessage {
     }
 }
 
-/// Conditions, what to do when all hold, and what to do otherwise; all in one revision.
+/// An atomic if-then-else, applied at one revision.
 public struct TxnRequest: WireMessage {
     /// The conditions, all of which must hold.
     ///
     /// `compare`, field 1.
     public var compare: [Compare] = []
-    /// What to do when they hold.
+    /// The operations to run if all conditions hold.
     ///
     /// `success`, field 2.
     public var success: [RequestOp] = []
-    /// What to do when one does not.
+    /// The operations to run otherwise.
     ///
     /// `failure`, field 3.
     public var failure: [RequestOp] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         compare: [Compare] = [],
         success: [RequestOp] = [],
@@ -872,7 +872,7 @@ public struct TxnRequest: WireMessage {
         self.failure = failure
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -895,7 +895,7 @@ public struct TxnRequest: WireMessage {
     }
 }
 
-/// Which branch of a transaction ran, and its answers.
+/// The branch of a transaction that ran, and its responses.
 public struct TxnResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
@@ -903,15 +903,15 @@ public struct TxnResponse: WireMessage {
     ///
     /// `succeeded`, field 2.
     public var succeeded: Bool = false
-    /// The answers of the branch that ran, in its order.
+    /// The responses of the branch that ran, in order.
     ///
     /// `responses`, field 3.
     public var responses: [ResponseOp] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         succeeded: Bool = false,
@@ -922,7 +922,7 @@ public struct TxnResponse: WireMessage {
         self.responses = responses
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -945,21 +945,21 @@ public struct TxnResponse: WireMessage {
     }
 }
 
-/// Forgets the history before a revision.
+/// Discards the history before a revision.
 public struct CompactionRequest: WireMessage {
     /// The oldest revision that stays readable.
     ///
     /// `revision`, field 1.
     public var revision: Int64 = 0
-    /// Whether to answer only when the old revisions are gone from disk.
+    /// Whether to respond only after the old revisions are deleted from disk.
     ///
     /// `physical`, field 2.
     public var physical: Bool = false
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         revision: Int64 = 0,
         physical: Bool = false
@@ -968,7 +968,7 @@ public struct CompactionRequest: WireMessage {
         self.physical = physical
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -989,22 +989,22 @@ public struct CompactionRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.KV/Compact` answers.
+/// The response of `etcdserverpb.KV/Compact`.
 public struct CompactionResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

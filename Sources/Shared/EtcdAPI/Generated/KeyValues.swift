@@ -3,7 +3,7 @@
 
 public import Basics
 
-/// One key as a revision left it.
+/// A key and its value at one revision.
 public struct KeyValue: WireMessage {
     /// `key`, field 1.
     public var key: [UInt8] = []
@@ -15,7 +15,7 @@ public struct KeyValue: WireMessage {
     ///
     /// `mod_revision`, field 3.
     public var modRevision: Int64 = 0
-    /// How often it was written since its creation; 0 in a deletion.
+    /// The number of writes since its creation; 0 in a deletion.
     ///
     /// `version`, field 4.
     public var version: Int64 = 0
@@ -26,10 +26,10 @@ public struct KeyValue: WireMessage {
     /// `lease`, field 6.
     public var lease: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         key: [UInt8] = [],
         createRevision: Int64 = 0,
@@ -46,7 +46,7 @@ public struct KeyValue: WireMessage {
         self.lease = lease
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -79,19 +79,19 @@ public struct KeyValue: WireMessage {
 public struct Event: WireMessage {
     /// `type`, field 1.
     public var type: EventType = .put
-    /// The key afterwards; a deletion tells key and revision only.
+    /// The key-value after the change; a deletion has only the key and the revision.
     ///
     /// `kv`, field 2.
     public var kv: KeyValue?
-    /// The key before, if asked for and not compacted.
+    /// The previous key-value, if requested and not compacted.
     ///
     /// `prev_kv`, field 3.
     public var prevKV: KeyValue?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         type: EventType = .put,
         kv: KeyValue? = nil,
@@ -102,14 +102,14 @@ public struct Event: WireMessage {
         self.prevKV = prevKV
     }
 
-    /// What happened to a key.
+    /// The kind of change.
     ///
-    /// Open: a number that this version has no name for is kept as it came.
+    /// An open enum: unknown values are preserved.
     public struct EventType: RawRepresentable, Hashable, Sendable {
         /// The number on the wire.
         public var rawValue: Int32
 
-        /// Makes the value with this number.
+        /// Creates a value from its number.
         @inlinable
         public init(rawValue: Int32) {
             self.rawValue = rawValue
@@ -122,7 +122,7 @@ public struct Event: WireMessage {
         public static let delete = Self(rawValue: 1)
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

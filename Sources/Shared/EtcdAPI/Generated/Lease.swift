@@ -3,9 +3,9 @@
 
 public import Basics
 
-/// What `etcdserverpb.Lease/LeaseGrant` is asked.
+/// The request of `etcdserverpb.Lease/LeaseGrant`.
 public struct LeaseGrantRequest: WireMessage {
-    /// Seconds that the lease shall live; etcd raises small values.
+    /// The requested TTL in seconds; etcd raises small values.
     ///
     /// `TTL`, field 1.
     public var ttl: Int64 = 0
@@ -14,10 +14,10 @@ public struct LeaseGrantRequest: WireMessage {
     /// `ID`, field 2.
     public var id: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         ttl: Int64 = 0,
         id: Int64 = 0
@@ -26,7 +26,7 @@ public struct LeaseGrantRequest: WireMessage {
         self.id = id
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -47,7 +47,7 @@ public struct LeaseGrantRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Lease/LeaseGrant` answers.
+/// The response of `etcdserverpb.Lease/LeaseGrant`.
 public struct LeaseGrantResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
@@ -60,10 +60,10 @@ public struct LeaseGrantResponse: WireMessage {
     /// `error`, field 4.
     public var error: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         id: Int64 = 0,
@@ -76,7 +76,7 @@ public struct LeaseGrantResponse: WireMessage {
         self.error = error
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -101,22 +101,22 @@ public struct LeaseGrantResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Lease/LeaseRevoke` is asked.
+/// The request of `etcdserverpb.Lease/LeaseRevoke`.
 public struct LeaseRevokeRequest: WireMessage {
     /// `ID`, field 1.
     public var id: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: Int64 = 0
     ) {
         self.id = id
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -135,22 +135,22 @@ public struct LeaseRevokeRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Lease/LeaseRevoke` answers.
+/// The response of `etcdserverpb.Lease/LeaseRevoke`.
 public struct LeaseRevokeResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -169,7 +169,7 @@ public struct LeaseRevokeResponse: WireMessage {
     }
 }
 
-/// How long a lease still has, as the leader last told the others.
+/// The remaining TTL of a lease, as recorded by the leader.
 ///
 /// Since etcd 3.4.
 public struct LeaseCheckpoint: WireMessage {
@@ -178,10 +178,10 @@ public struct LeaseCheckpoint: WireMessage {
     /// `remaining_TTL`, field 2.
     public var remainingTTL: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: Int64 = 0,
         remainingTTL: Int64 = 0
@@ -190,7 +190,7 @@ public struct LeaseCheckpoint: WireMessage {
         self.remainingTTL = remainingTTL
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -218,17 +218,17 @@ public struct LeaseCheckpointRequest: WireMessage {
     /// `checkpoints`, field 1.
     public var checkpoints: [LeaseCheckpoint] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         checkpoints: [LeaseCheckpoint] = []
     ) {
         self.checkpoints = checkpoints
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -247,24 +247,24 @@ public struct LeaseCheckpointRequest: WireMessage {
     }
 }
 
-/// Answers a checkpoint.
+/// The response to a checkpoint.
 ///
 /// Since etcd 3.4.
 public struct LeaseCheckpointResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -283,22 +283,22 @@ public struct LeaseCheckpointResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Lease/LeaseKeepAlive` is asked.
+/// The request of `etcdserverpb.Lease/LeaseKeepAlive`.
 public struct LeaseKeepAliveRequest: WireMessage {
     /// `ID`, field 1.
     public var id: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: Int64 = 0
     ) {
         self.id = id
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -317,7 +317,7 @@ public struct LeaseKeepAliveRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Lease/LeaseKeepAlive` answers.
+/// The response of `etcdserverpb.Lease/LeaseKeepAlive`.
 public struct LeaseKeepAliveResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
@@ -328,10 +328,10 @@ public struct LeaseKeepAliveResponse: WireMessage {
     /// `TTL`, field 3.
     public var ttl: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         id: Int64 = 0,
@@ -342,7 +342,7 @@ public struct LeaseKeepAliveResponse: WireMessage {
         self.ttl = ttl
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -365,7 +365,7 @@ public struct LeaseKeepAliveResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Lease/LeaseTimeToLive` is asked.
+/// The request of `etcdserverpb.Lease/LeaseTimeToLive`.
 ///
 /// Since etcd 3.1.
 public struct LeaseTimeToLiveRequest: WireMessage {
@@ -376,10 +376,10 @@ public struct LeaseTimeToLiveRequest: WireMessage {
     /// `keys`, field 2.
     public var keys: Bool = false
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: Int64 = 0,
         keys: Bool = false
@@ -388,7 +388,7 @@ public struct LeaseTimeToLiveRequest: WireMessage {
         self.keys = keys
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -409,7 +409,7 @@ public struct LeaseTimeToLiveRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Lease/LeaseTimeToLive` answers.
+/// The response of `etcdserverpb.Lease/LeaseTimeToLive`.
 ///
 /// Since etcd 3.1.
 public struct LeaseTimeToLiveResponse: WireMessage {
@@ -425,15 +425,15 @@ public struct LeaseTimeToLiveResponse: WireMessage {
     ///
     /// `grantedTTL`, field 4.
     public var grantedTTL: Int64 = 0
-    /// The keys attached, if asked for.
+    /// The attached keys, if requested.
     ///
     /// `keys`, field 5.
     public var keys: [[UInt8]] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         id: Int64 = 0,
@@ -448,7 +448,7 @@ public struct LeaseTimeToLiveResponse: WireMessage {
         self.keys = keys
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -475,14 +475,14 @@ public struct LeaseTimeToLiveResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Lease/LeaseLeases` is asked.
+/// The request of `etcdserverpb.Lease/LeaseLeases`.
 ///
 /// Since etcd 3.3.
 public struct LeaseLeasesRequest: WireMessage {
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -504,17 +504,17 @@ public struct LeaseStatus: WireMessage {
     /// `ID`, field 1.
     public var id: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: Int64 = 0
     ) {
         self.id = id
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -533,7 +533,7 @@ public struct LeaseStatus: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Lease/LeaseLeases` answers.
+/// The response of `etcdserverpb.Lease/LeaseLeases`.
 ///
 /// Since etcd 3.3.
 public struct LeaseLeasesResponse: WireMessage {
@@ -542,10 +542,10 @@ public struct LeaseLeasesResponse: WireMessage {
     /// `leases`, field 2.
     public var leases: [LeaseStatus] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         leases: [LeaseStatus] = []
@@ -554,7 +554,7 @@ public struct LeaseLeasesResponse: WireMessage {
         self.leases = leases
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

@@ -3,7 +3,7 @@
 
 public import Basics
 
-/// What `v3lockpb.Lock/Lock` is asked.
+/// The request of `v3lockpb.Lock/Lock`.
 public struct LockRequest: WireMessage {
     /// `name`, field 1.
     public var name: [UInt8] = []
@@ -12,10 +12,10 @@ public struct LockRequest: WireMessage {
     /// `lease`, field 2.
     public var lease: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: [UInt8] = [],
         lease: Int64 = 0
@@ -24,7 +24,7 @@ public struct LockRequest: WireMessage {
         self.lease = lease
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -45,7 +45,7 @@ public struct LockRequest: WireMessage {
     }
 }
 
-/// What `v3lockpb.Lock/Lock` answers.
+/// The response of `v3lockpb.Lock/Lock`.
 public struct LockResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
@@ -54,10 +54,10 @@ public struct LockResponse: WireMessage {
     /// `key`, field 2.
     public var key: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         key: [UInt8] = []
@@ -66,7 +66,7 @@ public struct LockResponse: WireMessage {
         self.key = key
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -87,22 +87,22 @@ public struct LockResponse: WireMessage {
     }
 }
 
-/// What `v3lockpb.Lock/Unlock` is asked.
+/// The request of `v3lockpb.Lock/Unlock`.
 public struct UnlockRequest: WireMessage {
     /// `key`, field 1.
     public var key: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         key: [UInt8] = []
     ) {
         self.key = key
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -121,22 +121,22 @@ public struct UnlockRequest: WireMessage {
     }
 }
 
-/// What `v3lockpb.Lock/Unlock` answers.
+/// The response of `v3lockpb.Lock/Unlock`.
 public struct UnlockResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

@@ -3,12 +3,12 @@
 
 public import Basics
 
-/// What `etcdserverpb.Maintenance/Hash` is asked.
+/// The request of `etcdserverpb.Maintenance/Hash`.
 public struct HashRequest: WireMessage {
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -23,7 +23,7 @@ public struct HashRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/HashKV` is asked.
+/// The request of `etcdserverpb.Maintenance/HashKV`.
 ///
 /// Since etcd 3.3.
 public struct HashKVRequest: WireMessage {
@@ -32,17 +32,17 @@ public struct HashKVRequest: WireMessage {
     /// `revision`, field 1.
     public var revision: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         revision: Int64 = 0
     ) {
         self.revision = revision
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -61,7 +61,7 @@ public struct HashKVRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/HashKV` answers.
+/// The response of `etcdserverpb.Maintenance/HashKV`.
 ///
 /// Since etcd 3.3.
 public struct HashKVResponse: WireMessage {
@@ -80,10 +80,10 @@ public struct HashKVResponse: WireMessage {
     /// `hash_revision`, field 4, since etcd 3.6.
     public var hashRevision: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         hash: UInt32 = 0,
@@ -96,7 +96,7 @@ public struct HashKVResponse: WireMessage {
         self.hashRevision = hashRevision
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -121,7 +121,7 @@ public struct HashKVResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/Hash` answers.
+/// The response of `etcdserverpb.Maintenance/Hash`.
 public struct HashResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
@@ -130,10 +130,10 @@ public struct HashResponse: WireMessage {
     /// `hash`, field 2.
     public var hash: UInt32 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         hash: UInt32 = 0
@@ -142,7 +142,7 @@ public struct HashResponse: WireMessage {
         self.hash = hash
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -163,14 +163,14 @@ public struct HashResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/Snapshot` is asked.
+/// The request of `etcdserverpb.Maintenance/Snapshot`.
 ///
 /// Since etcd 3.3.
 public struct SnapshotRequest: WireMessage {
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -185,7 +185,7 @@ public struct SnapshotRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/Snapshot` answers.
+/// The response of `etcdserverpb.Maintenance/Snapshot`.
 ///
 /// Since etcd 3.3.
 public struct SnapshotResponse: WireMessage {
@@ -202,10 +202,10 @@ public struct SnapshotResponse: WireMessage {
     /// `version`, field 4, since etcd 3.6.
     public var version: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         remainingBytes: UInt64 = 0,
@@ -218,7 +218,7 @@ public struct SnapshotResponse: WireMessage {
         self.version = version
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -243,12 +243,12 @@ public struct SnapshotResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/Defragment` is asked.
+/// The request of `etcdserverpb.Maintenance/Defragment`.
 public struct DefragmentRequest: WireMessage {
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -263,22 +263,22 @@ public struct DefragmentRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/Defragment` answers.
+/// The response of `etcdserverpb.Maintenance/Defragment`.
 public struct DefragmentResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -297,7 +297,7 @@ public struct DefragmentResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/MoveLeader` is asked.
+/// The request of `etcdserverpb.Maintenance/MoveLeader`.
 ///
 /// Since etcd 3.3.
 public struct MoveLeaderRequest: WireMessage {
@@ -306,17 +306,17 @@ public struct MoveLeaderRequest: WireMessage {
     /// `targetID`, field 1.
     public var targetID: UInt64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         targetID: UInt64 = 0
     ) {
         self.targetID = targetID
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -335,24 +335,24 @@ public struct MoveLeaderRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/MoveLeader` answers.
+/// The response of `etcdserverpb.Maintenance/MoveLeader`.
 ///
 /// Since etcd 3.3.
 public struct MoveLeaderResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil
     ) {
         self.header = header
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -371,14 +371,14 @@ public struct MoveLeaderResponse: WireMessage {
     }
 }
 
-/// What is wrong with a member.
+/// The kind of alarm.
 ///
-/// Open: a number that this version has no name for is kept as it came.
+/// An open enum: unknown values are preserved.
 public struct AlarmType: RawRepresentable, Hashable, Sendable {
     /// The number on the wire.
     public var rawValue: Int32
 
-    /// Makes the value with this number.
+    /// Creates a value from its number.
     @inlinable
     public init(rawValue: Int32) {
         self.rawValue = rawValue
@@ -394,21 +394,21 @@ public struct AlarmType: RawRepresentable, Hashable, Sendable {
     public static let corrupt = Self(rawValue: 2)
 }
 
-/// What `etcdserverpb.Maintenance/Alarm` is asked.
+/// The request of `etcdserverpb.Maintenance/Alarm`.
 public struct AlarmRequest: WireMessage {
     /// `action`, field 1.
     public var action: AlarmAction = .get
-    /// The member meant; 0 for all.
+    /// The member; 0 for all.
     ///
     /// `memberID`, field 2.
     public var memberID: UInt64 = 0
     /// `alarm`, field 3.
     public var alarm: AlarmType = .none
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         action: AlarmAction = .get,
         memberID: UInt64 = 0,
@@ -419,14 +419,14 @@ public struct AlarmRequest: WireMessage {
         self.alarm = alarm
     }
 
-    /// What to do with an alarm.
+    /// An alarm operation.
     ///
-    /// Open: a number that this version has no name for is kept as it came.
+    /// An open enum: unknown values are preserved.
     public struct AlarmAction: RawRepresentable, Hashable, Sendable {
         /// The number on the wire.
         public var rawValue: Int32
 
-        /// Makes the value with this number.
+        /// Creates a value from its number.
         @inlinable
         public init(rawValue: Int32) {
             self.rawValue = rawValue
@@ -442,7 +442,7 @@ public struct AlarmRequest: WireMessage {
         public static let deactivate = Self(rawValue: 2)
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -472,10 +472,10 @@ public struct AlarmMember: WireMessage {
     /// `alarm`, field 2.
     public var alarm: AlarmType = .none
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         memberID: UInt64 = 0,
         alarm: AlarmType = .none
@@ -484,7 +484,7 @@ public struct AlarmMember: WireMessage {
         self.alarm = alarm
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -505,17 +505,17 @@ public struct AlarmMember: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/Alarm` answers.
+/// The response of `etcdserverpb.Maintenance/Alarm`.
 public struct AlarmResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
     /// `alarms`, field 2.
     public var alarms: [AlarmMember] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         alarms: [AlarmMember] = []
@@ -524,7 +524,7 @@ public struct AlarmResponse: WireMessage {
         self.alarms = alarms
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -545,7 +545,7 @@ public struct AlarmResponse: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/Downgrade` is asked.
+/// The request of `etcdserverpb.Maintenance/Downgrade`.
 ///
 /// Since etcd 3.5.
 public struct DowngradeRequest: WireMessage {
@@ -554,10 +554,10 @@ public struct DowngradeRequest: WireMessage {
     /// `version`, field 2.
     public var version: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         action: DowngradeAction = .validate,
         version: String = ""
@@ -566,16 +566,16 @@ public struct DowngradeRequest: WireMessage {
         self.version = version
     }
 
-    /// What to do about a downgrade.
+    /// A downgrade operation.
     ///
     /// Since etcd 3.5.
     ///
-    /// Open: a number that this version has no name for is kept as it came.
+    /// An open enum: unknown values are preserved.
     public struct DowngradeAction: RawRepresentable, Hashable, Sendable {
         /// The number on the wire.
         public var rawValue: Int32
 
-        /// Makes the value with this number.
+        /// Creates a value from its number.
         @inlinable
         public init(rawValue: Int32) {
             self.rawValue = rawValue
@@ -591,7 +591,7 @@ public struct DowngradeRequest: WireMessage {
         public static let cancel = Self(rawValue: 2)
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -612,7 +612,7 @@ public struct DowngradeRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/Downgrade` answers.
+/// The response of `etcdserverpb.Maintenance/Downgrade`.
 ///
 /// Since etcd 3.5.
 public struct DowngradeResponse: WireMessage {
@@ -621,10 +621,10 @@ public struct DowngradeResponse: WireMessage {
     /// `version`, field 2.
     public var version: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         version: String = ""
@@ -633,7 +633,7 @@ public struct DowngradeResponse: WireMessage {
         self.version = version
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -661,17 +661,17 @@ public struct DowngradeVersionTestRequest: WireMessage {
     /// `ver`, field 1.
     public var ver: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         ver: String = ""
     ) {
         self.ver = ver
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -690,12 +690,12 @@ public struct DowngradeVersionTestRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/Status` is asked.
+/// The request of `etcdserverpb.Maintenance/Status`.
 public struct StatusRequest: WireMessage {
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -710,7 +710,7 @@ public struct StatusRequest: WireMessage {
     }
 }
 
-/// What `etcdserverpb.Maintenance/Status` answers.
+/// The response of `etcdserverpb.Maintenance/Status`.
 public struct StatusResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
@@ -734,7 +734,7 @@ public struct StatusResponse: WireMessage {
     ///
     /// `raftAppliedIndex`, field 7, since etcd 3.4.
     public var raftAppliedIndex: UInt64 = 0
-    /// What is wrong, as sentences.
+    /// The member's alarms and errors, as text.
     ///
     /// `errors`, field 8, since etcd 3.4.
     public var errors: [String] = []
@@ -753,10 +753,10 @@ public struct StatusResponse: WireMessage {
     /// `downgradeInfo`, field 13, since etcd 3.6.
     public var downgradeInfo: DowngradeInfo?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         version: String = "",
@@ -787,7 +787,7 @@ public struct StatusResponse: WireMessage {
         self.downgradeInfo = downgradeInfo
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -837,10 +837,10 @@ public struct DowngradeInfo: WireMessage {
     /// `targetVersion`, field 2.
     public var targetVersion: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         enabled: Bool = false,
         targetVersion: String = ""
@@ -849,7 +849,7 @@ public struct DowngradeInfo: WireMessage {
         self.targetVersion = targetVersion
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

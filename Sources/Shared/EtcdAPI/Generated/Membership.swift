@@ -3,7 +3,7 @@
 
 public import Basics
 
-/// What a member says of itself once it has started.
+/// The attributes that a member publishes after it starts.
 ///
 /// Since etcd 3.5.
 public struct MemberAttributes: WireMessage {
@@ -12,10 +12,10 @@ public struct MemberAttributes: WireMessage {
     /// `client_urls`, field 2.
     public var clientURLs: [String] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: String = "",
         clientURLs: [String] = []
@@ -24,7 +24,7 @@ public struct MemberAttributes: WireMessage {
         self.clientURLs = clientURLs
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -54,17 +54,17 @@ public struct ClusterVersionSetRequest: WireMessage {
     /// `ver`, field 1.
     public var ver: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         ver: String = ""
     ) {
         self.ver = ver
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -92,10 +92,10 @@ public struct ClusterMemberAttrSetRequest: WireMessage {
     /// `member_attributes`, field 2.
     public var memberAttributes: MemberAttributes?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         memberID: UInt64 = 0,
         memberAttributes: MemberAttributes? = nil
@@ -104,7 +104,7 @@ public struct ClusterMemberAttrSetRequest: WireMessage {
         self.memberAttributes = memberAttributes
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -136,10 +136,10 @@ public struct DowngradeInfoSetRequest: WireMessage {
     /// `ver`, field 2.
     public var ver: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         enabled: Bool = false,
         ver: String = ""
@@ -148,7 +148,7 @@ public struct DowngradeInfoSetRequest: WireMessage {
         self.ver = ver
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

@@ -1,7 +1,7 @@
 // swift-format-ignore-file
 // Written by scripts/generate-api from scripts/etcd.fields: change those.
 
-/// The paths of every RPC of the v3 API, as they stand in an HTTP/2 request.
+/// The HTTP/2 request path of every RPC of the v3 API.
 public enum RPC {
     /// `KV.Range`.
     public static let range = "/etcdserverpb.KV/Range"
@@ -162,7 +162,7 @@ public enum RPC {
     ]
 }
 
-/// The shapes of every RPC, under the names that their paths have in `RPC`.
+/// The shape of every RPC, named like its path in `RPC`.
 extension RPCShape {
     /// `KV.Range`.
     public static let range = RPCShape(

@@ -46,10 +46,10 @@ public struct V2Request: WireMessage {
     /// `Refresh`, field 17.
     public var refresh: Bool?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: UInt64 = 0,
         method: String = "",
@@ -88,7 +88,7 @@ public struct V2Request: WireMessage {
         self.refresh = refresh
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -154,10 +154,10 @@ public struct RequestHeader: WireMessage {
     /// `auth_revision`, field 3, since etcd 3.1.
     public var authRevision: UInt64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: UInt64 = 0,
         username: String = "",
@@ -168,7 +168,7 @@ public struct RequestHeader: WireMessage {
         self.authRevision = authRevision
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -202,10 +202,10 @@ public struct InternalRaftRequest: WireMessage {
     /// `header`, field 100.
     public var header: RequestHeader?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: UInt64 = 0,
         request: Request? = nil,
@@ -282,7 +282,7 @@ public struct InternalRaftRequest: WireMessage {
         case downgradeVersionTest(DowngradeVersionTestRequest)
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -466,10 +466,10 @@ public struct InternalRaftRequest: WireMessage {
 
 /// Says that a request was carried out.
 public struct EmptyResponse: WireMessage {
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -490,15 +490,15 @@ public struct InternalAuthenticateRequest: WireMessage {
     public var name: String = ""
     /// `password`, field 2.
     public var password: String = ""
-    /// The token that the proposing member made up.
+    /// The token that the proposing member generated.
     ///
     /// `simple_token`, field 3.
     public var simpleToken: String = ""
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         name: String = "",
         password: String = "",
@@ -509,7 +509,7 @@ public struct InternalAuthenticateRequest: WireMessage {
         self.simpleToken = simpleToken
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

@@ -16,10 +16,10 @@ public struct StoredLease: WireMessage {
     /// `RemainingTTL`, field 3, since etcd 3.4.
     public var remainingTTL: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: Int64 = 0,
         ttl: Int64 = 0,
@@ -30,7 +30,7 @@ public struct StoredLease: WireMessage {
         self.remainingTTL = remainingTTL
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -60,17 +60,17 @@ public struct LeaseInternalRequest: WireMessage {
     /// `LeaseTimeToLiveRequest`, field 1.
     public var leaseTimeToLiveRequest: LeaseTimeToLiveRequest?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         leaseTimeToLiveRequest: LeaseTimeToLiveRequest? = nil
     ) {
         self.leaseTimeToLiveRequest = leaseTimeToLiveRequest
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -96,17 +96,17 @@ public struct LeaseInternalResponse: WireMessage {
     /// `LeaseTimeToLiveResponse`, field 1.
     public var leaseTimeToLiveResponse: LeaseTimeToLiveResponse?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         leaseTimeToLiveResponse: LeaseTimeToLiveResponse? = nil
     ) {
         self.leaseTimeToLiveResponse = leaseTimeToLiveResponse
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

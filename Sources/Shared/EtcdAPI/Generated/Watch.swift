@@ -3,15 +3,15 @@
 
 public import Basics
 
-/// What a client says on a watch stream.
+/// A client's message on a watch stream.
 public struct WatchRequest: WireMessage {
     /// `request_union`: at most one of its cases.
     public var requestUnion: RequestUnion?
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         requestUnion: RequestUnion? = nil
     ) {
@@ -28,7 +28,7 @@ public struct WatchRequest: WireMessage {
         case progressRequest(WatchProgressRequest)
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -69,11 +69,11 @@ public struct WatchCreateRequest: WireMessage {
     public var key: [UInt8] = []
     /// `range_end`, field 2.
     public var rangeEnd: [UInt8] = []
-    /// The first revision to tell of; 0 for the next one.
+    /// The first revision to watch; 0 for the next one.
     ///
     /// `start_revision`, field 3.
     public var startRevision: Int64 = 0
-    /// Whether an idle watcher is told now and then how far it has come.
+    /// Whether an idle watcher gets periodic progress notifications.
     ///
     /// `progress_notify`, field 4.
     public var progressNotify: Bool = false
@@ -81,7 +81,7 @@ public struct WatchCreateRequest: WireMessage {
     ///
     /// `filters`, field 5, since etcd 3.1.
     public var filters: [FilterType] = []
-    /// Whether events carry what was there before.
+    /// Whether events include the previous key-value.
     ///
     /// `prev_kv`, field 6, since etcd 3.1.
     public var prevKV: Bool = false
@@ -94,10 +94,10 @@ public struct WatchCreateRequest: WireMessage {
     /// `fragment`, field 8, since etcd 3.4.
     public var fragment: Bool = false
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         key: [UInt8] = [],
         rangeEnd: [UInt8] = [],
@@ -118,16 +118,16 @@ public struct WatchCreateRequest: WireMessage {
         self.fragment = fragment
     }
 
-    /// Events that a watcher does not want.
+    /// An event type to filter out.
     ///
     /// Since etcd 3.1.
     ///
-    /// Open: a number that this version has no name for is kept as it came.
+    /// An open enum: unknown values are preserved.
     public struct FilterType: RawRepresentable, Hashable, Sendable {
         /// The number on the wire.
         public var rawValue: Int32
 
-        /// Makes the value with this number.
+        /// Creates a value from its number.
         @inlinable
         public init(rawValue: Int32) {
             self.rawValue = rawValue
@@ -140,7 +140,7 @@ public struct WatchCreateRequest: WireMessage {
         public static let noDelete = Self(rawValue: 1)
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -180,17 +180,17 @@ public struct WatchCancelRequest: WireMessage {
     /// `watch_id`, field 1.
     public var watchID: Int64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         watchID: Int64 = 0
     ) {
         self.watchID = watchID
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -209,14 +209,14 @@ public struct WatchCancelRequest: WireMessage {
     }
 }
 
-/// Asks how far all watchers of the stream have come.
+/// Requests a progress notification for all watchers of the stream.
 ///
 /// Since etcd 3.4.
 public struct WatchProgressRequest: WireMessage {
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -231,7 +231,7 @@ public struct WatchProgressRequest: WireMessage {
     }
 }
 
-/// What a member says on a watch stream.
+/// A member's message on a watch stream.
 public struct WatchResponse: WireMessage {
     /// `header`, field 1.
     public var header: ResponseHeader?
@@ -239,11 +239,11 @@ public struct WatchResponse: WireMessage {
     ///
     /// `watch_id`, field 2.
     public var watchID: Int64 = 0
-    /// Whether this answers a create request.
+    /// Whether this is the response to a create request.
     ///
     /// `created`, field 3.
     public var created: Bool = false
-    /// Whether the watcher is gone; no more events follow.
+    /// Whether the watcher was cancelled; no more events follow.
     ///
     /// `canceled`, field 4.
     public var canceled: Bool = false
@@ -251,7 +251,7 @@ public struct WatchResponse: WireMessage {
     ///
     /// `compact_revision`, field 5.
     public var compactRevision: Int64 = 0
-    /// Why the watcher is gone, if etcd says so.
+    /// The reason for the cancellation, if any.
     ///
     /// `cancel_reason`, field 6, since etcd 3.4.
     public var cancelReason: String = ""
@@ -264,10 +264,10 @@ public struct WatchResponse: WireMessage {
     /// `events`, field 11.
     public var events: [Event] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         header: ResponseHeader? = nil,
         watchID: Int64 = 0,
@@ -288,7 +288,7 @@ public struct WatchResponse: WireMessage {
         self.events = events
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

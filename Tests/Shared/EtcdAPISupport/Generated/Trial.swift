@@ -22,10 +22,10 @@ package struct TrialEntry: WireMessage {
     /// `blob`, field 8.
     package var blob: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     package init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     package init(
         type: Int32 = 0,
         term: UInt64 = 0,
@@ -46,7 +46,7 @@ package struct TrialEntry: WireMessage {
         self.blob = blob
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     package mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -88,10 +88,10 @@ package struct TrialState: WireMessage {
     /// `children`, field 3.
     package var children: [TrialState] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     package init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     package init(
         voters: [UInt64] = [],
         weight: Int64 = 0,
@@ -102,7 +102,7 @@ package struct TrialState: WireMessage {
         self.children = children
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     package mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor

@@ -1,7 +1,7 @@
 // swift-format-ignore-file
 // Written by scripts/generate-api from scripts/etcd.fields: change those.
 
-/// The same field lists as protoc reads them: file name and text.
+/// The same messages as .proto files, for protoc.
 let protoFiles: [(name: String, text: String)] = [
     (
         "mvccpb.proto",

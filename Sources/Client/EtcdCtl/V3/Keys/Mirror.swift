@@ -8,12 +8,15 @@ extension Command {
         operands: "DESTINATION",
         summary: "Mirror keys continuously to another cluster",
         details:
-            "Prints the number of copied changes every 30 seconds. Leases are not copied.",
+            "DESTINATION is a comma-separated list of endpoints of one cluster. Prints the number "
+            + "of copied changes every 30 seconds. Leases are not copied.",
         example: "make-mirror --prefix config/ backup.example.com:2379",
         options: Mirror.options
     ) { invocation in
-        let address = try invocation.one("make-mirror takes one destination argument")
-        try await Mirror(invocation, to: address).run()
+        let list = try invocation.one("make-mirror takes one destination argument")
+        let endpoints = Invocation.fields(of: list)
+        guard !endpoints.isEmpty else { throw Failure("the destination is empty", .badConnection) }
+        try await Mirror(invocation, to: endpoints).run()
     }
 }
 
@@ -70,7 +73,7 @@ private final class Mirror: Sendable {
     private let replacement: [UInt8]
     private let copied = Atomic(0)
 
-    init(_ invocation: Invocation, to address: String) async throws {
+    init(_ invocation: Invocation, to endpoints: [String]) async throws {
         let (prefix, other) = (invocation.bytes(Self.prefix), invocation.bytes(Self.other))
         guard other.isEmpty || !invocation.isOn(Self.none) else {
             throw Failure.usage(
@@ -80,7 +83,7 @@ private final class Mirror: Sendable {
         self.invocation = invocation
         self.prefix = prefix
         self.replacement = other.isEmpty && !invocation.isOn(Self.none) ? prefix : other
-        self.destination = try await Connection(invocation, to: [address], as: Self.identity)
+        self.destination = try await Connection(invocation, to: endpoints, as: Self.identity)
             .client()
         var source = try Connection(invocation)
         source.options.requireLeader = true

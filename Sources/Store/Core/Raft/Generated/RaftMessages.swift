@@ -3,14 +3,14 @@
 
 public import Basics
 
-/// What an entry of the log carries.
+/// The kind of log entry.
 ///
-/// Open: a number that this version has no name for is kept as it came.
+/// An open enum: unknown values are preserved.
 public struct EntryType: RawRepresentable, Hashable, Sendable {
     /// The number on the wire.
     public var rawValue: Int32
 
-    /// Makes the value with this number.
+    /// Creates a value from its number.
     @inlinable
     public init(rawValue: Int32) {
         self.rawValue = rawValue
@@ -26,7 +26,7 @@ public struct EntryType: RawRepresentable, Hashable, Sendable {
     public static let confChangeV2 = Self(rawValue: 2)
 }
 
-/// One place of the log.
+/// An entry of the Raft log.
 public struct Entry: WireMessage {
     /// `Type`, field 1.
     public var type: EntryType = .normal
@@ -34,19 +34,19 @@ public struct Entry: WireMessage {
     ///
     /// `Term`, field 2.
     public var term: UInt64 = 0
-    /// Its place; the first is 1.
+    /// Its position in the log, from 1.
     ///
     /// `Index`, field 3.
     public var index: UInt64 = 0
-    /// What is agreed on; raft never looks into it, except to read a change of configuration.
+    /// The payload; opaque to Raft, except in a configuration change.
     ///
     /// `Data`, field 4.
     public var data: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         type: EntryType = .normal,
         term: UInt64 = 0,
@@ -59,7 +59,7 @@ public struct Entry: WireMessage {
         self.data = data
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -84,13 +84,13 @@ public struct Entry: WireMessage {
     }
 }
 
-/// Who takes part, as stored with a snapshot.
+/// The membership, as stored with a snapshot.
 public struct ConfState: WireMessage {
     /// The voters of the configuration, or of the incoming one while it is joint.
     ///
     /// `voters`, field 1.
     public var voters: [UInt64] = []
-    /// Who receives the log without a vote.
+    /// The members that receive the log but do not vote.
     ///
     /// `learners`, field 2.
     public var learners: [UInt64] = []
@@ -107,10 +107,10 @@ public struct ConfState: WireMessage {
     /// `auto_leave`, field 5.
     public var autoLeave: Bool = false
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         voters: [UInt64] = [],
         learners: [UInt64] = [],
@@ -125,7 +125,7 @@ public struct ConfState: WireMessage {
         self.autoLeave = autoLeave
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -152,7 +152,7 @@ public struct ConfState: WireMessage {
     }
 }
 
-/// What a snapshot stands for.
+/// The log position and membership of a snapshot.
 public struct SnapshotMetadata: WireMessage {
     /// The configuration as of `index`.
     ///
@@ -167,10 +167,10 @@ public struct SnapshotMetadata: WireMessage {
     /// `term`, field 3.
     public var term: UInt64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         confState: ConfState = ConfState(),
         index: UInt64 = 0,
@@ -181,7 +181,7 @@ public struct SnapshotMetadata: WireMessage {
         self.term = term
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -213,10 +213,10 @@ public struct Snapshot: WireMessage {
     /// `metadata`, field 2.
     public var metadata: SnapshotMetadata = SnapshotMetadata()
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         data: [UInt8] = [],
         metadata: SnapshotMetadata = SnapshotMetadata()
@@ -225,7 +225,7 @@ public struct Snapshot: WireMessage {
         self.metadata = metadata
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -246,14 +246,14 @@ public struct Snapshot: WireMessage {
     }
 }
 
-/// What a message says.
+/// The kind of message.
 ///
-/// Open: a number that this version has no name for is kept as it came.
+/// An open enum: unknown values are preserved.
 public struct MessageType: RawRepresentable, Hashable, Sendable {
     /// The number on the wire.
     public var rawValue: Int32
 
-    /// Makes the value with this number.
+    /// Creates a value from its number.
     @inlinable
     public init(rawValue: Int32) {
         self.rawValue = rawValue
@@ -332,7 +332,7 @@ public struct MessageType: RawRepresentable, Hashable, Sendable {
     public static let forgetLeader = Self(rawValue: 23)
 }
 
-/// What one member tells another.
+/// A message between two members.
 public struct Message: WireMessage {
     /// `type`, field 1.
     public var type: MessageType = .hup
@@ -354,7 +354,7 @@ public struct Message: WireMessage {
     public var index: UInt64 = 0
     /// `entries`, field 7.
     public var entries: [Entry] = []
-    /// Up to where the sender knows the log to be committed.
+    /// The sender's commit index.
     ///
     /// `commit`, field 8.
     public var commit: UInt64 = 0
@@ -366,15 +366,15 @@ public struct Message: WireMessage {
     ///
     /// `rejectHint`, field 11.
     public var rejectHint: UInt64 = 0
-    /// Echoed by whoever answers; names a read or marks a transfer's campaign.
+    /// Echoed in the response; identifies a read or marks a leadership transfer.
     ///
     /// `context`, field 12.
     public var context: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         type: MessageType = .hup,
         to: UInt64 = 0,
@@ -403,7 +403,7 @@ public struct Message: WireMessage {
         self.context = context
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -445,23 +445,23 @@ public struct Message: WireMessage {
     }
 }
 
-/// What a member must remember before it answers.
+/// The state that a member persists before it responds.
 public struct HardState: WireMessage {
     /// `term`, field 1.
     public var term: UInt64 = 0
-    /// Whom it voted for in `term`; 0 for nobody.
+    /// The candidate that it voted for in `term`; 0 for none.
     ///
     /// `vote`, field 2.
     public var vote: UInt64 = 0
-    /// Up to where it knows the log to be committed.
+    /// Its commit index.
     ///
     /// `commit`, field 3.
     public var commit: UInt64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         term: UInt64 = 0,
         vote: UInt64 = 0,
@@ -472,7 +472,7 @@ public struct HardState: WireMessage {
         self.commit = commit
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -497,12 +497,12 @@ public struct HardState: WireMessage {
 
 /// How a change of configuration is carried out.
 ///
-/// Open: a number that this version has no name for is kept as it came.
+/// An open enum: unknown values are preserved.
 public struct ConfChangeTransition: RawRepresentable, Hashable, Sendable {
     /// The number on the wire.
     public var rawValue: Int32
 
-    /// Makes the value with this number.
+    /// Creates a value from its number.
     @inlinable
     public init(rawValue: Int32) {
         self.rawValue = rawValue
@@ -518,14 +518,14 @@ public struct ConfChangeTransition: RawRepresentable, Hashable, Sendable {
     public static let jointExplicit = Self(rawValue: 2)
 }
 
-/// What happens to one member.
+/// The kind of change to one member.
 ///
-/// Open: a number that this version has no name for is kept as it came.
+/// An open enum: unknown values are preserved.
 public struct ConfChangeType: RawRepresentable, Hashable, Sendable {
     /// The number on the wire.
     public var rawValue: Int32
 
-    /// Makes the value with this number.
+    /// Creates a value from its number.
     @inlinable
     public init(rawValue: Int32) {
         self.rawValue = rawValue
@@ -557,10 +557,10 @@ public struct ConfChange: WireMessage {
     /// `context`, field 4.
     public var context: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         id: UInt64 = 0,
         type: ConfChangeType = .addNode,
@@ -573,7 +573,7 @@ public struct ConfChange: WireMessage {
         self.context = context
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -605,10 +605,10 @@ public struct ConfChangeSingle: WireMessage {
     /// `node_id`, field 2.
     public var nodeID: UInt64 = 0
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         type: ConfChangeType = .addNode,
         nodeID: UInt64 = 0
@@ -617,7 +617,7 @@ public struct ConfChangeSingle: WireMessage {
         self.nodeID = nodeID
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
@@ -649,10 +649,10 @@ public struct ConfChangeV2: WireMessage {
     /// `context`, field 3.
     public var context: [UInt8] = []
 
-    /// Makes a message with every field at its default.
+    /// Creates a message with default values.
     public init() {}
 
-    /// Makes a message with these fields.
+    /// Creates a message with the given values.
     public init(
         transition: ConfChangeTransition = .auto,
         changes: [ConfChangeSingle] = [],
@@ -663,7 +663,7 @@ public struct ConfChangeV2: WireMessage {
         self.context = context
     }
 
-    /// Reads fields up to the cursor's end.
+    /// Decodes fields up to the end of the cursor.
     public mutating func merge(
         _ bytes: Span<UInt8>,
         _ cursor: inout WireCursor
