@@ -1,17 +1,11 @@
 import TestSupport
 import Testing
 
-/// The short form of `scripts/differential`: one scene, a store against itself.
+/// The failures of `scripts/differential`; `scripts/check` runs the scenarios that must pass.
 @Suite struct `scripts/differential` {
     private func compare(_ arguments: [String]) async throws -> ToolResult {
         let script = "\(BuiltTool.repository())/scripts/differential"
         return try await BuiltTool.run("/usr/bin/env", ["python3", script] + arguments)
-    }
-
-    @Test func `finds a store equal to itself`() async throws {
-        let result = try await self.compare(["--right", "etcd", "delete"])
-        #expect(result.status == 0, "\(result.output)\(result.errors)")
-        #expect(result.output.contains("0 different"))
     }
 
     @Test func `notices one stray key and shows where`() async throws {
@@ -20,9 +14,9 @@ import Testing
         #expect(result.output.contains("DIFFERENT in delete: etcdctl get --prefix '' -w json"))
     }
 
-    @Test func `refuses a scene it does not have`() async throws {
-        let result = try await self.compare(["no-such-scene"])
+    @Test func `refuses a scenario it does not have`() async throws {
+        let result = try await self.compare(["no-such-scenario"])
         #expect(result.status == 64)
-        #expect(result.errors.contains("there is no scene no-such-scene"))
+        #expect(result.errors.contains("there is no scenario no-such-scenario"))
     }
 }

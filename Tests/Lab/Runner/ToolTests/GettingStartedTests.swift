@@ -76,23 +76,13 @@ import Testing
 
     /// Runs a step, and returns how its result differs from the page.
     private func problem(of step: Step, in shell: Shell) async throws -> String? {
-        var environment = shell.environment
-        environment["PATH"] = Files.parent(of: try BuiltTool.path("tern")) + ":/usr/bin:/bin"
         var output = ""
         for command in step.commands where !command.hasPrefix("export PATH=") {
             if let script = command.prefixMatch(of: /scripts\/\S+/) {
                 if Files.isFile("\(BuiltTool.repository())/\(script.0)") { continue }
                 return "\(script.0) does not exist"
             }
-            let result = try await BuiltTool.run(
-                "/bin/sh",
-                ["-c", command],
-                environment: environment,
-                directory: shell.scratch.path,
-                limit: .seconds(300)
-            )
-            // A busy machine can make a run inconclusive, as the page explains.
-            if result.status == 2, result.output.hasPrefix("Inconclusive: ") { return nil }
+            guard let result = try await self.run(command, in: shell) else { return nil }
             guard result.status == step.exitCode else {
                 return "\(command) exited with \(result.status):\n\(result.output)\(result.errors)"
             }
@@ -103,6 +93,30 @@ import Testing
         return step.quoted.map { String($0.prefix { $0 != "→" }) }
             .first { !$0.isEmpty && !printed.contains(Self.essence(of: $0)) }
             .map { "\(step.commands) did not print \"\($0)\":\n\(output)" }
+    }
+
+    /// Runs a command, up to three times while its verdict is Inconclusive.
+    ///
+    /// Returns nil if the verdict stays Inconclusive and a run reported that the machine was too busy.
+    private func run(_ command: String, in shell: Shell) async throws -> ToolResult? {
+        var environment = shell.environment
+        environment["PATH"] = Files.parent(of: try BuiltTool.path("tern")) + ":/usr/bin:/bin"
+        var inconclusive: [ToolResult] = []
+        for _ in 0..<3 {
+            let result = try await BuiltTool.run(
+                "/bin/sh",
+                ["-c", command],
+                environment: environment,
+                directory: shell.scratch.path,
+                limit: .seconds(300)
+            )
+            guard result.status == 2, result.output.hasPrefix("Inconclusive: ") else {
+                return result
+            }
+            inconclusive.append(result)
+        }
+        let wasBusy = inconclusive.contains { $0.output.contains("The test harness delayed") }
+        return wasBusy ? nil : inconclusive.last
     }
 
     /// The text without what varies between runs: numbers, their units, and the layout.
