@@ -82,7 +82,7 @@ let package = Package(
     traits: [
         .trait(
             name: "PlantedBugs",
-            description: "Mistakes in the cores for the simulation to find; never in a product."
+            description: "Deliberate bugs that test the simulator; never in a release."
         )
     ],
     dependencies: [

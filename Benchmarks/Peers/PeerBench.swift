@@ -99,9 +99,9 @@ enum PeerBench {
         let wall = (ContinuousClock.now - clock) / .microseconds(1)
         let count = Double(batch * rounds)
         var line = "batch \(batch): \(Self.text(wall / Double(rounds))) us a round trip"
-        for (place, name) in ["sends appends", "answers"].enumerated() {
+        for (place, name) in ["sender", "receiver"].enumerated() {
             let cpu = try await Self.cpu(groups[place].next()) - before[place]
-            line += ", \(Self.text(cpu / count)) us CPU a message for who \(name)"
+            line += ", \(Self.text(cpu / count)) us CPU per message at the \(name)"
         }
         print(line)
         for place in 0..<2 {

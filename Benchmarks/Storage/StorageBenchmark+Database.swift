@@ -35,7 +35,7 @@ extension StorageBenchmark {
             store.committed(sealed.number)
         }
         all.report("a put, with its share of a synced commit of 1,000", count: rows)
-        print("a commit of 1,000 rows: \(waiting / Int64(rows / Self.batchRows) / 1_000) µs")
+        print("a commit of 1,000 records: \(waiting / Int64(rows / Self.batchRows) / 1_000) µs")
         let owner = Stopwatch()
         for row in 0..<100_000 {
             let key = keys[row % rows]
@@ -52,7 +52,7 @@ extension StorageBenchmark {
         let open = Stopwatch()
         let database = try LMDBDatabase.open(path)
         let store = try LMDBBackend(database)
-        open.report("opening", count: 1, note: "with \(rows) rows")
+        open.report("opening", count: 1, note: "with \(rows) records")
         var sum = 0
         let walk = Stopwatch()
         let start: [UInt8] = []
@@ -60,7 +60,7 @@ extension StorageBenchmark {
             sum += value.count
             return true
         }
-        walk.report("a row in a walk over all", count: rows, note: "\(sum >> 20) MB")
+        walk.report("a record in a full scan", count: rows, note: "\(sum >> 20) MB")
         try Self.readAtRandom(store, rows: rows)
         try Self.defragment(database, store)
     }
@@ -74,7 +74,7 @@ extension StorageBenchmark {
         var found = 0
         let time = Stopwatch()
         for key in keys { found += store.read(.key, key.span) { _ in } ? 1 : 0 }
-        time.report("a read of any row", count: count, note: "\(found) found")
+        time.report("a read of a random record", count: count, note: "\(found) found")
         let short = Stopwatch()
         for key in keys.prefix(20_000) {
             var left = 10
@@ -83,7 +83,7 @@ extension StorageBenchmark {
                 return left > 0
             }
         }
-        short.report("a walk over ten rows", count: 20_000)
+        short.report("a scan of ten records", count: 20_000)
         let row = [UInt8](repeating: 1, count: Self.valueBytes)
         for place in 0..<10_000 {
             let key = RevisionKey.encode(Revision(Int64(rows + place)))
@@ -91,7 +91,7 @@ extension StorageBenchmark {
         }
         let over = Stopwatch()
         for key in keys { found += store.read(.key, key.span) { _ in } ? 1 : 0 }
-        over.report("the same with 10,000 rows in the open batch", count: count)
+        over.report("the same with 10,000 records in the open batch", count: count)
         let recent = Stopwatch()
         for key in keys.indices {
             let key = RevisionKey.encode(Revision(Int64(rows + key % 10_000)))

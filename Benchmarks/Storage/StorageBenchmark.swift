@@ -9,13 +9,13 @@ import StoreBasics
 
 /// Measures the database and the log as a member uses them, and prints one line for each figure.
 ///
-///     scripts/build tern-bench-storage && .build/release/tern-bench-storage <directory> [rows]
+///     scripts/build tern-bench-storage && .build/release/tern-bench-storage <directory> [records]
 @main
 enum StorageBenchmark {
     static func main() throws {
         let arguments = CommandLine.arguments
         guard arguments.count > 1 else {
-            print("usage: tern-bench-storage <empty directory> [rows]")
+            print("usage: tern-bench-storage <empty directory> [records]")
             exit(64)
         }
         let rows = arguments.count > 2 ? Int(arguments[2]) ?? 1_000_000 : 1_000_000

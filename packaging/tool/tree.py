@@ -8,9 +8,9 @@ import manual
 from files import PACKAGING, ROOT, File, PackagingError, copy, filled, gzipped, output
 
 PROGRAMS = {
-    "tern": "start etcd-compatible clusters, break them and judge them",
+    "tern": "start etcd-compatible clusters, inject faults and check the results",
     "ternd": "an etcd-compatible replicated key-value store",
-    "ternctl": "the command line of ternd and etcd",
+    "ternctl": "a command-line client for ternd and etcd",
 }
 COMPLETIONS = {
     "bash": "share/bash-completion/completions/{}",

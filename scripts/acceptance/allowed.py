@@ -34,15 +34,15 @@ ALLOWED = [
         r"endpoint status.* table", r"((true|false) \| 2 \|) \d+ \| \d+ \|", r"\1 <index> |",
     ),
     Allowance(
-        "3.5", "answers about alarms have a header (etcdctl 3.4 crashes without one)",
+        "3.5", "alarm responses have a header (etcdctl 3.4 crashes without one)",
         r"alarm (list|disarm).* (json|simple)", r'"header":\{[^}]*\},?', "",
     ),
     Allowance(
-        "3.5", "answers about alarms have a header (etcdctl 3.4 crashes without one)",
+        "3.5", "alarm responses have a header (etcdctl 3.4 crashes without one)",
         r"alarm (list|disarm).* protobuf", r"^1\.\d: .*", "",
     ),
     Allowance(
-        "3.5", "answers about alarms have a header (etcdctl 3.4 crashes without one)",
+        "3.5", "alarm responses have a header (etcdctl 3.4 crashes without one)",
         r"alarm (list|disarm).* fields", r"^(stderr: .*|\".*|exit \d+|)$", "",
     ),
     Allowance(
@@ -59,7 +59,7 @@ ALLOWED = [
         r"snapshot status .* table", r"^\| [0-9a-f]+ \| (\d+) \| \d+ \| .*", r"| <hash> | \1 | <keys> | <size> |",
     ),
     Allowance(
-        "3.6", "what a learner does not serve is FailedPrecondition, no longer Unavailable",
+        "3.6", "a request that a learner does not serve returns FailedPrecondition, no longer Unavailable",
         r"members: ", r"code = (Unavailable|FailedPrecondition)( desc = etcdserver: rpc not supported for learner)",
         r"code = <code>\2",
     ),
@@ -72,7 +72,7 @@ ALLOWED = [
         r"member (update|remove).* protobuf", r"^2\.5: 1$", "",
     ),
     Allowance(
-        "3.5", "answers about alarms have a header (etcdctl 3.4 crashes without one)",
+        "3.5", "alarm responses have a header (etcdctl 3.4 crashes without one)",
         r"POST /v3/maintenance/alarm", r'(, )?"header": \{[^}]*\}', "",
     ),
     Allowance(
@@ -85,7 +85,7 @@ ALLOWED = [
         only_beside=r"^status 404$",
     ),
     Allowance(
-        "3.5", "whoever lost its lease while it waited does not get the lock",
+        "3.5", "a client whose lease expires while it waits does not get the lock",
         r'POST /v3/lock/lock .*"lease": 2\}', r"^(status|\{).*", "",
         only_beside=r'"key": "bC8y"',
     ),
@@ -95,7 +95,7 @@ ALLOWED = [
         r'"(dbSizeQuota|downgradeInfo|hash_revision)": [^,]*, |, "storageVersion": "[^"]*"', "",
     ),
     Allowance(
-        "3.5.30", "an addition wants a majority connected, no longer everybody, so that the next check is reached",
+        "3.5.30", "adding a member needs a connected majority instead of all members, so the next check is reached",
         r"members: etcdctl member add m6 ",
         r"(code = \w+ desc = )?etcdserver: (unhealthy cluster|Peer URLs already exists)", "<refused>",
         only_beside="unhealthy cluster", only_for="Peer URLs already exists",
@@ -111,7 +111,7 @@ ALLOWED = [
         only_beside="no inflight downgrade job", only_for=r"^status 200$",
     ),
     Allowance(
-        "3.6", "whoever enables or cancels a downgrade is answered; 3.5 does it and lets the call time out",
+        "3.6", "enabling or cancelling a downgrade gets a response; in 3.5 it takes effect but times out",
         r"maintenance/downgrade .*(ENABLE|CANCEL)", ANSWER, "",
         only_beside="request timed out", only_for=r"^status 200$",
     ),
@@ -126,15 +126,15 @@ ALLOWED = [
         r'^status (500|40[013])$|"code": \d+|\b(auth|etcdserver): ', "",
         only_beside=r'"code": 2, .*"auth: ', only_for=r'"code": (3|7|16), ',
     ),
-    hole("3.4.26, 3.5.9", "a lease's keys are told only to who may read them (etcd's pull request 15815)",
+    hole("3.4.26, 3.5.9", "a lease's keys are returned only to a client with read permission (etcd's pull request 15815)",
          r"lease/timetolive .*\[keys of a lease\]"),
-    hole("3.4.42, 3.5.28", "a nested transaction needs rights too (CVE-2026-33343)", r"kv/txn .*\[nested\]"),
-    hole("3.4.42, 3.5.28", "leases, alarms, compaction and the list of members need rights (CVE-2026-33413)",
+    hole("3.4.42, 3.5.28", "a nested transaction needs permission too (CVE-2026-33343)", r"kv/txn .*\[nested\]"),
+    hole("3.4.42, 3.5.28", "leases, alarms, compaction and the list of members need permission (CVE-2026-33413)",
          r"(lease/\w+|maintenance/alarm|kv/compaction|cluster/member/list) .*\[unguarded\]",
          passed=r"^status 200$|future revision|lease not found"),
-    hole("3.4.44, 3.5.30", "a put in a transaction needs rights for prev_kv and its lease (etcd's pull requests 21682, 21687)",
+    hole("3.4.44, 3.5.30", "a put in a transaction needs permission for prev_kv and its lease (etcd's pull requests 21682, 21687)",
          r"kv/txn .*\[options of a put\]"),
-    hole("3.5.33", "a watch from a key on needs the right to all of them (GHSA-xg4h-6gfc-h4m8)",
+    hole("3.5.33", "an open-ended watch needs permission for its whole range (GHSA-xg4h-6gfc-h4m8)",
          r"watch .*\[open end\]"),
     hole("3.6", "a status needs a login (etcd's pull request 14663)", r"maintenance/status .*\[status\]"),
     Allowance(
@@ -143,18 +143,18 @@ ALLOWED = [
         only_for=r"^status 400$",
     ),
     Allowance(
-        "ternd", "a certificate without a common name is nobody's; etcd refuses it keys as a user without rights",
+        "ternd", "a certificate without a common name identifies no user; etcd treats it as a user without permissions",
         r"^certificates: etcdctl \$\{nameless\} (put|get) ",
         r"(code = \w+ desc = )?etcdserver: (permission denied|user name is empty)", "<refused>",
         only_beside="permission denied", only_for="user name is empty",
     ),
     Allowance(
-        "ternd", "the gateway knows tokens alone, and passes over a common name that etcd's refuses",
+        "ternd", "the gateway uses only tokens, and ignores a common name that etcd's gateway rejects",
         r"^certificates: POST [^']* with the certificate of root$", rf'{ANSWER}|^(Access-Control|"CommonName).*', "",
         only_beside="CommonName of client", only_for="user name is empty",
     ),
     Allowance(
-        "ternd", "the gateway knows tokens alone, and passes over a common name that etcd's refuses",
+        "ternd", "the gateway uses only tokens, and ignores a common name that etcd's gateway rejects",
         r"^certificates: POST .*<token>\} with the certificate of root$", rf'{ANSWER}|^(Access-Control|"CommonName).*', "",
         only_beside="CommonName of client", only_for=r"^status 200$",
     ),

@@ -25,7 +25,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} knows no leader and can take no write."
+          summary: "{{ $labels.instance }} has no leader and cannot accept writes."
       - alert: TernLeaderUnsteady
         expr: |
           max by (job) (increase(etcd_server_leader_changes_seen_total{job=~".*(tern|etcd).*"}[15m])) >= 4
@@ -78,7 +78,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} gives up {{ $value | humanize }} proposals a second."
+          summary: "{{ $labels.instance }} has {{ $value | humanize }} failed proposals per second."
   - name: tern-disk
     rules:
       - alert: TernLogSyncSlow
@@ -88,7 +88,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} at p99 to sync its log."
+          summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} at p99 to fsync its WAL."
       - alert: TernLogSyncSlow
         expr: |
           histogram_quantile(0.99,
@@ -96,7 +96,7 @@ groups:
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} at p99 to sync its log."
+          summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} at p99 to fsync its WAL."
       - alert: TernCommitSlow
         expr: |
           histogram_quantile(0.99,
