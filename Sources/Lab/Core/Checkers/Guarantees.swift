@@ -14,6 +14,12 @@ package struct Guarantees: Hashable, Sendable {
     /// What is said about a history without any of them.
     package init() {}
 
+    /// The inverse of `reports`.
+    package init(_ reports: [String: GuaranteeReport]) {
+        (self.watch, self.lease) = (reports["watch"], reports["lease"])
+        (self.users, self.lock) = (reports["users"], reports["lock"])
+    }
+
     /// Judges everything about a history at once, which sweeps it only once.
     ///
     /// - Parameters:

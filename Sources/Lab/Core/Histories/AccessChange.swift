@@ -90,17 +90,14 @@ extension History {
         access change: AccessChange,
         at time: Int64
     ) -> OperationID {
-        self.operations.append(
-            Operation(
-                process: process,
-                member: member,
-                kind: .access,
-                label: label,
-                call: time,
-                argument: Int64(self.accessChanges.count)
-            )
-        )
         self.accessChanges.append(change)
-        return self.operations.count - 1
+        return self.invoke(
+            .access,
+            Int64(self.accessChanges.count - 1),
+            process,
+            member,
+            label,
+            at: time
+        )
     }
 }

@@ -87,17 +87,7 @@ extension History {
         compactingTo revision: Int64,
         at time: Int64
     ) -> OperationID {
-        self.operations.append(
-            Operation(
-                process: process,
-                member: member,
-                kind: .compaction,
-                label: label,
-                call: time,
-                argument: revision
-            )
-        )
-        return self.operations.count - 1
+        self.invoke(.compaction, revision, process, member, label, at: time)
     }
 
     public mutating func complete(
@@ -113,11 +103,7 @@ extension History {
                 StepResult(keyValues: keyValues, count: result.count, more: result.more)
             )
         }
-        self.operations[id].isOpen = false
-        self.operations[id].outcome = .ok
-        self.operations[id].ret = time
-        self.operations[id].revision = answer.revision
-        self.operations[id].term = answer.term
+        self.acknowledge(id, revision: answer.revision, term: answer.term, at: time)
         self.operations[id].succeeded = answer.succeeded
         self.operations[id].results = start..<self.results.count
     }
@@ -137,6 +123,35 @@ extension History {
         self.operations[id].outcome = outcome
         self.operations[id].error = error
         self.operations[id].ret = outcome == .info ? .max : time
+    }
+
+    /// Appends a request that is no transaction; see `Operation.argument`.
+    mutating func invoke(
+        _ kind: OperationKind,
+        _ argument: Int64,
+        _ process: Int32,
+        _ member: Int16,
+        _ label: UInt16,
+        at time: Int64
+    ) -> OperationID {
+        self.operations.append(
+            Operation(
+                process: process,
+                member: member,
+                kind: kind,
+                label: label,
+                call: time,
+                argument: argument
+            )
+        )
+        return self.operations.count - 1
+    }
+
+    /// Records a successful response with its header.
+    mutating func acknowledge(_ id: OperationID, revision: Int64, term: Int64, at time: Int64) {
+        self.complete(id, outcome: .ok, error: 0, at: time)
+        self.operations[id].revision = revision
+        self.operations[id].term = term
     }
 
     private mutating func append<Element>(

@@ -88,27 +88,20 @@ extension History {
         lease request: LeaseRequest,
         at time: Int64
     ) -> OperationID {
-        self.operations.append(
-            Operation(
-                process: process,
-                member: member,
-                kind: .lease,
-                label: label,
-                call: time,
-                argument: Int64(self.leaseCalls.count)
-            )
-        )
         self.leaseCalls.append(LeaseCall(request))
-        return self.operations.count - 1
+        return self.invoke(
+            .lease,
+            Int64(self.leaseCalls.count - 1),
+            process,
+            member,
+            label,
+            at: time
+        )
     }
 
     public mutating func complete(_ id: OperationID, with answer: LeaseAnswer, at time: Int64) {
         precondition(self.operations[id].kind == .lease, "operation \(id) is not a lease request")
         self.leaseCalls[Int(self.operations[id].argument)].answer = answer
-        self.operations[id].isOpen = false
-        self.operations[id].outcome = .ok
-        self.operations[id].ret = time
-        self.operations[id].revision = answer.revision
-        self.operations[id].term = answer.term
+        self.acknowledge(id, revision: answer.revision, term: answer.term, at: time)
     }
 }

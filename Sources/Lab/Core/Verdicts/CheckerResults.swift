@@ -9,8 +9,6 @@ struct CheckerResults: Sendable {
     ///
     /// It includes watch events that contradict the responses, unless the watch check reports them.
     var order = Verdict.valid
-    /// The other checkers' results; empty for a history with restores.
-    var guarantees = Guarantees()
     /// The other checkers' results, by the name of their expectation.
     var reports: [String: GuaranteeReport] = [:]
     /// Nil if there was no final read, or lost writes are not checked.
@@ -32,7 +30,6 @@ struct CheckerResults: Sendable {
         if !expectations.watch, let contradiction = verdicts.contradiction {
             self.order = .invalid(contradiction)
         }
-        self.guarantees = verdicts.guarantees
         for (name, report) in verdicts.guarantees.reports { self.reports[name] = report }
         self.lost = expectations.lostAcks == nil ? nil : LostWrites(history)
     }

@@ -90,6 +90,8 @@ extension Expectations {
             let times = course.majority.pieces(of: vacancy)
             let fault = course.faults[outage.fault]
             switch outage.leadership {
+            case .changed(let length, _, _) where length <= limit && outage.isElectionCutShort:
+                return nil
             case .changed(let length, _, _): return Wait(length: length, times: times, fault: fault)
             case .lost(let length) where length > limit:
                 return Wait(length: length, times: times, fault: fault, isOver: false)
@@ -98,7 +100,9 @@ extension Expectations {
         }
         let expected = "at most \(SpanText.print(limit))"
         guard let (worst, excuse) = Self.worst(of: waits, limit, course.lateness) else {
-            return Self.result("newLeaderWithin", expected, "no leader change", .holds)
+            let isCutShort = course.outages.contains(where: \.isElectionCutShort)
+            let observed = isCutShort ? FaultOutage.notMeasurable : "no leader change"
+            return Self.result("newLeaderWithin", expected, observed, .holds)
         }
         guard worst.isOver else {
             return Self.result(

@@ -61,7 +61,7 @@ package struct Judgement: Sendable {
             outcome: outcome,
             results: expectations.results(of: checks, course: course),
             sweep: checks.sweep,
-            guarantees: checks.guarantees,
+            guarantees: Guarantees(checks.reports),
             restores: restores
         )
     }

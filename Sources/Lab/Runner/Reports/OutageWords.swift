@@ -24,6 +24,7 @@ struct OutageWords {
     /// The time to a new leader.
     func newLeader(_ outage: FaultOutage) -> String {
         switch outage.leadership {
+        case _ where outage.isElectionCutShort: FaultOutage.notMeasurable
         case .notHit: self.report.faults[outage.fault].isRestore ? "new cluster" : "unaffected"
         case .kept(let member): "still \(member)"
         case .lost(after: 0): "no quorum"
@@ -44,7 +45,8 @@ struct OutageWords {
         return self.report.clock.window(start, fault.effectiveEnd)
     }
 
-    func gap(_ gap: Silence?) -> String {
+    func gap(_ gap: Silence?, of outage: FaultOutage) -> String {
+        if outage.areOutagesCutShort { return FaultOutage.notMeasurable }
         guard let gap else { return "not measured" }
         return Figures.duration(gap.length) + (gap.isClosed ? "" : ", did not end")
     }
@@ -66,5 +68,14 @@ struct OutageWords {
             parts.append(Figures.quantity(outage.errors.count - 3, "more error type"))
         }
         return parts.joined(separator: "; ")
+    }
+}
+
+extension RunReport {
+    /// Explains the figures that are not measurable; empty if there are none.
+    package var cutShortNote: String {
+        guard self.outages.contains(where: { $0.isElectionCutShort || $0.areOutagesCutShort })
+        else { return "" }
+        return "A figure is \(FaultOutage.notMeasurable) if a restore overlaps it."
     }
 }

@@ -98,8 +98,8 @@ struct SummaryMarkdown {
                 "\(fault.id)", OutageWords.title(fault),
                 self.report.clock.window(fault.requestedStart, fault.requestedEnd),
                 self.words.effective(fault),
-                self.words.newLeader(outage), self.words.gap(outage.writeOutage),
-                self.words.gap(outage.readOutage), self.words.recovery(outage),
+                self.words.newLeader(outage), self.words.gap(outage.writeOutage, of: outage),
+                self.words.gap(outage.readOutage, of: outage), self.words.recovery(outage),
                 "\(outage.termsBurnt)", self.words.errors(outage),
             ]
             if hasCatchUps { row.insert(self.words.catchUp(outage), at: 5) }
@@ -111,7 +111,8 @@ struct SummaryMarkdown {
             "recovery", "new terms", "errors",
         ]
         if hasCatchUps { heads.insert("catch-up", at: 5) }
-        return "### Faults and outages\n\n" + Self.table(heads, rows)
+        return ["### Faults and outages", Self.table(heads, rows), self.report.cutShortNote]
+            .filter { !$0.isEmpty }.joined(separator: "\n\n")
     }
 
     private func restores() -> String {

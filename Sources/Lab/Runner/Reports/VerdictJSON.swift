@@ -122,22 +122,29 @@ enum VerdictJSON {
 
     private static func fault(_ outage: FaultOutage, _ report: RunReport) -> JSONText {
         let fault = report.faults[outage.fault]
-        return .object([
+        let isCutShort = outage.areOutagesCutShort
+        let notMeasurable =
+            (outage.isElectionCutShort ? ["timeToNewLeader"] : [])
+            + (isCutShort ? ["writeOutage", "readOutage"] : [])
+        let fields: [(String, JSONText)] = [
             ("id", .integer(fault.id)),
             ("fault", .string(fault.fault.description)),
             ("resolved", .strings(fault.resolved)),
             ("requested", Self.span(fault.requestedStart, fault.requestedEnd)),
             ("effective", Self.span(fault.effectiveStart, fault.effectiveEnd)),
             ("outcome", .string(fault.outcome.rawValue)),
-            ("leadership", Self.leadership(outage.leadership)),
-            ("writeOutage", Self.gap(outage.writeOutage)),
-            ("readOutage", Self.gap(outage.readOutage)),
+            ("leadership", Self.leadership(outage)),
+            ("writeOutage", Self.gap(isCutShort ? nil : outage.writeOutage)),
+            ("readOutage", Self.gap(isCutShort ? nil : outage.readOutage)),
             ("recovery", .optional(outage.recovery)),
             ("catchUp", .optional(outage.catchUp)),
             ("termsBurnt", .integer(outage.termsBurnt)),
             ("errors", .array(outage.errors.map(Self.error))),
             ("probes", .array(fault.probes.map(Self.probe))),
-        ])
+        ]
+        return .object(
+            fields + (notMeasurable.isEmpty ? [] : [("notMeasurable", .strings(notMeasurable))])
+        )
     }
 
     static func restore(_ outcome: RestoreOutcome, _ history: History) -> JSONText {
@@ -186,8 +193,8 @@ enum VerdictJSON {
         ])
     }
 
-    private static func leadership(_ leadership: FaultOutage.Leadership) -> JSONText {
-        switch leadership {
+    private static func leadership(_ outage: FaultOutage) -> JSONText {
+        switch outage.leadership {
         case .notHit: .object([("leaderHit", .boolean(false))])
         case .kept(let member):
             .object([
@@ -200,7 +207,8 @@ enum VerdictJSON {
             .object([
                 ("leaderHit", .boolean(true)), ("changed", .boolean(true)),
                 ("leader", .string(member)),
-                ("term", .integer(term)), ("timeToNewLeader", .integer(after)),
+                ("term", .integer(term)),
+                ("timeToNewLeader", outage.isElectionCutShort ? .null : .integer(after)),
             ])
         }
     }

@@ -143,6 +143,22 @@ import Verdicts
         #expect(self.run.judgement.status == .inconclusive)
     }
 
+    @Test mutating func `locks with a restore are inconclusive, with the reason`() {
+        let call = LockCall(.lock, name: self.run.history.symbols.intern("a"), lease: 1)
+        _ = self.run.history.invoke(
+            process: 1,
+            member: 0,
+            label: 0,
+            lock: call,
+            at: self.run.tick()
+        )
+        self.run.restore(self.backup)
+        #expect(self.run.judgement.status == .inconclusive)
+        #expect(
+            self.run.judgement.sentence.contains("which holders and waiters the backup contains")
+        )
+    }
+
     @Test mutating func `members must agree in each epoch, and be compared in the last`() {
         var expectations = ModelRun.expectations
         (expectations.agreement, expectations.lostAcks) = (true, nil)

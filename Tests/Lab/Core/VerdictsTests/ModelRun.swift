@@ -13,6 +13,15 @@ struct ModelStore {
     var leases: [Int64: Int64] = [:]
     /// The acknowledged writes that it contains.
     var acknowledged: Set<OperationID> = []
+    /// The restores that led to it: when each happened, and how many events its backup had.
+    var restores: [(time: Int64, events: Int)] = []
+
+    /// For each event, the time of the last restore before it.
+    ///
+    /// It tells a rolled-back deletion from an equal one that reuses its revision.
+    var eventEpochs: [Int64] {
+        self.events.indices.map { index in self.restores.last { $0.events <= index }?.time ?? 0 }
+    }
 
     func keyValues(at revision: Int64) -> [KeyValue] {
         var keys: [Symbol: KeyValue] = [:]
@@ -319,6 +328,7 @@ struct ModelRun {
         )
         self.event(RestoreEvent.eventName, restore.fields)
         self.store = backup.store
+        self.store.restores.append((self.time, self.store.events.count))
         self.store.revision += bump
         if bump > 0 { self.store.compacted = self.store.revision }
         self.store.leases = self.store.leases.mapValues { _ in self.time + Self.second }

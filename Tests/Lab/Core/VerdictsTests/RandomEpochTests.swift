@@ -9,8 +9,8 @@ private struct RandomRun {
     private struct Watcher {
         var watch: ModelRun.Watch
         var isOpen = true
-        /// The events that the store had when the watcher last advanced.
-        var seen: [WatchEvent]
+        /// The store's `eventEpochs` when the watcher last advanced.
+        var seen: [Int64]
         var restores = 0
         /// Whether it resumed past a rollback and has had neither an event nor an error since.
         var isUnnotified = false
@@ -108,7 +108,7 @@ private struct RandomRun {
             watcher.watch = self.run.watch(from: from, process: watcher.watch.process)
         }
         watcher.isOpen = self.run.deliver(to: &watcher.watch)
-        let events = self.run.store.events
+        let events = self.run.store.eventEpochs
         if watcher.restores < self.lostWrites.count {
             watcher.restores = self.lostWrites.count
             watcher.isUnnotified = watcher.isOpen && !events.starts(with: watcher.seen)
@@ -149,7 +149,8 @@ private struct RandomRun {
 @Suite struct RandomEpochTests {
     @Test func `a correct store holds, and the figures match the model`() {
         var silent = 0
-        for seed in UInt64(1)...150 {
+        // Seed 1558 repeats a rolled-back deletion at the same revision.
+        for seed in Array(UInt64(1)...150) + [1_558] {
             let random = RandomRun(seed: seed)
             let verdict = random.run.judgement
             #expect(

@@ -238,6 +238,22 @@ extension Range<Int64> {
         #expect(verdict.course.outages.map(\.termsBurnt) == [0])
     }
 
+    /// The leader n1 is killed, and the restore begins before or after its successor is elected.
+    @Test(arguments: [(Int64(1_900), true), (500, false)])
+    mutating func `a restore cuts the figures of a fault short`(kill: Int64, isCutShort: Bool) {
+        self.run.fault("kill n1", ["n1"], kill..<kill + 50)
+        self.run.process("n1", ["exited": kill])
+        if !isCutShort { self.run.leads("n3", 6, at: 800) }
+        self.run.fault("restore backup.db", ["n1", "n2", "n3"], 2_000..<7_000)
+        self.run.restore(at: 3_000)
+        self.run.leads("n2", 2, at: 6_800)
+        self.run.write(except: (isCutShort ? kill : 2_000)..<7_000, restoredAt: 3_000)
+        let outages = self.run.course.outages
+        #expect(outages.map(\.isElectionCutShort) == [isCutShort, false])
+        #expect(outages.map(\.areOutagesCutShort) == [isCutShort, false])
+        #expect(outages[1].writeOutage?.time.lowerBound ?? 0 >= 7_000 * Run.millisecond)
+    }
+
     @Test mutating func `a restore without its event is inconclusive`() {
         self.run.fault("restore backup.db", ["n1", "n2", "n3"], 2_000..<2_500)
         self.run.write(except: 2_000..<2_500, restoredAt: 2_200)

@@ -71,6 +71,40 @@ import Workloads
         withExtendedLifetime(temporary) {}
     }
 
+    /// The restore's event reaches the file only after the restored cluster's first response.
+    ///
+    /// The sweeper must pass over that response, and stop at the stale read that follows.
+    @Test(.timeLimit(.minutes(1)))
+    func `a response that overtakes the restore event is no violation`() async throws {
+        func operation(_ id: Int, _ step: String, revision: Int) -> String {
+            """
+            {"type":"invoke","id":\(id),"process":0,"time":\(id + 1)10,"ops":[{\(step),"key":"a"}]}
+            {"type":"ok","id":\(id),"time":\(id + 1)20,"revision":\(revision),"results":[{}]}
+
+            """
+        }
+        let (put, read) = (#""op":"put","value":"1""#, #""op":"range""#)
+        let start =
+            #"{"type":"header","version":3}"# + "\n" + operation(0, put, revision: 2)
+            + operation(1, read, revision: 1)
+        let rest =
+            #"{"type":"event","time":150,"event":"restore","revision":"1"}"# + "\n"
+            + operation(2, put, revision: 2) + operation(3, read, revision: 1)
+        let temporary = try TemporaryDirectory()
+        let path = "\(temporary.path)/history.jsonl"
+        try Files.writeAtomically(Array(start.utf8), to: path)
+        var sweeper = RunSweeper(path: path, held: .unspoken) {
+            if Files.size(path) == start.utf8.count {
+                let descriptor = try Files.openForAppending(path)
+                defer { Files.close(descriptor) }
+                try Files.write(Array(rest.utf8), to: descriptor, path: path)
+            }
+            return 1
+        }
+        #expect(try await sweeper.run()?.witness == [2, 3])
+        withExtendedLifetime(temporary) {}
+    }
+
     @Test(arguments: [WorkloadOptions.Kind.watch, .lease, .users])
     func `no prefix of a correct history is violated`(kind: WorkloadOptions.Kind) throws {
         let result = Self.simulate(kind, SwarmOptions(drawnFrom: 3))

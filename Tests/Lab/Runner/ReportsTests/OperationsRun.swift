@@ -11,11 +11,12 @@ struct OperationsRun {
     private var faults = 0
     private var roster: [RosterEvent.Entry] = []
 
-    static func report() -> RunReport {
+    static func report(pausesDuringRestore: Bool = false) -> RunReport {
         var run = OperationsRun()
         run.history.header = [.init("clients", "2")]
         run.changeMembers()
         run.restore()
+        if pausesDuringRestore { run.fault("pause n1", ["n1"], 11_900..<12_100) }
         run.write()
         run.history.events.sort { $0.time < $1.time }
         var details = RunDetails()

@@ -42,6 +42,30 @@ import Verdicts
         #expect(text.contains("&lt;k") && !text.contains("<k>"))
     }
 
+    @Test func `the figures of a fault that a restore overlaps are not measurable`() throws {
+        let report = OperationsRun.report(pausesDuringRestore: true)
+        for form in [ReportForm.html, .markdown] {
+            // The election, both outages, and the note.
+            #expect(report.text(as: form).ranges(of: "not measurable").count == 4)
+            #expect(!self.report.text(as: form).contains("not measurable"))
+        }
+        let data = Data(report.text(as: .json).utf8)
+        let json = try #require(try JSONSerialization.jsonObject(with: data) as? [String: Any])
+        let faults = try #require(json["faults"] as? [[String: Any]])
+        let pause = try #require(faults.first { $0["fault"] as? String == "pause n1" })
+        #expect(pause["writeOutage"] is NSNull)
+        #expect((pause["leadership"] as? [String: Any])?["timeToNewLeader"] is NSNull)
+        #expect(
+            pause["notMeasurable"] as? [String] == ["timeToNewLeader", "writeOutage", "readOutage"]
+        )
+    }
+
+    @Test func `tern check reports the watches of a history with a restore`() throws {
+        let data = Data(CheckText(RunRecord(ofFile: self.report.history)).json.utf8)
+        let json = try #require(try JSONSerialization.jsonObject(with: data) as? [String: Any])
+        #expect((json["watch"] as? [String: Any])?["judged"] as? Int == 2)
+    }
+
     @Test func `the timeline shows absent members, learners and stores`() {
         let text = self.report.text(as: .html)
         let shown = [

@@ -89,25 +89,13 @@ extension History {
         lock call: LockCall,
         at time: Int64
     ) -> OperationID {
-        self.operations.append(
-            Operation(
-                process: process,
-                member: member,
-                kind: .lock,
-                label: label,
-                call: time,
-                argument: Int64(self.lockCalls.count)
-            )
-        )
         self.lockCalls.append(call)
-        return self.operations.count - 1
+        return self.invoke(.lock, Int64(self.lockCalls.count - 1), process, member, label, at: time)
     }
 
     public mutating func complete(_ id: OperationID, with answer: LockAnswer, at time: Int64) {
         precondition(self.operations[id].kind == .lock, "operation \(id) is not a lock request")
         self.lockCalls[Int(self.operations[id].argument)].answer = answer
-        self.complete(id, outcome: .ok, error: 0, at: time)
-        self.operations[id].revision = answer.revision
-        self.operations[id].term = answer.term
+        self.acknowledge(id, revision: answer.revision, term: answer.term, at: time)
     }
 }

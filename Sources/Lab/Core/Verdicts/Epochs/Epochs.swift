@@ -42,7 +42,10 @@ struct Epochs: Sendable {
         let divisible: [OperationKind] = [.transaction, .compaction, .lease, .access]
         if !restores.isEmpty, history.operations.contains(where: { !divisible.contains($0.kind) }) {
             self.isDivisible = false
-            self.doubts = ["Locks and elections cannot be checked in a run with a restore."]
+            self.doubts = [
+                "Locks and elections cannot be checked in a run with a restore, because their"
+                    + " responses do not show which holders and waiters the backup contains."
+            ]
         }
         for (time, event) in restores.sorted(by: { $0.time < $1.time }) {
             self.all[self.all.count - 1].end = time

@@ -28,6 +28,9 @@ package struct FaultOutage: Sendable, Hashable {
         }
     }
 
+    /// The text in place of a figure that a restore cut short.
+    package static let notMeasurable = "not measurable"
+
     /// The fault's position in `RunCourse.faults`.
     package var fault: Int
     /// The time it is held responsible for, `FaultRecord.window`.
@@ -44,6 +47,10 @@ package struct FaultOutage: Sendable, Hashable {
     package var writeOutage: Silence?
     /// The same for linearizable reads.
     package var readOutage: Silence?
+    /// Whether a restore overlaps the election, so that `leadership` gives only a part of its time.
+    package var isElectionCutShort = false
+    /// Whether a restore overlaps the fault or its outages, so that those are only lower bounds.
+    package var areOutagesCutShort = false
     /// The time from the fault's end until the cluster was itself again.
     ///
     /// That is when a second begins in which at least half the usual number of operations are

@@ -5,6 +5,7 @@ import Faults
 package struct MajorityTime: Sendable {
     /// The times in which none did or a restore was in progress, ascending.
     package let gaps: [Range<Int64>]
+    private let restores: [Range<Int64>]
 
     init(
         of voters: [(time: Int64, members: [String])],
@@ -32,6 +33,14 @@ package struct MajorityTime: Sendable {
             }
         }
         self.gaps = gaps
+        self.restores = restores
+    }
+
+    /// Whether a restore was in progress during a period, or at one of its ends.
+    func touchesRestore(_ time: Range<Int64>) -> Bool {
+        self.restores.contains {
+            $0.lowerBound <= time.upperBound && time.lowerBound <= $0.upperBound
+        }
     }
 
     /// The pieces of a stretch of time in which there was one.

@@ -58,7 +58,11 @@ struct OutageTable {
                 row.recovery.map { row.window.upperBound + $0 } ?? self.reachEnd(of: row.window)
             return row.window.lowerBound..<max(row.window.lowerBound + 1, end)
         }
-        let blame = Blame(windows: rows.map(\.window), felt: felt)
+        // The outages of a restore are those after its completion.
+        let windows = zip(self.faults, rows.map(\.window)).map { fault, window in
+            fault.isRestore ? window.upperBound..<window.upperBound : window
+        }
+        let blame = Blame(windows: windows, felt: felt)
         let (writes, reads) = (
             blame.longest(of: self.writes.silences), blame.longest(of: self.reads.silences)
         )
@@ -68,7 +72,19 @@ struct OutageTable {
             }
             if self.reads.wereAwaited(around: felt[index]) { rows[index].readOutage = reads[index] }
         }
+        for index in rows.indices where !self.faults[index].isRestore {
+            self.markCutShort(&rows[index])
+        }
         return rows
+    }
+
+    /// Marks the figures that lack a restore's downtime.
+    ///
+    /// No history shows how long the cluster would have taken without the restore.
+    private func markCutShort(_ row: inout FaultOutage) {
+        row.isElectionCutShort = row.vacancy.map(self.majority.touchesRestore) ?? false
+        row.areOutagesCutShort = [row.window, row.writeOutage?.time, row.readOutage?.time]
+            .compactMap(\.self).contains(where: self.majority.touchesRestore)
     }
 
     /// A row without its outages, which depend on the other faults too.

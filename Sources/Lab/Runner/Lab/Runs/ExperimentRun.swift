@@ -141,7 +141,8 @@ package struct ExperimentRun: Sendable {
         let start = self.recorder.clock.now
         let end = start + self.plan.experiment.duration
         let watching = [
-            Task { await self.checkMeanwhile() }, Task { await self.showProgress(from: start) },
+            Task { await self.checkMeanwhile(nemesis) },
+            Task { await self.showProgress(from: start) },
         ]
         defer { for task in watching { task.cancel() } }
         await withDiscardingTaskGroup { group in
@@ -153,8 +154,11 @@ package struct ExperimentRun: Sendable {
     }
 
     /// Ends the load at the first violation: what comes after it shows nothing more.
-    private func checkMeanwhile() async {
+    private func checkMeanwhile(_ nemesis: NemesisDriver) async {
         var sweeper = RunSweeper(path: self.plan.directory.history, held: self.plan.experiment.held)
+        {
+            try await nemesis.faults().count(where: \.isRestore)
+        }
         do {
             guard let violation = try await sweeper.run() else { return }
             self.board.violated(violation.sentence)
@@ -162,6 +166,7 @@ package struct ExperimentRun: Sendable {
             self.recorder.event("note", [.init("text", sentence)])
             self.printer.say(sentence)
         } catch {
+            guard !Task.isCancelled else { return }
             let sentence = "the online check stopped: \(error)"
             self.recorder.event("note", [.init("text", sentence)])
         }

@@ -173,6 +173,14 @@ final class NemesisDriver: Sendable {
         }
     }
 
+    /// Every fault that the supervisor has begun.
+    func faults() async throws -> [FaultRecord] {
+        guard case .faults(let records) = try await self.client.send(.faults) else {
+            throw ControlError("the supervisor did not return its faults")
+        }
+        return records
+    }
+
     /// Heals whatever is still in force and learns what became of every fault.
     ///
     /// - Returns: Whether the lab has undone everything, so that recovery is up to the store.
@@ -180,9 +188,7 @@ final class NemesisDriver: Sendable {
     func healAll() async -> Bool {
         do {
             _ = try await self.client.send(.heal(id: nil))
-            guard case .faults(let records) = try await self.client.send(.faults) else {
-                throw ControlError("the supervisor did not return its faults")
-            }
+            let records = try await self.faults()
             for record in records { await self.events.take(record) }
             return try await self.startMembersLeftDown(by: records)
         } catch {

@@ -48,7 +48,7 @@ struct RunFinale: Sendable {
         let deadline = self.recorder.clock.now + Self.recoveryMax
         var silent: [String] = []
         for reader in self.readers {
-            while try await !self.reads(reader) {
+            while await !self.catchesUp(reader) {
                 guard self.recorder.clock.now < deadline else {
                     silent.append(reader.name)
                     break
@@ -59,8 +59,8 @@ struct RunFinale: Sendable {
         return silent
     }
 
-    private func reads(_ reader: Reader) async throws -> Bool {
-        try Task.checkCancellation()
+    /// Whether a linearizable read succeeds, after which the member has applied everything committed.
+    private func catchesUp(_ reader: Reader) async -> Bool {
         var request = RangeRequest()
         request.key = [0]
         request.countOnly = true
@@ -103,16 +103,19 @@ struct RunFinale: Sendable {
     /// when one of them could not be asked or never came so far.
     ///
     /// A compaction reaches the members one after the other, and hashes say nothing about each other
-    /// until it has reached all: so long they are asked again.
+    /// until it has reached all. They are asked again until nothing changes although each has caught up.
     func compareMembers() async {
         let deadline = self.recorder.clock.now + Self.agreementMax
+        var settled: MemberAgreement?
         while let agreement = await self.agreement(until: deadline) {
-            guard agreement.isComparable || self.recorder.clock.now >= deadline || Task.isCancelled
-            else {
-                try? await Task.sleep(for: .milliseconds(100))
-                continue
+            if agreement.isComparable || agreement == settled || self.recorder.clock.now >= deadline
+                || Task.isCancelled
+            {
+                return self.recorder.event(MemberAgreement.eventName, agreement.fields)
             }
-            return self.recorder.event(MemberAgreement.eventName, agreement.fields)
+            settled = agreement
+            for reader in self.readers where await !self.catchesUp(reader) { settled = nil }
+            try? await Task.sleep(for: .milliseconds(100))
         }
     }
 
@@ -137,7 +140,7 @@ struct RunFinale: Sendable {
         return newest > 0 ? newest : nil
     }
 
-    /// A member's hash at a revision; one that lags is asked again.
+    /// A member's hash at a revision; nil if it does not reach the revision even by catching up.
     ///
     /// The revision is named only to a member that has passed it. For the revision of a compaction a
     /// member answers with a stored hash, which a restarted member lacks.
@@ -147,10 +150,17 @@ struct RunFinale: Sendable {
         until deadline: Int64
     ) async -> MemberAgreement.Entry? {
         var request = HashKVRequest()
+        var hasCaughtUp = false
         while self.recorder.clock.now < deadline, !Task.isCancelled {
             if let response = try? await reader.store.hashKV(request),
-                let current = response.header?.revision, current >= revision
+                let current = response.header?.revision
             {
+                guard current >= revision else {
+                    if hasCaughtUp { return nil }
+                    hasCaughtUp = await self.catchesUp(reader)
+                    try? await Task.sleep(for: .milliseconds(50))
+                    continue
+                }
                 if current > revision, request.revision == 0 {
                     request.revision = revision
                     continue

@@ -12,7 +12,7 @@ package enum RunOutcomeText {
         if !rows.isEmpty {
             let head = ["FAULT", "NEW LEADER", "WRITE OUTAGE", "READ OUTAGE", "RECOVERY"]
             let table = TextTable.lines([head] + rows, wrapping: 0, to: TextWrap.standardWidth - 2)
-            lines += [""] + table.map { "  " + $0 }
+            lines += [""] + (table + [report.cutShortNote]).filter { !$0.isEmpty }.map { "  " + $0 }
         }
         let security = report.details.security
         lines += [""] + (security.isEmpty ? [] : ["security: \(security)"])
@@ -26,6 +26,7 @@ package enum RunOutcomeText {
         let fault = report.faults[outage.fault]
         let leader =
             switch outage.leadership {
+            case _ where outage.isElectionCutShort: FaultOutage.notMeasurable
             case .notHit: fault.isRestore ? "new cluster" : "unaffected"
             case .kept(let member): "still \(member)"
             case .lost(after: 0): "no quorum"
@@ -35,7 +36,9 @@ package enum RunOutcomeText {
             }
         // The verdict gives a restore's own downtime; its outages are those after its completion.
         let outages = [outage.writeOutage, outage.readOutage].map {
-            (fault.isRestore && $0 != nil ? "then " : "") + Self.gap($0)
+            outage.areOutagesCutShort
+                ? FaultOutage.notMeasurable
+                : (fault.isRestore && $0 != nil ? "then " : "") + Self.gap($0)
         }
         return [Self.title(fault), leader] + outages + [outage.recovery.map(Self.span) ?? "-"]
     }

@@ -15,29 +15,54 @@ package struct RunSweeper {
     private let file: FileHandle?
     private var reader = HistoryReader()
     private var check: OnlineCheck
+    private let expectations: Expectations
+    private let restoresBegun: @Sendable () async throws -> Int
 
-    package init(path: String, held expectations: Expectations) {
+    /// - Parameters:
+    ///   - path: The history file.
+    ///   - expectations: What the history is checked against.
+    ///   - restoresBegun: Asks the cluster's supervisor how many restores it has begun.
+    package init(
+        path: String,
+        held expectations: Expectations,
+        restoresBegun: @escaping @Sendable () async throws -> Int = { 0 }
+    ) {
+        self.expectations = expectations
+        self.restoresBegun = restoresBegun
         self.file = FileHandle(forReadingAtPath: path)
         self.check = OnlineCheck(held: expectations)
     }
 
     /// Checks until there is a violation; nil when the task is cancelled first.
     ///
-    /// - Throws: What keeps the file from being read.
+    /// - Throws: What keeps the file from being read, or the supervisor from answering.
     package mutating func run() async throws -> Finding? {
         var orderDue = ContinuousClock.now + Self.pauseMin
         var guaranteesDue = orderDue
         while (try? await Task.sleep(until: orderDue)) != nil {
             var begin = ContinuousClock.now
             try self.readMore()
-            if let finding = self.check.checkOrder(self.reader.history) { return finding }
+            var finding = self.check.checkOrder(self.reader.history)
             orderDue = Self.due(afterCheckFrom: begin)
             begin = .now
-            guard begin >= guaranteesDue else { continue }
-            if let finding = self.check.checkGuarantees(self.reader.history) { return finding }
-            guaranteesDue = Self.due(afterCheckFrom: begin)
+            if finding == nil, begin >= guaranteesDue {
+                finding = self.check.checkGuarantees(self.reader.history)
+                guaranteesDue = Self.due(afterCheckFrom: begin)
+            }
+            guard let finding else { continue }
+            if try await self.hasAllRestores() { return finding }
+            self.check = OnlineCheck(held: self.expectations)
         }
         return nil
+    }
+
+    /// Whether the history read so far has the event of every restore that its responses can reflect.
+    ///
+    /// A response of a restored cluster can overtake the event, and then looks like a lost write. The
+    /// supervisor is asked after the file was read, so it knows of every such restore.
+    private func hasAllRestores() async throws -> Bool {
+        let recorded = self.reader.history.events.count { $0.name == RestoreEvent.eventName }
+        return try await self.restoresBegun() <= recorded
     }
 
     private static func due(

@@ -59,7 +59,7 @@ extension HTMLReport {
                 " Catch-up is the time from the end of the fault, or from a member's start in a "
                 + "cluster operation, until the member has applied the leader's commit index."
         }
-        let restores = self.report.restores.isEmpty ? "" : " Time during a restore does not count."
+        let note = self.report.cutShortNote
         return Self.section(
             "outages",
             "Faults and outages",
@@ -68,7 +68,7 @@ extension HTMLReport {
                 + "linearizable read, that overlaps the fault or its recovery. Only time with a "
                 + "running, connected quorum counts. Recovery is the time from the end of the fault "
                 + "until throughput is at least half of normal and every targeted member responds."
-                + catchUp + restores,
+                + catchUp + (note.isEmpty ? "" : " \(note)"),
             Self.table("Outage table", heads, rows, of: self.report.outages.count)
         )
     }
@@ -90,7 +90,7 @@ extension HTMLReport {
             <td class="nw">\(self.words.effective(fault))\
             <small>requested \(self.report.clock.window(fault.requestedStart, fault.requestedEnd))</small>\
             </td><td class="nw">\(self.newLeader(outage))</td>\(catchUp)\
-            \(self.gap(outage.writeOutage, longest))\(self.gap(outage.readOutage, longest))\
+            \(self.gap(outage.writeOutage, of: outage, longest))\(self.gap(outage.readOutage, of: outage, longest))\
             <td class="nw">\(self.words.recovery(outage))</td>\
             <td class="num">\(outage.termsBurnt)</td>\
             <td class="long soft">\(Self.text(self.words.errors(outage)))</td></tr>
@@ -98,20 +98,25 @@ extension HTMLReport {
     }
 
     private func newLeader(_ outage: FaultOutage) -> String {
-        guard case .changed(let after, let member, let term) = outage.leadership else {
+        guard case .changed(let after, let member, let term) = outage.leadership,
+            !outage.isElectionCutShort
+        else {
             return "<span class=\"soft\">\(Self.text(self.words.newLeader(outage)))</span>"
         }
         return "\(Figures.duration(after))<small>\(Self.text(member)), term \(term)</small>"
     }
 
     /// A length with a bar that compares it with the longest one of the table.
-    private func gap(_ gap: Silence?, _ longest: Int64) -> String {
-        guard let gap else { return "<td class=\"nw soft\">\(self.words.gap(nil))</td>" }
+    private func gap(_ gap: Silence?, of outage: FaultOutage, _ longest: Int64) -> String {
+        let text = self.words.gap(gap, of: outage)
+        guard let gap, !outage.areOutagesCutShort else {
+            return "<td class=\"nw soft\">\(text)</td>"
+        }
         let share = Figures.fixed(Double(gap.length) / Double(longest) * 100, 1)
         // Below a tenth of a second nobody but a benchmark notices.
         let isFelt = gap.length >= 100_000_000
         let meter = isFelt ? "<span class=\"meter\" style=\"width:\(share)%\"></span>" : ""
-        return "<td class=\"nw\">\(self.words.gap(gap))\(meter)</td>"
+        return "<td class=\"nw\">\(text)\(meter)</td>"
     }
 
     func probes() -> String {
