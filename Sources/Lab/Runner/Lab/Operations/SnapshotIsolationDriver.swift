@@ -12,6 +12,10 @@ actor SnapshotIsolationDriver: FaultDriver {
     private static let evidence = [
         "installed snapshot", "applied snapshot", "finished applying incoming snapshot",
     ]
+    /// What etcd logs instead of compacting, from the sending of a snapshot until 30 s after its delivery.
+    private static let skippedCompaction = "skip compaction since there is an inflight snapshot"
+    /// Skipping that lasts longer is due to a snapshot that waits for the partition to heal.
+    private static let skippingMax = Duration.seconds(45)
 
     private let links: LinkFaultDriver
     private let admin: ClusterAdmin
@@ -105,30 +109,56 @@ actor SnapshotIsolationDriver: FaultDriver {
     }
 
     private func snapshotLines(of member: String) async -> Set<String> {
-        let lines = (try? await self.admin.host.logLines(of: member, last: 2_000)) ?? []
-        return Set(lines.filter { line in Self.evidence.contains { line.contains($0) } })
+        await self.logLines(of: [member], containing: Self.evidence)
+    }
+
+    private func logLines(of members: [String], containing phrases: [String]) async -> Set<String> {
+        var found: Set<String> = []
+        for member in members {
+            let lines = (try? await self.admin.host.logLines(of: member, last: 2_000)) ?? []
+            found.formUnion(lines.filter { line in phrases.contains { line.contains($0) } })
+        }
+        return found
     }
 
     /// Proposes entries until every other member must have compacted its log past the isolated ones.
     ///
-    /// Deleting a key that does not exist takes an entry, but no revision.
+    /// An etcd member that has just sent a snapshot skips its compactions. The filling then goes on, one
+    /// snapshot interval at a time, until an interval passes in which no member skips one.
     private func fillLog() async throws {
+        let cluster = await self.admin.roster.cluster
+        let retentions = cluster.members.map { LogRetention(of: $0, in: cluster) }
+        let others = cluster.members.map(\.name).filter { !self.members.contains($0) }
+        /// Returns whether a member skipped a compaction meanwhile.
+        func fill(_ count: UInt64?) async throws -> Bool {
+            let before = await self.logLines(of: others, containing: [Self.skippedCompaction])
+            try await self.advanceLog(by: count ?? 0)
+            // Members compact their logs in the background.
+            try await Task.sleep(for: .seconds(1))
+            return await !self.logLines(of: others, containing: [Self.skippedCompaction])
+                .isSubset(of: before)
+        }
+        var isSkipping = try await fill(retentions.map { $0.entriesMax + Self.margin }.max())
+        let deadline = ContinuousClock.now + Self.skippingMax
+        while isSkipping, ContinuousClock.now < deadline {
+            isSkipping = try await fill(retentions.map { $0.interval + 1 }.max())
+        }
+    }
+
+    /// Appends at least so many entries. Deleting a key that does not exist takes an entry, but no revision.
+    private func advanceLog(by count: UInt64) async throws {
         let admin = self.admin
-        let cluster = await admin.roster.cluster
-        let distance = cluster.members.map { Self.entriesKept(by: $0, of: cluster) }.max() ?? 0
         func index() async throws -> UInt64 {
             try await admin.retry("reach a leader") {
                 try await admin.clients.status(of: admin.leader().member).raftIndex
             }
         }
-        let goal = try await index() + distance + Self.margin
+        let goal = try await index() + count
         while case let current = try await index(), current < goal {
             try await admin.retry("fill the Raft log") {
                 try await Self.propose(min(goal - current, 4_096), through: admin.leader().client)
             }
         }
-        // Members compact their logs in the background.
-        try await Task.sleep(for: .seconds(1))
     }
 
     private static func propose(_ count: UInt64, through client: EtcdClient) async throws {
@@ -145,12 +175,16 @@ actor SnapshotIsolationDriver: FaultDriver {
             try await group.waitForAll()
         }
     }
+}
 
-    /// The most entries that a member's Raft log holds: those between two snapshots, and those kept for slow followers.
-    private static func entriesKept(
-        by member: ResolvedMember,
-        of cluster: ResolvedCluster
-    ) -> UInt64 {
+/// How much of its Raft log a member keeps.
+private struct LogRetention {
+    /// The entries between two snapshots.
+    let interval: UInt64
+    /// The most entries in the log: those of an interval, and those kept for slow followers.
+    let entriesMax: UInt64
+
+    init(of member: ResolvedMember, in cluster: ResolvedCluster) {
         func number(_ flags: String...) -> UInt64? {
             flags.lazy.compactMap { member.setting($0).flatMap { UInt64($0) } }.first {
                 $0 > 0 && $0 < 1 << 40
@@ -159,8 +193,8 @@ actor SnapshotIsolationDriver: FaultDriver {
         let version = MinorVersion(
             member.setting("compat-version") ?? cluster.store(of: member).version
         )
-        let between = number("snapshot-count") ?? (version?.minor ?? 5 >= 6 ? 10_000 : 100_000)
-        return between
-            + (number("snapshot-catchup-entries", "experimental-snapshot-catchup-entries") ?? 5_000)
+        self.interval = number("snapshot-count") ?? (version?.minor ?? 5 >= 6 ? 10_000 : 100_000)
+        let kept = number("snapshot-catchup-entries", "experimental-snapshot-catchup-entries")
+        self.entriesMax = self.interval + (kept ?? 5_000)
     }
 }
