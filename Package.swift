@@ -296,7 +296,7 @@ let package = Package(
 
         .executableTarget(
             name: "tern-planted",
-            dependencies: ["Basics", "PlantedBugs", "Simulator"],
+            dependencies: ["Basics", "Faults", "PlantedBugs", "Simulator"],
             path: "Tools/Planted",
             swiftSettings: strict
         ),

@@ -1,6 +1,7 @@
 #if PlantedBugs
 
 import Basics
+import Faults
 import Foundation
 import Simulator
 

@@ -1,3 +1,4 @@
+import Faults
 import Simulator
 import Testing
 

@@ -35,7 +35,7 @@ import Verdicts
         options.faultPhase = 40_000 * Self.millisecond
         let heavy: [FaultKind] = [.kill, .pause, .isolate]
         options.nemesis = Nemesis(
-            choices: FaultKind.failures.map { .init($0, weight: heavy.contains($0) ? 8 : 1) },
+            choices: FaultKind.simulated.map { .init($0, weight: heavy.contains($0) ? 8 : 1) },
             interval: 1_000 * Self.millisecond...5_000 * Self.millisecond,
             duration: 100 * Self.millisecond...3_500 * Self.millisecond,
             overlap: 1,

@@ -99,7 +99,7 @@ import Workloads
         options.watchProgressTicks = 10
         options.watchFragmentBytes = 300
         options.downTime = 300_000_000
-        for hazard in [HazardKind.crash, .pause] {
+        for hazard in [HazardKind.kill, .pause] {
             let place = try #require(HazardKind.allCases.firstIndex(of: hazard))
             options.hazards[place] = 4_000_000_000
         }

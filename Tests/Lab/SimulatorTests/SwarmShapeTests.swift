@@ -39,6 +39,9 @@ import Testing
         ("kill-new-leader", "regicide", .regicide),
         ("isolate-leader", "exile", .exile),
         ("duplication", "repetition", .repetition),
+        ("kill", "crash", .hazard(.kill)),
+        ("cut", "clog", .hazard(.cut)),
+        ("defrag", "defragment", .chore(.defrag)),
     ])
     func `both spellings are accepted, and the plain name is printed`(
         name: String,

@@ -1,4 +1,5 @@
 import Checkers
+import Faults
 import Simulator
 import Testing
 import Verdicts
@@ -11,7 +12,7 @@ import Workloads
         options.operations = 900
         options.workload.kind = .transactions
         options.downTime = 300_000_000
-        for hazard in [HazardKind.crash, .pause] {
+        for hazard in [HazardKind.kill, .pause] {
             let place = try #require(HazardKind.allCases.firstIndex(of: hazard))
             options.hazards[place] = 4_000_000_000
         }

@@ -2,33 +2,28 @@
 ///
 /// One vocabulary serves the command line, experiment files, records and the simulator. Each class has a
 /// folder with its kinds, their syntax and a `FaultClass`.
-public struct Fault: Hashable, Sendable {
-    /// The class of a fault, with its arguments.
-    public enum Meaning: Hashable, Sendable {
-        case processes(ProcessEffect, [Target])
-        case links(LinkEffect, Topology)
-        /// A forced operation proceeds although it loses the quorum.
-        case operation(ClusterOperation, isForced: Bool)
-    }
-
+public struct Fault: Sendable {
     public let kind: FaultKind
-    public var meaning: Meaning
+    /// Its class, with its arguments. Each class adds a typed accessor, such as `process`.
+    var rules: any FaultClass
     /// Whether it lasts until its members can catch up only by snapshot.
     public internal(set) var endsAtSnapshot = false
 
-    init(_ kind: FaultKind, _ meaning: Meaning) {
+    init(_ kind: FaultKind, _ rules: some FaultClass) {
         self.kind = kind
-        self.meaning = meaning
+        self.rules = rules
+    }
+}
+
+extension Fault: Hashable {
+    public static func == (left: Fault, right: Fault) -> Bool {
+        left.kind == right.kind && left.endsAtSnapshot == right.endsAtSnapshot
+            && AnyHashable(left.rules) == AnyHashable(right.rules)
     }
 
-    /// The registry of classes.
-    var rules: any FaultClass {
-        switch self.meaning {
-        case .processes(let effect, let targets): ProcessFault(effect: effect, targets: targets)
-        case .links(let effect, let topology): LinkFault(effect: effect, topology: topology)
-        case .operation(let operation, let isForced):
-            OperationFault(operation: operation, isForced: isForced)
-        }
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(self.kind)
+        hasher.combine(self.rules)
     }
 }
 
@@ -50,9 +45,4 @@ extension Fault {
 
     /// Whether it lasts until it has a result, however long that takes, and so accepts no duration.
     public var runsToCompletion: Bool { self.operation != nil || self.endsAtSnapshot }
-
-    public var operation: ClusterOperation? {
-        guard case .operation(let operation, _) = self.meaning else { return nil }
-        return operation
-    }
 }

@@ -16,7 +16,7 @@ extension TargetResolver {
     /// Resolves the targets of a fault; random choices come from the resolver's seed.
     public mutating func action(of fault: Fault) throws(UnfitFault) -> FaultAction {
         let action = try fault.rules.resolve(by: &self)
-        guard case .links = fault.meaning, action.links.isEmpty else { return action }
+        guard fault.link != nil, action.links.isEmpty else { return action }
         throw UnfitFault("\(fault): no link would be cut")
     }
 }

@@ -1,7 +1,10 @@
-/// The properties of a class of faults that planning, records and verdicts depend on.
+/// The arguments of a fault of one class, and the properties that planning, records and verdicts depend on.
 ///
 /// Nothing has a default that affects a verdict, so the compiler lists everything a new class must decide.
-protocol FaultClass {
+protocol FaultClass: Hashable, Sendable {
+    /// The kinds of the class. A new kind comes last, because the order affects the simulator's seeds.
+    static var kinds: [FaultKind] { get }
+
     /// The targets, in the order written.
     var targets: [Target] { get }
     /// The existing members among the targets that are given by name.

@@ -26,7 +26,7 @@ extension Fault: CustomStringConvertible {
             throw FaultSyntaxError("\"\(verb)\" is not a fault\(FaultKind.hint(for: verb))")
         }
         var rest = FaultWords(kind: kind, words: Array(words.dropFirst()))
-        self = try kind.definition.read(&rest)
+        self = try kind.read(&rest)
         try rest.finish()
     }
 }

@@ -1,5 +1,6 @@
 import Basics
 import EtcdAPI
+import Faults
 import Histories
 import ReplicaCore
 import WorkloadMessages

@@ -1,5 +1,6 @@
 import Basics
 import EtcdAPI
+import Faults
 import Histories
 import MVCC
 import ReplicaCore
@@ -21,7 +22,7 @@ extension World {
         case .compact: self.compact(place)
         case .moveLeader: self.moveLeader()
         case .lease: self.tendLeases(place)
-        case .defragment: self.ask(.defragment, place, .commitBarrier, .defragment)
+        case .defrag: self.ask(.defrag, place, .commitBarrier, .defragment)
         case .reconfigure: self.reconfigure(place)
         case .inspect: self.inspect(place)
         }
@@ -257,7 +258,7 @@ extension World {
             self.wedge = nil
             if let sighting = self.operator.sighting { self.coverage.add(sighting) }
             if case .add(let number) = self.operator.change { self.join(number) }
-        case .moveLeader, .lease, .defragment, .inspect: break
+        case .moveLeader, .lease, .defrag, .inspect: break
         }
     }
 
@@ -274,7 +275,7 @@ extension World {
             self.operator.isReconfiguring = false
             self.wedge = nil
             if case .add(let number) = self.operator.change, isUnknown { self.join(number) }
-        case .moveLeader, .lease, .defragment, .inspect: break
+        case .moveLeader, .lease, .defrag, .inspect: break
         }
     }
 }

@@ -1,3 +1,5 @@
+import Faults
+
 /// How often what struck whom in which phase: what a swarm of runs has tried, and what it has not.
 ///
 /// A stroke counts in every phase that its victim is in, so the phases of one stroke may add up to

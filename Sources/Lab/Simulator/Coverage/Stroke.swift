@@ -6,18 +6,12 @@ package enum Stroke: Hashable, Sendable, CaseIterable {
     case hazard(HazardKind)
     case fault(FaultKind)
     /// What the operator does to a member.
-    case change(ChangeKind)
-
-    /// A change of membership that strikes somebody who is there.
-    package enum ChangeKind: String, CaseIterable, Sendable {
-        case promote
-        case remove
-    }
+    case change(FaultKind)
 
     /// All of them: hazards, faults and changes, each in the order of its kinds.
     package static let allCases: [Stroke] =
-        HazardKind.allCases.map(Stroke.hazard) + FaultKind.failures.map(Stroke.fault)
-        + ChangeKind.allCases.map(Stroke.change)
+        HazardKind.allCases.map(Stroke.hazard) + FaultKind.simulated.map(Stroke.fault)
+        + [FaultKind.promote, .remove].map(Stroke.change)
 
     /// The sort, in the plural.
     package var group: String {
@@ -28,12 +22,16 @@ package enum Stroke: Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// The name within its sort: two sorts know a `pause` and a `reset`.
+    /// The name within its group; a scheduled and an unscheduled fault may have the same one.
     package var name: String {
         switch self {
-        case .hazard(let kind): kind.rawValue
-        case .fault(let kind): kind.rawValue
-        case .change(let kind): kind.rawValue
+        case .hazard(let kind): kind.name
+        case .fault(let kind), .change(let kind): kind.rawValue
         }
+    }
+
+    /// Its spelling in JSON output.
+    package var key: String {
+        if case .hazard(let kind) = self { kind.rawValue } else { self.name }
     }
 }

@@ -31,7 +31,7 @@ extension World {
         }
     }
 
-    private func sighting(of kind: Stroke.ChangeKind, _ id: UInt64) -> Coverage.Sighting? {
+    private func sighting(of kind: FaultKind, _ id: UInt64) -> Coverage.Sighting? {
         guard let place = self.place(of: id) else { return nil }
         return self.sighting(of: .change(kind), self.nodes[place])
     }

@@ -80,14 +80,8 @@ extension World {
 extension Fault {
     /// The same fault done to one member, as far as it is done to anybody in particular.
     func aimed(at one: Target) -> Fault {
-        var fault = self
-        switch self.meaning {
-        case .processes(let effect, _): fault.meaning = .processes(effect, [one])
-        case .links(let effect, let topology):
-            fault.meaning = .links(effect, topology.aimed(at: one))
-        case .operation: break
-        }
-        return fault
+        guard let link = self.link else { return self.with(targets: [one]) }
+        return self.with(topology: link.topology.aimed(at: one))
     }
 }
 

@@ -36,7 +36,7 @@ extension World {
         node.reign.isFirm = true
         // A majority has an entry of an earlier term and none of the leader's own: it may yet be lost.
         if term < core.term, self.random.chance(self.options.regicide) {
-            self.count(.hazard(.crash), node)
+            self.count(.hazard(.kill), node)
             self.kill(node, cutsPower: false)
         }
     }

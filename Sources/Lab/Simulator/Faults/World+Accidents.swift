@@ -1,4 +1,5 @@
 import Basics
+import Faults
 import MVCC
 import Raft
 import ReplicaCore

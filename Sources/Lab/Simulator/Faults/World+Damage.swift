@@ -1,4 +1,5 @@
 import Basics
+import Faults
 import Raft
 import ReplicaCore
 import Storage

@@ -137,16 +137,15 @@ extension World {
 
     private func perform(_ fault: Fault) -> FaultEffect {
         guard let action = self.resolve(fault) else { return FaultEffect() }
-        switch fault.meaning {
-        case .processes(let effect, _):
+        if let process = fault.process {
             let struck = self.nodes.filter { action.members.contains($0.name) }
-            return self.strike(struck, effect, fault.kind)
-        case .links(let effect, _):
-            self.count(fault.kind, self.struck(by: fault, action.links))
-            return self.disturb(action.links, effect)
-        case .operation:
-            preconditionFailure("the simulator's operator performs \(fault), not its nemesis")
+            return self.strike(struck, process.effect, fault.kind)
         }
+        guard let link = fault.link else {
+            preconditionFailure("\(fault) is not among the simulated kinds")
+        }
+        self.count(fault.kind, self.struck(by: fault, action.links))
+        return self.disturb(action.links, link.effect)
     }
 
     // Processes.
@@ -230,7 +229,7 @@ extension World {
             }
             return fault.isInstant && !self.network[from, to].isOpen ? nil : [from, to]
         }
-        guard case .links(_, .around) = fault.meaning else { return pairs.flatMap { $0 } }
+        guard case .around = fault.link?.topology else { return pairs.flatMap { $0 } }
         return (pairs.first ?? []).filter { end in pairs.allSatisfy { $0.contains(end) } }
     }
 }

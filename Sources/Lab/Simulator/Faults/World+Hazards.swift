@@ -1,4 +1,5 @@
 import Basics
+import Faults
 import MVCC
 import ReplicaCore
 
@@ -31,7 +32,7 @@ extension World {
     /// Has a hazard strike a node that runs; one that strikes later than it begins is counted then.
     func strike(_ node: Node, _ kind: HazardKind) {
         switch kind {
-        case .crash: self.lightFuse(node, cutsPower: false)
+        case .kill: self.lightFuse(node, cutsPower: false)
         case .power: self.lightFuse(node, cutsPower: true)
         case .blackout:
             let struck = self.nodes.filter(\.isUp)
@@ -49,7 +50,7 @@ extension World {
             self.count(.hazard(kind), node)
             let percent = 100 - Self.driftPercentMax + self.random.upTo(2 * Self.driftPercentMax)
             node.tickTime = 10_000_000 * percent / Int64(self.options.ticksPerSecond)
-        case .reset, .clog: self.troubleLink(node, kind)
+        case .reset, .cut: self.troubleLink(node, kind)
         case .slowDisk:
             if node.slowness == 1 { self.count(.hazard(kind), node) }
             node.slowness = node.slowness > 1 ? 1 : 100
@@ -86,7 +87,7 @@ extension World {
     private func troubleLink(_ node: Node, _ kind: HazardKind) {
         let other = self.random.below(self.nodes.count)
         guard other != node.place else { return }
-        if kind == .clog || self.network[node.place, other].isOpen {
+        if kind == .cut || self.network[node.place, other].isOpen {
             self.count(.hazard(kind), node)
         }
         if kind == .reset { return self.close(node.place, other) }

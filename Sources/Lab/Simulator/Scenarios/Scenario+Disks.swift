@@ -1,4 +1,5 @@
 import EtcdAPI
+import Faults
 import MVCC
 import ReplicaCore
 

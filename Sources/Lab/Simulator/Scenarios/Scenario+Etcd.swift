@@ -1,4 +1,5 @@
 import EtcdAPI
+import Faults
 import ReplicaCore
 
 extension Scenario {
@@ -54,7 +55,7 @@ extension Scenario {
         _ = stage.waitForLeader()
         for _ in 0..<3 {
             stage.run(for: 3 * Stage.second)
-            stage.ask(0, .commitBarrier, .defragment)
+            stage.ask(0, .commitBarrier, .defrag)
             stage.blackOut()
             stage.run(for: Stage.second)
         }

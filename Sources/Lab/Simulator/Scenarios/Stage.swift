@@ -1,3 +1,4 @@
+import Faults
 import Histories
 import Raft
 import ReplicaCore

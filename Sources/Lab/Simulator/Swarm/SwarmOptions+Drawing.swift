@@ -87,14 +87,14 @@ extension SwarmOptions {
         // Where a clock jumps, a lease may end at any time.
         if self.workload.kind == .lease, random.chance(0.8) { self.leaveOut(.hazard(.jump)) }
         // A cluster that is never up shows nothing.
-        self.space(.crash, by: self.downTime / 2)
+        self.space(.kill, by: self.downTime / 2)
         self.space(.power, by: self.downTime / 2)
         self.space(.pause, by: 2_000_000_000)
         self.space(.failedSync, by: self.downTime / 2)
         self.space(.blackout, by: 10_000_000_000 + 2 * self.downTime)
         guard random.chance(0.75) else { return }
         var choices: [Nemesis.Choice] = []
-        for kind in FaultKind.failures where random.chance(0.5) {
+        for kind in FaultKind.simulated where random.chance(0.5) {
             choices.append(Nemesis.Choice(kind, weight: random.pick([1, 2, 5])))
         }
         let interval = random.pick([300, 1_000, 4_000]) as Int64 * 1_000_000

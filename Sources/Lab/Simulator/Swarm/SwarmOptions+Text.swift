@@ -57,7 +57,7 @@ extension SwarmOptions {
         if self.workload.kind == .users {
             fields.append(("authentication", self.usesTokens ? "tokens" : "certificates"))
         }
-        let hazards = Self.list(HazardKind.allCases.map(\.rawValue), self.hazards)
+        let hazards = Self.list(HazardKind.allCases.map(\.name), self.hazards)
         fields.append(("unscheduled faults", hazards))
         fields.append((SwarmPart.ambushes.name, "\(self.ambush)"))
         fields.append(("data corruption", self.damagesLearners ? "learners only" : "any member"))
@@ -67,7 +67,7 @@ extension SwarmOptions {
         fields.append(("upgrades", "\(self.upgrades)"))
         fields.append(("append messages", "up to \(self.appendBytesMax) bytes of entries"))
         fields.append(("learner promotion", "\(self.promotion)"))
-        let chores = Self.list(ChoreKind.allCases.map(\.rawValue), self.chores)
+        let chores = Self.list(ChoreKind.allCases.map(\.name), self.chores)
         fields.append(("admin operations", chores))
         fields.append(("scheduled faults", self.nemesisText))
         return fields

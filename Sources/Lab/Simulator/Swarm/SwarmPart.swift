@@ -23,7 +23,7 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
 
     /// All of them, the largest first: without the faults a run is easier to read than without losses.
     package static let allCases: [SwarmPart] =
-        FaultKind.failures.map(Self.fault) + HazardKind.allCases.map(Self.hazard)
+        FaultKind.simulated.map(Self.fault) + HazardKind.allCases.map(Self.hazard)
         + ChoreKind.allCases.map(Self.chore)
         + [.ambushes, .wedges, .regicide, .exile, .upgrades, .loss, .repetition, .reordering]
 
@@ -31,9 +31,9 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
     /// `fault-pause`.
     package var name: String {
         switch self {
-        case .hazard(let kind): kind.rawValue
+        case .hazard(let kind): kind.name
         case .fault(let kind): "fault-\(kind.rawValue)"
-        case .chore(let kind): kind.rawValue
+        case .chore(let kind): kind.name
         case .loss: "loss"
         case .repetition: "duplication"
         case .reordering: "reordering"
@@ -53,7 +53,10 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
 
     package init?(name: some StringProtocol) {
         let named = Self.allCases.first { $0.name == name }
-        guard let part = named ?? Self.aliases[String(name)] else { return nil }
+        let text = String(name)
+        let raw =
+            HazardKind(rawValue: text).map(Self.hazard) ?? ChoreKind(rawValue: text).map(Self.chore)
+        guard let part = named ?? raw ?? Self.aliases[text] else { return nil }
         self = part
     }
 }

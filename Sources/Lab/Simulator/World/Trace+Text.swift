@@ -1,3 +1,4 @@
+import Faults
 import Raft
 
 extension Event {
@@ -24,7 +25,7 @@ extension Event {
             "n\(one + 1), n\(other + 1): idle timer of connection \(generation)"
         case .broken(let node, let peer, let life):
             Self.text("loss of the connection to n\(peer + 1)", node, life)
-        case .unclog(let from, let to): "n\(from + 1) → n\(to + 1): end of clog"
+        case .unclog(let from, let to): "n\(from + 1) → n\(to + 1): end of the cut"
         case .dismissed(let node, let peer, let life):
             Self.text("removal notice from n\(peer + 1)", node, life)
         case .due(let client): "client \(client): next operation"
@@ -37,8 +38,8 @@ extension Event {
         case .watched(let message): "watch response \(message): delivery"
         case .fault(let number): "scheduled fault \(number + 1): inject"
         case .heal(let number): "scheduled fault \(number + 1): heal"
-        case .hazard(let kind): "unscheduled fault: \(HazardKind.allCases[Int(kind)].rawValue)"
-        case .chore(let kind): "admin operation: \(ChoreKind.allCases[Int(kind)].rawValue)"
+        case .hazard(let kind): "unscheduled fault: \(HazardKind.allCases[Int(kind)].name)"
+        case .chore(let kind): "admin operation: \(ChoreKind.allCases[Int(kind)].name)"
         case .look: "check for the end of the phase"
         }
     }

@@ -1,6 +1,7 @@
 import Basics
 import Checkers
 import EtcdAPI
+import Faults
 import Histories
 import MVCC
 import Raft

@@ -1,4 +1,5 @@
 import Basics
+import Faults
 import MVCC
 import Raft
 import ReplicaCore
@@ -104,7 +105,7 @@ extension World {
         guard node.fuse != .max else { return false }
         node.fuse -= 1
         guard node.fuse <= 0 else { return false }
-        self.count(.hazard(node.fuseCutsPower ? .power : .crash), node)
+        self.count(.hazard(node.fuseCutsPower ? .power : .kill), node)
         self.kill(node, cutsPower: node.fuseCutsPower)
         return true
     }

@@ -5,7 +5,7 @@ import Testing
     private static let members = ["n1", "n2", "n3"]
     private static let second: Int64 = 1_000_000_000
     private static let nemesis = Nemesis(
-        choices: FaultKind.failures.map { Nemesis.Choice($0, weight: 1) },
+        choices: FaultKind.simulated.map { Nemesis.Choice($0, weight: 1) },
         interval: second...(2 * second),
         duration: second...(4 * second),
         overlap: 3,
@@ -71,7 +71,7 @@ import Testing
         let length = 3_000 * Self.second
         let steps = nemesis.schedule(members: Self.members, length: length, seed: 3).steps
         let kinds = Set(steps.map(\.fault.kind))
-        #expect(kinds == Set(FaultKind.failures).subtracting([.ring]))
+        #expect(kinds == Set(FaultKind.simulated).subtracting([.ring]))
     }
 
     @Test func `a kind's own duration wins over the nemesis's`() {
@@ -118,6 +118,6 @@ import Testing
 
 extension Fault {
     fileprivate var hitsProcesses: Bool {
-        if case .processes = self.meaning { true } else { false }
+        self.process != nil
     }
 }

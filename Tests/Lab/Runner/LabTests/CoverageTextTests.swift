@@ -14,8 +14,8 @@ import Testing
     @Test func `says how often each cell was reached in a thousand seeds`() throws {
         let coverage = try #require(Coverage(word: "0:3,1:250,2:1,3:40000"))
         let text = CoverageText(coverage, seeds: 2_000).text
-        let words = try #require(self.line("crash", text)).split(separator: " ")
-        #expect(words == ["crash", "1.5", "125", "0.5", "20k", "0", "0", "0", "0", "0", "0"])
+        let words = try #require(self.line("kill", text)).split(separator: " ")
+        #expect(words == ["kill", "1.5", "125", "0.5", "20k", "0", "0", "0", "0", "0", "0"])
     }
 
     @Test func `names what was never reached, and leaves out what cannot be`() throws {

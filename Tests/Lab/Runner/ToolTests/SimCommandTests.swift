@@ -39,6 +39,7 @@ import Testing
         let cells = try #require(listing["coverage"] as? [[String: Any]])
         #expect(cells.contains { $0["count"] as? Int ?? 0 > 0 })
         #expect(cells.allSatisfy { $0["role"] is String && $0["phase"] is String })
+        #expect(cells.contains { $0["stroke"] as? String == "crash" })
     }
 
     @Test func `tells one seed's run in a directory of its own`() async throws {

@@ -1,12 +1,13 @@
 extension Fault {
     /// Silently swallows everything these members send and receive, clients included.
     public static func blackhole(_ targets: Target...) -> Fault {
-        Fault(.blackhole, .links(.swallow, .around(targets, withClients: true)))
+        Fault(.blackhole, LinkFault(.swallow, .around(targets, withClients: true)))
     }
 }
 
-extension FaultDefinition {
-    static let blackhole = FaultDefinition(
+extension FaultKind {
+    public static let blackhole: FaultKind = FaultKind(
+        "blackhole",
         arguments: "TARGET...",
         example: "n1 --for 10s",
         summary: "Drop all traffic to and from members, including client traffic.",
@@ -15,7 +16,7 @@ extension FaultDefinition {
             fault is healed, connections that lost bytes are reset.
             """
     ) { words throws(FaultSyntaxError) in
-        Fault(.blackhole, .links(.swallow, .around(try words.targets(), withClients: true)))
+        Fault(.blackhole, LinkFault(.swallow, .around(try words.targets(), withClients: true)))
     } draw: { drawing in
         drawing.members.count > 1 ? .blackhole(drawing.victim) : nil
     }

@@ -1,17 +1,18 @@
 extension Fault {
     /// Cuts the others into two halves that only the members in the middle still reach.
     public static func bridge(_ middle: Target...) -> Fault {
-        Fault(.bridge, .links(.hold, .bridge(middle)))
+        Fault(.bridge, LinkFault(.hold, .bridge(middle)))
     }
 }
 
-extension FaultDefinition {
-    static let bridge = FaultDefinition(
+extension FaultKind {
+    public static let bridge: FaultKind = FaultKind(
+        "bridge",
         arguments: "TARGET...",
         example: "n3 --for 10s",
         summary: "Partition the other members into two halves that reach only these members."
     ) { words throws(FaultSyntaxError) in
-        Fault(.bridge, .links(.hold, .bridge(try words.targets())))
+        Fault(.bridge, LinkFault(.hold, .bridge(try words.targets())))
     } draw: { drawing in
         drawing.members.count > 2 ? .bridge(.member(drawing.members[0])) : nil
     }

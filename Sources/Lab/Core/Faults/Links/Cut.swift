@@ -1,11 +1,12 @@
 extension Fault {
     public static func cut(_ one: Target, _ other: Target, oneWay: Bool) -> Fault {
-        Fault(.cut, .links(.hold, .between([one], [other], oneWay: oneWay)))
+        Fault(.cut, LinkFault(.hold, .between([one], [other], oneWay: oneWay)))
     }
 }
 
-extension FaultDefinition {
-    static let cut = FaultDefinition(
+extension FaultKind {
+    public static let cut: FaultKind = FaultKind(
+        "cut",
         arguments: "A B [--one-way]",
         example: "n1 n2 --one-way --for 10s",
         summary: "Block all traffic between two endpoints.",
@@ -16,7 +17,7 @@ extension FaultDefinition {
     ) { words throws(FaultSyntaxError) in
         let oneWay = words.flag("--one-way")
         let (one, other) = try words.pair()
-        return Fault(.cut, .links(.hold, .between(one, other, oneWay: oneWay)))
+        return Fault(.cut, LinkFault(.hold, .between(one, other, oneWay: oneWay)))
     } draw: { drawing in
         drawing.pair.map { .cut($0, $1, oneWay: drawing.flip) }
     }

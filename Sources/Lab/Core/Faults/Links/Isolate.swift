@@ -1,12 +1,13 @@
 extension Fault {
     /// Cuts each of these members from every other member, both ways; clients still reach them.
     public static func isolate(_ targets: Target...) -> Fault {
-        Fault(.isolate, .links(.hold, .around(targets, withClients: false)))
+        Fault(.isolate, LinkFault(.hold, .around(targets, withClients: false)))
     }
 }
 
-extension FaultDefinition {
-    static let isolate = FaultDefinition(
+extension FaultKind {
+    public static let isolate: FaultKind = FaultKind(
+        "isolate",
         arguments: "TARGET... [--until snapshot]",
         example: "@leader --for 5s",
         summary: "Partition members from their peers; clients can still connect.",
@@ -19,7 +20,10 @@ extension FaultDefinition {
         if let condition, condition != "snapshot" {
             throw words.error("--until accepts only snapshot, not \"\(condition)\"")
         }
-        var fault = Fault(.isolate, .links(.hold, .around(try words.targets(), withClients: false)))
+        var fault = Fault(
+            .isolate,
+            LinkFault(.hold, .around(try words.targets(), withClients: false))
+        )
         fault.endsAtSnapshot = condition != nil
         return fault
     } draw: { drawing in

@@ -14,9 +14,18 @@ public enum LinkEffect: Hashable, Sendable {
 }
 
 /// A fault that blocks, delays or resets the traffic on links.
-struct LinkFault: FaultClass {
-    let effect: LinkEffect
-    let topology: Topology
+public struct LinkFault: FaultClass, Hashable {
+    public static let kinds: [FaultKind] = [
+        .cut, .isolate, .split, .bridge, .ring, .blackhole, .slow, .throttle, .reset,
+    ]
+
+    public let effect: LinkEffect
+    public let topology: Topology
+
+    init(_ effect: LinkEffect, _ topology: Topology) {
+        self.effect = effect
+        self.topology = topology
+    }
 
     var targets: [Target] { self.topology.targets }
 
@@ -64,6 +73,18 @@ struct LinkFault: FaultClass {
         guard let other = other as? LinkFault else { return false }
         guard case .between = self.topology, case .between = other.topology else { return true }
         return Set(self.targets) == Set(other.targets)
+    }
+}
+
+extension Fault {
+    /// Its arguments if it is a link fault.
+    public var link: LinkFault? { self.rules as? LinkFault }
+
+    /// The same fault on other links; a fault of another class is returned unchanged.
+    public func with(topology: Topology) -> Fault {
+        var fault = self
+        if let link = self.link { fault.rules = LinkFault(link.effect, topology) }
+        return fault
     }
 }
 

@@ -1,18 +1,19 @@
 extension Fault {
     /// Resets the open connections between two ends, once.
     public static func reset(_ one: Target, _ other: Target) -> Fault {
-        Fault(.reset, .links(.reset, .between([one], [other], oneWay: false)))
+        Fault(.reset, LinkFault(.reset, .between([one], [other], oneWay: false)))
     }
 }
 
-extension FaultDefinition {
-    static let reset = FaultDefinition(
+extension FaultKind {
+    public static let reset: FaultKind = FaultKind(
+        "reset",
         arguments: "A B",
         example: "n1 n2",
         summary: "Reset the open connections between two endpoints once."
     ) { words throws(FaultSyntaxError) in
         let (one, other) = try words.pair()
-        return Fault(.reset, .links(.reset, .between(one, other, oneWay: false)))
+        return Fault(.reset, LinkFault(.reset, .between(one, other, oneWay: false)))
     } draw: { drawing in
         drawing.pair.map { .reset($0, $1) }
     }

@@ -1,10 +1,11 @@
 extension Fault {
     /// Leaves every member a majority that it reaches, no two the same one.
-    public static let ring = Fault(.ring, .links(.hold, .ring))
+    public static let ring = Fault(.ring, LinkFault(.hold, .ring))
 }
 
-extension FaultDefinition {
-    static let ring = FaultDefinition(
+extension FaultKind {
+    public static let ring: FaultKind = FaultKind(
+        "ring",
         arguments: "",
         example: "--for 10s",
         summary: "Partition the cluster so that each member reaches a different majority."

@@ -10,12 +10,13 @@ extension Fault {
             latency: Int64((latency * 1_000_000).rounded()),
             jitter: Int64((jitter * 1_000_000).rounded())
         )
-        return Fault(.slow, .links(delay, .between([one], [other], oneWay: false)))
+        return Fault(.slow, LinkFault(delay, .between([one], [other], oneWay: false)))
     }
 }
 
-extension FaultDefinition {
-    static let slow = FaultDefinition(
+extension FaultKind {
+    public static let slow: FaultKind = FaultKind(
+        "slow",
         arguments: "A B LATENCY[±JITTER]",
         example: "n1 n2 80ms+-20ms --for 30s",
         summary: "Add latency between two endpoints, in both directions.",
@@ -24,7 +25,7 @@ extension FaultDefinition {
             + " 80ms±20ms or 80ms+-20ms."
     ) { words throws(FaultSyntaxError) in
         let (one, other) = try words.pair()
-        return Fault(.slow, .links(try words.latency(), .between(one, other, oneWay: false)))
+        return Fault(.slow, LinkFault(try words.latency(), .between(one, other, oneWay: false)))
     } draw: { drawing in
         drawing.pair.map { one, other in
             .slow(

@@ -3,12 +3,13 @@ import Basics
 extension Fault {
     /// Cuts the members of different groups from each other; members nobody names form one more group.
     public static func split(_ groups: [[Target]]) -> Fault {
-        Fault(.split, .links(.hold, .groups(groups)))
+        Fault(.split, LinkFault(.hold, .groups(groups)))
     }
 }
 
-extension FaultDefinition {
-    static let split = FaultDefinition(
+extension FaultKind {
+    public static let split: FaultKind = FaultKind(
+        "split",
         arguments: "A,B/C",
         example: "n1,n2/n3 --for 10s",
         summary: "Partition the cluster into groups of members.",

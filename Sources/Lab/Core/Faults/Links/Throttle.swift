@@ -6,12 +6,13 @@ extension Fault {
         bytesPerSecond rate: Int
     ) -> Fault {
         let limit = LinkEffect.limit(bytesPerSecond: rate)
-        return Fault(.throttle, .links(limit, .between([one], [other], oneWay: false)))
+        return Fault(.throttle, LinkFault(limit, .between([one], [other], oneWay: false)))
     }
 }
 
-extension FaultDefinition {
-    static let throttle = FaultDefinition(
+extension FaultKind {
+    public static let throttle: FaultKind = FaultKind(
+        "throttle",
         arguments: "A B RATE",
         example: "n1 n2 1mbit --for 30s",
         summary: "Limit the bandwidth between two endpoints, in each direction.",
@@ -19,7 +20,7 @@ extension FaultDefinition {
     ) { words throws(FaultSyntaxError) in
         let (one, other) = try words.pair()
         let limit = LinkEffect.limit(bytesPerSecond: try Rate.parse(words.word("a rate")))
-        return Fault(.throttle, .links(limit, .between(one, other, oneWay: false)))
+        return Fault(.throttle, LinkFault(limit, .between(one, other, oneWay: false)))
     } draw: { drawing in
         drawing.pair.map { .throttle($0, $1, bytesPerSecond: drawing.measure * 1_000) }
     }

@@ -1,8 +1,9 @@
-extension FaultDefinition {
+extension FaultKind {
     /// The file of the backups that a nemesis takes, in the run's directory.
     private static let nemesisBackup = "backup.db"
 
-    static let backup = FaultDefinition(
+    public static let backup: FaultKind = FaultKind(
+        "backup",
         arguments: "FILE",
         example: "backup.db",
         summary: "Save a snapshot of the leader's data to a file."
@@ -12,7 +13,8 @@ extension FaultDefinition {
         Fault(.backup, .backup(file: nemesisBackup))
     }
 
-    static let restore = FaultDefinition(
+    public static let restore: FaultKind = FaultKind(
+        "restore",
         arguments: "FILE [--bump-revision N --mark-compacted]",
         example: "backup.db --bump-revision 1000000 --mark-compacted",
         summary: "Restore all members from a backup, discarding later writes.",

@@ -19,10 +19,14 @@ public enum ClusterOperation: Hashable, Sendable {
 }
 
 extension Fault {
+    public var operation: ClusterOperation? { (self.rules as? OperationFault)?.operation }
+
+    /// Whether it is an operation that proceeds although it loses the quorum.
+    public var isForced: Bool { (self.rules as? OperationFault)?.isForced ?? false }
+
     /// The same fault with other arguments for its operation; any other fault is returned unchanged.
     public func with(_ operation: ClusterOperation) -> Fault {
-        guard case .operation(_, let isForced) = self.meaning else { return self }
-        return Fault(self.kind, .operation(operation, isForced: isForced))
+        self.operation == nil ? self : Fault(self.kind, operation, isForced: self.isForced)
     }
 
     /// The same fault with a function applied to the path of its backup file or executable.
@@ -38,12 +42,17 @@ extension Fault {
     }
 
     init(_ kind: FaultKind, _ operation: ClusterOperation, isForced: Bool = false) {
-        self.init(kind, .operation(operation, isForced: isForced))
+        self.init(kind, OperationFault(operation: operation, isForced: isForced))
     }
 }
 
 /// A cluster operation as a class of fault.
 struct OperationFault: FaultClass {
+    static let kinds: [FaultKind] = [
+        .add, .promote, .remove, .replace, .upgrade, .moveLeader, .compact, .defrag, .backup,
+        .restore,
+    ]
+
     let operation: ClusterOperation
     let isForced: Bool
 

@@ -1,5 +1,6 @@
-extension FaultDefinition {
-    static let upgrade = FaultDefinition(
+extension FaultKind {
+    public static let upgrade: FaultKind = FaultKind(
+        "upgrade",
         arguments: "TARGET... [--store KIND] [--binary PATH] [--force]",
         example: "@all --store tern",
         summary: "Restart members on another executable or store, one at a time.",
@@ -23,7 +24,8 @@ extension FaultDefinition {
         return Fault(.upgrade, .upgrade([.member(drawing.members[0])], store: "tern", binary: nil))
     }
 
-    static let moveLeader = FaultDefinition(
+    public static let moveLeader: FaultKind = FaultKind(
+        "move-leader",
         arguments: "TARGET",
         example: "n2",
         summary: "Transfer leadership to a member.",
@@ -35,7 +37,8 @@ extension FaultDefinition {
             .map { Fault(.moveLeader, .moveLeader(.member($0))) }
     }
 
-    static let compact = FaultDefinition(
+    public static let compact: FaultKind = FaultKind(
+        "compact",
         arguments: "[REVISION]",
         example: "",
         summary: "Compact the key history up to a revision (default: the current one)."
@@ -48,7 +51,8 @@ extension FaultDefinition {
         Fault(.compact, .compact(revision: nil))
     }
 
-    static let defrag = FaultDefinition(
+    public static let defrag: FaultKind = FaultKind(
+        "defrag",
         arguments: "TARGET...",
         example: "@all",
         summary: "Defragment members' backends, one at a time."

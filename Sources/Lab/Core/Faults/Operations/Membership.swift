@@ -1,5 +1,6 @@
-extension FaultDefinition {
-    static let add = FaultDefinition(
+extension FaultKind {
+    public static let add: FaultKind = FaultKind(
+        "add",
         arguments: "[NAME] [--learner] [--force]",
         example: "n4 --learner",
         summary: "Add a member and wait until it has caught up.",
@@ -28,7 +29,8 @@ extension FaultDefinition {
         return Fault(.add, .add(name: roster.nextName, isLearner: isLearner))
     }
 
-    static let promote = FaultDefinition(
+    public static let promote: FaultKind = FaultKind(
+        "promote",
         arguments: "NAME [--force]",
         example: "n4",
         summary: "Promote a learner to a voting member.",
@@ -40,7 +42,8 @@ extension FaultDefinition {
         drawing.roster.learners.first.map { Fault(.promote, .promote(.member($0))) }
     }
 
-    static let remove = FaultDefinition(
+    public static let remove: FaultKind = FaultKind(
+        "remove",
         arguments: "TARGET [--force]",
         example: "n4",
         summary: "Remove a member from the cluster and delete its data.",
@@ -55,7 +58,8 @@ extension FaultDefinition {
         return name.map { Fault(.remove, .remove(.member($0))) }
     }
 
-    static let replace = FaultDefinition(
+    public static let replace: FaultKind = FaultKind(
+        "replace",
         arguments: "TARGET [--force]",
         example: "n2",
         summary: "Replace a member with an empty one of the same name.",

@@ -1,12 +1,13 @@
 extension Fault {
     /// Sends the processes a signal that ends them; they stay down until it is healed.
     public static func kill(_ targets: Target..., signal: Int32) -> Fault {
-        Fault(.kill, .processes(.signal(signal), targets))
+        Fault(.kill, ProcessFault(.signal(signal), targets))
     }
 }
 
-extension FaultDefinition {
-    static let kill = FaultDefinition(
+extension FaultKind {
+    public static let kill: FaultKind = FaultKind(
+        "kill",
         arguments: "TARGET... [--signal NAME]",
         example: "@leader --for 5s",
         summary: "Send a signal to member processes (default: SIGKILL).",
@@ -16,7 +17,7 @@ extension FaultDefinition {
             """
     ) { words throws(FaultSyntaxError) in
         let signal = try words.signal() ?? 9
-        return Fault(.kill, .processes(.signal(signal), try words.targets()))
+        return Fault(.kill, ProcessFault(.signal(signal), try words.targets()))
     } draw: { drawing in
         .kill(drawing.victim, signal: 9)
     }

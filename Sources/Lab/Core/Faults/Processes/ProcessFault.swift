@@ -8,9 +8,16 @@ public enum ProcessEffect: Hashable, Sendable {
 }
 
 /// A fault that ends or freezes member processes.
-struct ProcessFault: FaultClass {
-    let effect: ProcessEffect
-    let targets: [Target]
+public struct ProcessFault: FaultClass, Hashable {
+    public static let kinds: [FaultKind] = [.kill, .stop, .pause, .restart]
+
+    public let effect: ProcessEffect
+    public let targets: [Target]
+
+    init(_ effect: ProcessEffect, _ targets: [Target]) {
+        self.effect = effect
+        self.targets = targets
+    }
 
     var words: [String] { self.targets.map(\.description) + self.effect.words }
 
@@ -43,6 +50,16 @@ struct ProcessFault: FaultClass {
     }
 
     func conflicts(with other: any FaultClass) -> Bool { other is ProcessFault }
+}
+
+extension Fault {
+    /// Its arguments if it is a process fault.
+    public var process: ProcessFault? { self.rules as? ProcessFault }
+
+    /// The same fault with other targets; a fault of another class is returned unchanged.
+    public func with(targets: [Target]) -> Fault {
+        self.process.map { Fault(self.kind, ProcessFault($0.effect, targets)) } ?? self
+    }
 }
 
 extension ProcessEffect {

@@ -1,16 +1,17 @@
 extension Fault {
     public static func restart(_ targets: Target...) -> Fault {
-        Fault(.restart, .processes(.restart, targets))
+        Fault(.restart, ProcessFault(.restart, targets))
     }
 }
 
-extension FaultDefinition {
-    static let restart = FaultDefinition(
+extension FaultKind {
+    public static let restart: FaultKind = FaultKind(
+        "restart",
         arguments: "TARGET...",
         example: "@all",
         summary: "Stop members and start them again."
     ) { words throws(FaultSyntaxError) in
-        Fault(.restart, .processes(.restart, try words.targets()))
+        Fault(.restart, ProcessFault(.restart, try words.targets()))
     } draw: { drawing in
         .restart(drawing.victim)
     }

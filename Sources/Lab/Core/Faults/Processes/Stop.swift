@@ -1,17 +1,18 @@
 extension Fault {
     /// Ends the processes in an orderly way; they stay down until it is healed.
     public static func stop(_ targets: Target...) -> Fault {
-        Fault(.stop, .processes(.stop, targets))
+        Fault(.stop, ProcessFault(.stop, targets))
     }
 }
 
-extension FaultDefinition {
-    static let stop = FaultDefinition(
+extension FaultKind {
+    public static let stop: FaultKind = FaultKind(
+        "stop",
         arguments: "TARGET...",
         example: "n2",
         summary: "Stop members gracefully."
     ) { words throws(FaultSyntaxError) in
-        Fault(.stop, .processes(.stop, try words.targets()))
+        Fault(.stop, ProcessFault(.stop, try words.targets()))
     } draw: { drawing in
         .stop(drawing.victim)
     }

@@ -147,7 +147,7 @@ private struct NemesisDrawing {
             random: self.random
         )
         defer { self.random = drawing.random }
-        return kind.definition.draw(&drawing)
+        return kind.draw(&drawing)
     }
 
     private mutating func shuffledMembers() -> [String] {

@@ -50,7 +50,7 @@ public struct ScheduleForecast: Sendable {
                     throw UnfitFault("\(down) is down at that time")
                 }
                 var returns = step.fault.isInstant || step.fault.runsToCompletion
-                if case .processes(.signal(let number), _) = step.fault.meaning {
+                if case .signal(let number) = step.fault.process?.effect {
                     returns = restarts(number)
                 }
                 let record = FaultRecord(

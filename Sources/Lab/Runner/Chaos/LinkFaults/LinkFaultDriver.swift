@@ -13,7 +13,7 @@ package actor LinkFaultDriver: FaultDriver {
     var resets = 0
 
     package init?(_ fault: Fault, injector: FaultInjector) {
-        guard case .links(let effect, _) = fault.meaning else { return nil }
+        guard let effect = fault.link?.effect else { return nil }
         self.effect = effect
         self.injector = injector
     }

@@ -33,7 +33,7 @@ package struct ActivePauses: Sendable {
             )
         }
         for fault in active where fault.requestedEnd == nil {
-            guard case .processes(.freeze, _) = fault.fault.meaning else { continue }
+            guard fault.fault.process?.effect == .freeze else { continue }
             let held = fault.resolved.filter { frozen.contains($0) }
             let others = held.filter { !names.contains($0) }
             if held.count == others.count { continue }

@@ -9,7 +9,7 @@ actor ProcessFaultDriver: FaultDriver {
     var processes: [String: UnitInvocation] = [:]
 
     init?(_ fault: Fault, injector: FaultInjector) {
-        guard case .processes(let effect, _) = fault.meaning else { return nil }
+        guard let effect = fault.process?.effect else { return nil }
         self.effect = effect
         self.injector = injector
     }

@@ -6,7 +6,7 @@ extension ClusterDirectory {
     ///
     /// Those clients exist only in a run, so by hand such a fault leaves ordinary clients alone.
     package func labClientNote(on fault: Fault) throws -> String? {
-        guard case .links(let effect, .between(let one, let other, let oneWay)) = fault.meaning,
+        guard case .between(let one, let other, let oneWay) = fault.link?.topology,
             !fault.targets.contains(.clients), let cluster = try self.cluster()
         else { return nil }
         func number(_ target: Target) -> Int? {
@@ -19,8 +19,7 @@ extension ClusterDirectory {
         }
         let clients = fault.targets.compactMap(number)
         guard !clients.isEmpty else { return nil }
-        var wider = fault
-        wider.meaning = .links(effect, .between(widened(one), widened(other), oneWay: oneWay))
+        let wider = fault.with(topology: .between(widened(one), widened(other), oneWay: oneWay))
         let addresses = clients.map { "\(LoadPace.address(of: $0 - 1)) (c\($0))" }
         return "note: this fault affects only the lab's clients that connect from"
             + " \(addresses.joined(separator: ", ")), not ternctl, etcdctl or other clients. To affect"

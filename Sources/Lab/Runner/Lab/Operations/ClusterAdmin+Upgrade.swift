@@ -48,9 +48,7 @@ extension ClusterAdmin {
             throw ControlError("\(pending.fault) has no store on record")
         }
         // A member that is down costs the quorum nothing more.
-        if try await self.host.absence(of: member.name) == nil,
-            case .operation(_, isForced: false) = pending.fault.meaning
-        {
+        if try await self.host.absence(of: member.name) == nil, !pending.fault.isForced {
             try await self.retry("stop \(member.name)") {
                 try await self.requireQuorum(without: member.name)
             }

@@ -12,9 +12,9 @@ actor OperationDriver: FaultDriver {
     private var results: [ProbeResult] = []
 
     init?(_ fault: Fault, admin: ClusterAdmin) {
-        guard case .operation(let operation, let isForced) = fault.meaning else { return nil }
+        guard let operation = fault.operation else { return nil }
         self.operation = operation
-        self.isForced = isForced
+        self.isForced = fault.isForced
         self.admin = admin
     }
 

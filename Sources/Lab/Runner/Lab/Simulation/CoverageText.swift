@@ -1,4 +1,5 @@
 package import Simulator
+import TerminalText
 
 /// The coverage of many runs as a table, in strokes per thousand seeds.
 package struct CoverageText: Sendable {
@@ -88,7 +89,7 @@ package struct CoverageText: Sendable {
                 let names = missing.filter { $0.role == role && $0.phase == phase }.map(\.stroke)
                 guard !names.isEmpty else { continue }
                 let list = names.map(\.title).joined(separator: ", ")
-                lines += SimulationText.wrapped("  \(role.rawValue), \(phase.rawValue): \(list)")
+                lines.append(TextWrap.wrapped("  \(role.rawValue), \(phase.rawValue): \(list)"))
             }
         }
         return lines

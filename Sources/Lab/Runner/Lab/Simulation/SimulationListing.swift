@@ -50,7 +50,7 @@ package struct SimulationListing: Codable, Hashable, Sendable {
         self.coverage = Coverage.cells.filter(\.isReachable).map { cell in
             Cell(
                 group: cell.stroke.group,
-                stroke: cell.stroke.name,
+                stroke: cell.stroke.key,
                 role: cell.role.rawValue,
                 phase: cell.phase.rawValue,
                 count: summary.coverage[cell]

@@ -44,7 +44,7 @@ extension SimulationResult {
             .init("experiment", "simulation"),
             .init("seed", "\(self.options.seed)"),
             .init("cluster", "\(self.options.voters) members, simulated"),
-            .init("store", "ternd's own cores"),
+            .init("store", "ternd, simulated"),
             .init("workload", self.options.workload.kind.rawValue),
             .init("command", SimulationText.command(self.options.seed, arguments)),
             .init("lab", Release.text),

@@ -2,6 +2,7 @@ import Checkers
 import Histories
 import Reports
 package import Simulator
+import TerminalText
 import Verdicts
 
 package enum SimulationText {
@@ -66,23 +67,7 @@ package enum SimulationText {
     }
 
     private static func text(_ lines: [String]) -> String {
-        lines.flatMap(self.wrapped).joined(separator: "\n")
-    }
-
-    /// Breaks a line at spaces to fit 80 columns, and indents the continuation lines.
-    static func wrapped(_ line: String) -> [String] {
-        guard line.count > 80 else { return [line] }
-        let indent = String(line.prefix { $0 == " " })
-        let words = line.split(separator: " ")
-        var lines = [indent + (words.first ?? "")]
-        for word in words.dropFirst() {
-            if lines[lines.count - 1].count + 1 + word.count > 80 {
-                lines.append("\(indent)  \(word)")
-            } else {
-                lines[lines.count - 1] += " \(word)"
-            }
-        }
-        return lines
+        TextWrap.wrapped(lines.joined(separator: "\n"))
     }
 
     /// Sixteen digits.
