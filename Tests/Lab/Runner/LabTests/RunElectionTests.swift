@@ -23,9 +23,6 @@ import Verdicts
 
     /// The killed leader is back long before the election, and the frozen one at about its time.
     private static let experiment = """
-        apiVersion: tern/v1
-        kind: Experiment
-        cluster: slow.yaml
         rate: 50
         duration: 20s
         schedule:
@@ -61,20 +58,13 @@ import Verdicts
 
     @Test(.timeLimit(.minutes(3)))
     func `election times agree with etcd's log`() async throws {
-        let temporary = try TemporaryDirectory()
-        let path = temporary.path
-        try Files.writeAtomically(Array(Self.cluster.utf8), to: "\(path)/slow.yaml")
-        try Files.writeAtomically(Array(Self.experiment.utf8), to: "\(path)/try.yaml")
-        let result = try await BuiltTool.tern(
-            ["run", "try.yaml"],
-            environment: Environment.all(),
-            directory: path
-        )
+        let shell = try Shell(experiment: Self.experiment, cluster: "slow.yaml")
+        try shell.write(Self.cluster, to: "slow.yaml")
+        let result = try await shell.tern("run", "try.yaml")
         let output: Comment = "\(result.output)\(result.errors)"
         // On a busy machine the lab's own delay makes it inconclusive.
         #expect([1, 2].contains(result.status), output)
-        let run = RunDirectory(existing: "\(path)/\(RunDirectory.root)/\(RunDirectory.latest)")
-        let history = try HistoryReader.read(Files.read(run.history))
+        let (run, history) = (shell.latest, try shell.history())
         let course = RunCourse(of: history)
         let slack = 500 * Self.millisecond + (course.delay?.length ?? 0)
         var elections = 0
@@ -92,6 +82,6 @@ import Verdicts
             #expect(vacancy.count > 1_000 * Self.millisecond, output)
         }
         #expect(elections >= 1, output)
-        withExtendedLifetime(temporary) {}
+        withExtendedLifetime(shell) {}
     }
 }

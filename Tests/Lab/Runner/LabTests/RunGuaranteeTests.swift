@@ -16,22 +16,7 @@ import Testing
         store: String,
         cluster: String = "three"
     ) async throws -> History {
-        let temporary = try TemporaryDirectory()
-        let path = temporary.path
-        try FileManager.default.copyItem(
-            atPath: "\(BuiltTool.repository())/clusters",
-            toPath: "\(path)/clusters"
-        )
-        let text = "apiVersion: tern/v1\nkind: Experiment\ncluster: \(cluster)\n\(experiment)"
-        try Files.writeAtomically(Array(text.utf8), to: "\(path)/try.yaml")
-        let result = try await BuiltTool.tern(
-            ["run", "try.yaml", "--store", store],
-            environment: Environment.all(),
-            directory: path
-        )
-        #expect(result.status == 0, "\(result.output)\(result.errors)")
-        let latest = RunDirectory(existing: "\(path)/\(RunDirectory.root)/\(RunDirectory.latest)")
-        return try HistoryReader.read(Files.read(latest.history))
+        try await Shell(experiment: experiment, cluster: cluster).run(store: store)
     }
 
     /// etcd 3.4.23 answers requests for progress before the events (#15220), and leaves out deletions

@@ -13,59 +13,16 @@ import Verdicts
 ///
 /// One after the other: several clusters on two processors would make each other's elections late.
 @Suite(.serialized) struct RunRealTests {
-    /// A working directory with the repository's clusters, and an experiment of these lines.
-    private struct Place {
-        let temporary: TemporaryDirectory
-        var path: String { self.temporary.path }
-        var latest: RunDirectory {
-            RunDirectory(existing: "\(self.path)/\(RunDirectory.root)/\(RunDirectory.latest)")
-        }
-
-        init(_ experiment: String? = nil) throws {
-            self.temporary = try TemporaryDirectory()
-            try FileManager.default.copyItem(
-                atPath: "\(BuiltTool.repository())/clusters",
-                toPath: "\(self.path)/clusters"
-            )
-            guard let experiment else { return }
-            let text = "apiVersion: tern/v1\nkind: Experiment\ncluster: three\n\(experiment)"
-            try Files.writeAtomically(Array(text.utf8), to: "\(self.path)/try.yaml")
-        }
-
-        func tern(_ arguments: [String], sabotage: String? = nil) async throws -> ToolResult {
-            var environment = Environment.all()
-            environment["TERN_SABOTAGE"] = sabotage
-            return try await BuiltTool.tern(
-                arguments,
-                environment: environment,
-                directory: self.path
-            )
-        }
-
-        func start(_ arguments: [String]) async throws -> ChildProcess {
-            let plan = ProcessPlan(
-                try BuiltTool.path("tern"),
-                arguments,
-                workingDirectory: self.path
-            )
-            return try await ChildProcess.start(plan)
-        }
-
-        func history() throws -> History {
-            try HistoryReader.read(Files.read(self.latest.history))
-        }
-
-        func supervisor() throws -> SupervisorRecord {
-            let json = try Files.read(self.latest.file("supervisor.json"))
-            return try JSONDecoder().decode(SupervisorRecord.self, from: Data(json))
-        }
+    private static func supervisor(of shell: Shell) throws -> SupervisorRecord {
+        let json = try Files.read(shell.latest.file("supervisor.json"))
+        return try JSONDecoder().decode(SupervisorRecord.self, from: Data(json))
     }
 
     @Test(.timeLimit(.minutes(2)))
     func `etcd survives the quick experiment, and a tampered history of it is caught`()
         async throws
     {
-        let place = try Place()
+        let place = try Shell()
         let result = try await place.tern(["run", "quick", "--seed", "7"])
         #expect(result.status == 0, "\(result.output)\(result.errors)")
         #expect(result.output.hasPrefix("Holds: "))
@@ -100,7 +57,7 @@ import Verdicts
     }
 
     /// One member's hash is another one in the file: then the run was violated, whoever asks.
-    private static func expectChangesAreJudged(_ place: Place, _ history: History) async throws {
+    private static func expectChangesAreJudged(_ place: Shell, _ history: History) async throws {
         let agreement = try #require(MemberAgreement(in: history))
         let hash = try #require(agreement.entries.first).hash
         let other = hash.hasPrefix("0") ? "1" + hash.dropFirst() : "0" + hash.dropFirst()
@@ -142,15 +99,15 @@ import Verdicts
     func `serializable reads are caught being stale beside a partition`() async throws {
         // Long enough for another leader: when the member cut off led, nothing is written elsewhere
         // until the others have elected one, and until then no read of it is stale.
-        let place = try Place(
-            """
-            workload: {keys: 4, reads: serializable}
-            clientPinning: [n1, n2]
-            duration: 60s
-            schedule:
-            - {at: 0s, fault: "split n1/n2,n3", for: 8s}
-            - {at: 50s, fault: "kill n3", for: 1s}
-            """
+        let place = try Shell(
+            experiment: """
+                workload: {keys: 4, reads: serializable}
+                clientPinning: [n1, n2]
+                duration: 60s
+                schedule:
+                - {at: 0s, fault: "split n1/n2,n3", for: 8s}
+                - {at: 50s, fault: "kill n3", for: 1s}
+                """
         )
         let result = try await place.tern(["run", "try.yaml"])
         #expect(result.status == 1, "\(result.output)\(result.errors)")
@@ -188,10 +145,13 @@ import Verdicts
 
     @Test(.timeLimit(.minutes(2)))
     func `a fault that does not bite makes the run inconclusive`() async throws {
-        let place = try Place(
-            "duration: 3s\nschedule: [{at: 500ms, fault: kill @leader, for: 1s}]\n"
+        let place = try Shell(
+            experiment: "duration: 3s\nschedule: [{at: 500ms, fault: kill @leader, for: 1s}]\n"
         )
-        let result = try await place.tern(["run", "try.yaml", "-o", "json"], sabotage: "kill")
+        let result = try await place.tern(
+            ["run", "try.yaml", "-o", "json"],
+            with: ["TERN_SABOTAGE": "kill"]
+        )
         #expect(result.status == 2, "\(result.output)\(result.errors)")
         #expect(result.output.contains(#""verdict": "inconclusive""#))
         #expect(result.output.contains("did not take effect"))
@@ -201,14 +161,14 @@ import Verdicts
     func `what leaves nobody to lead is told before, and what that made impossible after`()
         async throws
     {
-        let place = try Place(
-            """
-            duration: 5s
-            schedule:
-            - {at: 1s, fault: "kill n1 --signal TERM"}
-            - {at: 3s, fault: "kill @leader"}
-            - {at: 3s, fault: "pause @leader", for: 1s, optional: true}
-            """
+        let place = try Shell(
+            experiment: """
+                duration: 5s
+                schedule:
+                - {at: 1s, fault: "kill n1 --signal TERM"}
+                - {at: 3s, fault: "kill @leader"}
+                - {at: 3s, fault: "pause @leader", for: 1s, optional: true}
+                """
         )
         // An orderly end is no failure, after which the unit would start it again.
         let cluster = """
@@ -218,7 +178,7 @@ import Verdicts
             members: 1
             systemd: {restart: on-failure}
             """
-        try Files.writeAtomically(Array(cluster.utf8), to: "\(place.path)/three.yaml")
+        try place.write(cluster, to: "three.yaml")
         let result = try await place.tern(["run", "try.yaml"])
         #expect(result.status == 2, "\(result.output)\(result.errors)")
         let warning = "note: from 1s to the end there is no quorum: only 0 of 1 members are running"
@@ -236,13 +196,13 @@ import Verdicts
     /// The supervisor stands still for a while, and with it all that members and clients say.
     @Test(.timeLimit(.minutes(5)))
     func `a run in which the lab stood still is inconclusive and says so`() async throws {
-        let place = try Place("duration: 6s\n")
-        let child = try await place.start(["run", "try.yaml"])
+        let place = try Shell(experiment: "duration: 6s\n")
+        let child = try await place.start("run", "try.yaml")
         let isWorking = try await eventually {
             (try? place.history())?.operations.count ?? 0 > 20
         }
         #expect(isWorking)
-        let supervisor = try place.supervisor().supervisor.pid
+        let supervisor = try Self.supervisor(of: place).supervisor.pid
         kill(supervisor, SIGSTOP)
         try await Task.sleep(for: .seconds(1))
         kill(supervisor, SIGCONT)
@@ -260,13 +220,13 @@ import Verdicts
     @Test(.timeLimit(.minutes(2)), arguments: [SIGKILL, SIGINT])
     func `a run that is killed or interrupted leaves no process behind`(signal: Int32) async throws
     {
-        let place = try Place("duration: 60s\n")
-        let child = try await place.start(["run", "try.yaml"])
+        let place = try Shell(experiment: "duration: 60s\n")
+        let child = try await place.start("run", "try.yaml")
         let isWorking = try await eventually {
             (try? place.history())?.operations.count ?? 0 > 20
         }
         #expect(isWorking)
-        let record = try place.supervisor()
+        let record = try Self.supervisor(of: place)
         var processes = [record.supervisor] + record.members.values
         if let guardian = record.guardian { processes.append(guardian) }
         #expect(processes.count == 5 && processes.allSatisfy { $0.isAlive })

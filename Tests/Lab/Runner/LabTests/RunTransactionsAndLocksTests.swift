@@ -9,19 +9,7 @@ import Testing
 /// Short runs of the `transactions` and `lock` workloads on real processes.
 @Suite(.serialized) struct RunTransactionsAndLocksTests {
     private func run(_ experiment: String, store: String, status: Int32) async throws -> History {
-        let temporary = try TemporaryDirectory()
-        let path = temporary.path
-        let cluster = "\(BuiltTool.repository())/clusters/three.yaml"
-        let text = "apiVersion: tern/v1\nkind: Experiment\ncluster: \(cluster)\n\(experiment)"
-        try Files.writeAtomically(Array(text.utf8), to: "\(path)/try.yaml")
-        let result = try await BuiltTool.tern(
-            ["run", "try.yaml", "--store", store],
-            environment: Environment.all(),
-            directory: path
-        )
-        #expect(result.status == status, "\(result.output)\(result.errors)")
-        let latest = RunDirectory(existing: "\(path)/\(RunDirectory.root)/\(RunDirectory.latest)")
-        return try HistoryReader.read(Files.read(latest.history))
+        try await Shell(experiment: experiment).run(store: store, status: status)
     }
 
     /// The run ends at the violation, long before its duration.

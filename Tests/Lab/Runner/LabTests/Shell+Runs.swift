@@ -1,0 +1,30 @@
+import Histories
+import Lab
+import Platform
+import TestSupport
+import Testing
+
+extension Shell {
+    /// A shell with the experiment file `try.yaml`, made of these lines.
+    init(experiment: String, cluster: String = "three") throws {
+        try self.init()
+        let head = "apiVersion: tern/v1\nkind: Experiment\ncluster: \(cluster)\n"
+        try self.write(head + experiment, to: "try.yaml")
+    }
+
+    /// Runs `try.yaml`, expects an exit status, and returns the history.
+    func run(store: String, status: Int32 = 0) async throws -> History {
+        let result = try await self.tern("run", "try.yaml", "--store", store)
+        #expect(result.status == status, "\(result.output)\(result.errors)")
+        return try self.history()
+    }
+
+    /// The directory of the newest run.
+    var latest: RunDirectory {
+        RunDirectory(existing: "\(self.scratch.path)/\(RunDirectory.root)/\(RunDirectory.latest)")
+    }
+
+    func history() throws -> History {
+        try HistoryReader.read(Files.read(self.latest.history))
+    }
+}
