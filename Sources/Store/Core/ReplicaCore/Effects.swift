@@ -61,6 +61,7 @@ public enum StopReason: Equatable, Sendable {
 
 /// What is worth a line in the member's log.
 public enum ReplicaEvent: Equatable, Sendable {
+    case election(ElectionEvent)
     /// Another leader, 0 for none, of a term.
     case leaderChanged(leader: UInt64, term: UInt64)
     /// This member began to lead and has applied everything from before.

@@ -39,6 +39,9 @@ extension ReplicaCore {
         var applications = 4
         while true {
             self.completeWrites()
+            if self.raft.hasElectionEvents {
+                self.out.events += self.raft.takeElectionEvents().map { .election($0) }
+            }
             guard self.raft.hasReady, !self.isStopped else { return }
             guard applications > 0 else {
                 self.out.hasMore = true

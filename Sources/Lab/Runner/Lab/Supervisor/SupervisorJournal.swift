@@ -14,6 +14,8 @@ struct SupervisorJournal: Sendable {
     }
 
     func write(_ event: SupervisorEvent) {
+        // A busy ternd reports a new revision every second.
+        if case .member(let change) = event, change.kind == .status { return }
         let (member, sentence) = Self.describe(event)
         self.write(sentence, about: member)
     }

@@ -84,16 +84,32 @@ extension RawCore {
     }
 
     /// Stands for election if nothing speaks against it.
-    mutating func campaign() {
+    mutating func campaign(_ cause: ElectionEvent.Cause) {
         guard self.mayCampaign else { return }
-        if self.options.preVote { self.poll() } else { self.requestVotes(transfer: false) }
+        if self.options.preVote { self.poll(cause) } else { self.requestVotes(cause) }
     }
 
     /// Stands for election at once, since the leader asked for it (thesis §3.10).
     mutating func campaignForTransfer() {
         guard self.mayCampaign else { return }
         // The leader is alive and agrees, so there is no need to ask first.
-        self.requestVotes(transfer: true)
+        self.requestVotes(.transfer)
+    }
+
+    /// Ends a campaign whose voters may no longer be the right ones.
+    mutating func abandonCampaign() {
+        self.electionEvents.append(.abandoned(self.round))
+        self.becomeFollower(term: self.term, leader: 0)
+    }
+
+    /// The round of this candidate or pre-candidate.
+    private var round: ElectionEvent.Round {
+        let isPreVote = self.role == .preCandidate
+        return ElectionEvent.Round(term: self.term + (isPreVote ? 1 : 0), isPreVote: isPreVote)
+    }
+
+    var lastPosition: ElectionEvent.Position {
+        ElectionEvent.Position(term: self.log.lastTerm, index: self.log.lastIndex)
     }
 
     private var mayCampaign: Bool {
@@ -124,17 +140,19 @@ extension RawCore {
         return false
     }
 
-    private mutating func poll() {
+    private mutating func poll(_ cause: ElectionEvent.Cause) {
         self.becomePreCandidate()
+        self.electionEvents.append(.started(self.round, cause, last: self.lastPosition))
         self.ask(.preVote, term: self.term + 1, context: [])
         // A poll promises nothing, so the own answer needs no write.
         self.countVote(of: self.id, granted: true)
     }
 
-    private mutating func requestVotes(transfer: Bool) {
+    private mutating func requestVotes(_ cause: ElectionEvent.Cause) {
         self.becomeCandidate()
+        self.electionEvents.append(.started(self.round, cause, last: self.lastPosition))
         self.candidacy = self.term
-        self.ask(.vote, term: self.term, context: transfer ? campaignOfTransfer : [])
+        self.ask(.vote, term: self.term, context: cause == .transfer ? campaignOfTransfer : [])
     }
 
     private mutating func ask(_ type: MessageType, term: UInt64, context: [UInt8]) {
@@ -154,14 +172,20 @@ extension RawCore {
 
     mutating func countVote(of id: UInt64, granted: Bool) {
         // The first answer of a voter stands.
-        if !self.votes.contains(where: { $0.id == id }) { self.votes.append((id, granted)) }
+        if !self.votes.contains(where: { $0.id == id }) {
+            self.votes.append((id, granted))
+            if id != self.id {
+                self.electionEvents.append(.received(self.round, voter: id, isGranted: granted))
+            }
+        }
         let result = self.membership.configuration.voters.voteResult { voter in
             self.votes.first { $0.id == voter }?.granted
         }
+        if result != .pending { self.recordDecision(isWon: result == .won) }
         switch result {
         case .won:
             if self.role == .preCandidate {
-                self.requestVotes(transfer: false)
+                self.requestVotes(.preVoteWon)
             } else {
                 self.becomeLeader()
                 self.mustSendAppends = true
@@ -171,6 +195,14 @@ extension RawCore {
         }
     }
 
+    private mutating func recordDecision(isWon: Bool) {
+        let granted = self.votes.filter { $0.granted }.map { $0.id }
+        let refused = self.votes.filter { !$0.granted }.map { $0.id }
+        self.electionEvents.append(
+            .decided(self.round, isWon: isWon, grantedBy: granted, refusedBy: refused)
+        )
+    }
+
     /// A leader that a majority has not answered for a whole election timeout may have been replaced
     /// without knowing, and keeps its clients waiting (thesis §6.2).
     mutating func stepDownUnlessHeard() {
@@ -178,7 +210,10 @@ extension RawCore {
             guard let place = self.membership.place(of: voter) else { return false }
             return voter == self.id || self.membership.progress[place].isRecentlyActive
         }
-        guard result == .won else { return self.becomeFollower(term: self.term, leader: 0) }
+        guard result == .won else {
+            self.electionEvents.append(.quorumLost(term: self.term))
+            return self.becomeFollower(term: self.term, leader: 0)
+        }
         for place in self.membership.progress.indices
         where self.membership.progress[place].id != self.id {
             self.membership.progress[place].isRecentlyActive = false
@@ -207,7 +242,7 @@ extension RawCore {
         guard self.isPromotable else { return }
         let others = self.configuration.allVoters.filter { $0 != id }
         guard let rank = others.firstIndex(of: self.id) else { return }
-        if rank == 0 { return self.campaign() }
+        if rank == 0 { return self.campaign(.leaderUnreachable) }
         let wait = rank * ((self.options.heartbeatTicks + 1) / 2)
         self.electionElapsed = max(self.electionElapsed, self.electionTimeout - wait)
     }
@@ -217,7 +252,8 @@ extension RawCore {
     /// Members that lose their leader at the same moment grant each other's polls; if each then
     /// voted for itself, all would wait for another election timeout. A poll promises nothing, so
     /// giving it up is always safe; the campaign is only put off in case the other one fails.
-    mutating func yield() {
+    mutating func yield(to candidate: UInt64) {
+        self.electionEvents.append(.yielded(self.round, to: candidate))
         self.becomeFollower(term: self.term, leader: 0)
         let wait = 2 * self.options.heartbeatTicks + 1
         self.electionElapsed = max(0, self.electionTimeout - wait)

@@ -13,7 +13,7 @@ extension RawCore {
         case .leader: self.leadChanged()
         case .candidate, .preCandidate:
             // Votes were asked of a configuration that is no more.
-            self.becomeFollower(term: self.term, leader: 0)
+            self.abandonCampaign()
         case .follower: break
         }
         return self.configuration.confState

@@ -35,7 +35,10 @@ extension RawCore {
         case .vote, .preVote:
             let isTransfer = message.context == campaignOfTransfer
             // Somebody whom the leader does not reach must not depose it (thesis §4.2.3).
-            if !isTransfer, self.isInLease { return false }
+            if !isTransfer, self.isInLease {
+                self.record(.leaderActive(self.leader), of: message)
+                return false
+            }
             // A poll changes nobody's term.
             if message.type == .vote { self.becomeFollower(term: message.term, leader: 0) }
         case .preVoteResp where !message.reject:
@@ -45,6 +48,9 @@ extension RawCore {
             self.becomeFollower(term: message.term, leader: message.from)
         default:
             self.becomeFollower(term: message.term, leader: 0)
+        }
+        if self.term == message.term {
+            self.electionEvents.append(.termAdvanced(term: self.term, sender: message.from))
         }
         return true
     }
@@ -63,7 +69,9 @@ extension RawCore {
             if self.options.checkQuorum || self.options.preVote {
                 self.send(Message(type: .appResp, to: message.from))
             }
+        case .vote: self.record(.staleTerm(current: self.term), of: message)
         case .preVote:
+            self.record(.staleTerm(current: self.term), of: message)
             // A member that is behind would poll for ever without learning the term.
             self.send(
                 Message(type: .preVoteResp, to: message.from, term: self.term, reject: true)
@@ -86,15 +94,18 @@ extension RawCore {
         // needed for anyone ever to tell it.
         #if PlantedBugs
         let mayVote = isFree || PlantedBug.voteForEverybody.isAlive
-        guard mayVote, isComplete else { return self.refuse(message, type) }
+        guard mayVote, isComplete else { return self.refuse(message, type, isFree: mayVote) }
         #else
-        guard isFree, isComplete else { return self.refuse(message, type) }
+        guard isFree, isComplete else { return self.refuse(message, type, isFree: isFree) }
         #endif
+        self.electionEvents.append(
+            .granted(message.round, candidate: message.from, last: message.candidatePosition)
+        )
         // The candidate compares the answer's term with the one it asked for.
         self.send(Message(type: type, to: message.from, term: message.term))
         if isPoll {
             if self.suspectsLeader { self.postponeCampaign() }
-            if self.role == .preCandidate, message.from < self.id { self.yield() }
+            if self.role == .preCandidate, message.from < self.id { self.yield(to: message.from) }
         } else {
             self.electionElapsed = 0
             self.vote = message.from
@@ -106,7 +117,8 @@ extension RawCore {
     /// Without that two members can wait for each other for ever: a change that makes one of them
     /// the only voter is committed, the one that is removed knows, and the other does not; it cannot
     /// be elected without the removed one, whose log is longer. etcd's members ignore these fields.
-    private mutating func refuse(_ message: Message, _ type: MessageType) {
+    private mutating func refuse(_ message: Message, _ type: MessageType, isFree: Bool) {
+        self.record(self.refusal(of: message, isFree: isFree), of: message)
         self.send(
             Message(
                 type: type,
@@ -117,6 +129,23 @@ extension RawCore {
                 reject: true
             )
         )
+    }
+
+    /// The first condition of `answerCandidate` that a refused request fails.
+    private func refusal(of request: Message, isFree: Bool) -> ElectionEvent.Refusal {
+        guard isFree else {
+            return self.vote != 0 ? .alreadyVoted(for: self.vote) : .leaderActive(self.leader)
+        }
+        let last = request.candidatePosition
+        guard self.log.isUpToDate(lastIndex: last.index, lastTerm: last.term) else {
+            return .logBehind(candidate: last, own: self.lastPosition)
+        }
+        let (index, term) = self.options.witnessed
+        return .lacksApplied(candidate: last, applied: .init(term: term, index: index))
+    }
+
+    private mutating func record(_ refusal: ElectionEvent.Refusal, of request: Message) {
+        self.electionEvents.append(.refused(request.round, candidate: request.from, refusal))
     }
 
     /// Takes over what a refusing voter knows to be committed, if it is in this log, too.
@@ -150,9 +179,7 @@ extension RawCore {
         case .preVoteResp where self.role == .preCandidate,
             .voteResp where self.role == .candidate:
             self.takeCommit(of: message)
-            guard !self.hasUnappliedChange else {
-                return self.becomeFollower(term: self.term, leader: 0)
-            }
+            guard !self.hasUnappliedChange else { return self.abandonCampaign() }
             self.countVote(of: message.from, granted: !message.reject)
         default: break
         }

@@ -33,6 +33,8 @@ struct RawCore<Store: LogStore> {
     /// Whether the last ticks came so late that the others were given time to speak.
     private var wasLate = false
     var votes: [(id: UInt64, granted: Bool)] = []
+    /// Events that the caller has not taken yet.
+    var electionEvents: [ElectionEvent] = []
 
     /// The last entry that may be a change of configuration not yet applied; leaders only.
     ///
@@ -134,7 +136,7 @@ struct RawCore<Store: LogStore> {
         guard self.role == .leader else {
             if self.isPromotable, self.electionElapsed >= self.electionTimeout {
                 self.electionElapsed = 0
-                self.campaign()
+                self.campaign(self.suspectsLeader ? .leaderUnreachable : .timeout)
             }
             return
         }

@@ -119,7 +119,7 @@ public final class RawNode<Store: LogStore> {
     public func step(_ message: Message) { self.core.step(message) }
 
     /// Stands for election if nothing speaks against it.
-    public func campaign() { self.core.campaign() }
+    public func campaign() { self.core.campaign(.requested) }
 
     /// Hears that a message to a member could not be delivered, or that its connection broke.
     ///
@@ -185,6 +185,19 @@ public final class RawNode<Store: LogStore> {
     public var hasReady: Bool { self.look { $0.hasReady } }
 
     public func ready() -> Ready { self.core.ready() }
+
+    /// Whether `takeElectionEvents` has any.
+    ///
+    /// They do not count for `hasReady`.
+    public var hasElectionEvents: Bool { self.look { !$0.electionEvents.isEmpty } }
+
+    /// Returns the events since the last call, in order.
+    ///
+    /// They accumulate until they are taken.
+    public func takeElectionEvents() -> [ElectionEvent] {
+        defer { self.core.electionEvents = [] }
+        return self.core.electionEvents
+    }
 
     /// Hears that a write is durable; a snapshot in it must be installed, too.
     ///

@@ -1,5 +1,6 @@
 import Basics
 import Platform
+import StorePlatform
 import Synchronization
 
 /// Writes log lines in etcd's form; usable from any thread.
@@ -8,12 +9,22 @@ import Synchronization
 package final class Logger: Sendable {
     private enum Sink: Sendable {
         case descriptor(Int32, String)
-        case journal
+        /// Standard error or output, connected to the journal.
+        case journalStream(Int32)
+        /// `systemd/journal`, with the descriptor to use if there is no journal.
+        case journal(fallback: Int32?)
+
+        static func stream(_ descriptor: Int32, _ name: String) -> Sink {
+            ServiceManager.isJournal(descriptor)
+                ? .journalStream(descriptor) : .descriptor(descriptor, name)
+        }
     }
 
     private let level: LogLevel
     private let isJSON: Bool
     private let sinks: [Sink]
+    /// Nil if no sink is the journal.
+    private let journal: JournalWriter?
     /// Its lock has lines written one after the other, to the sinks too.
     private let files: Mutex<[LogFile]>
 
@@ -24,9 +35,11 @@ package final class Logger: Sendable {
         var files: [LogFile] = []
         for output in configuration.outputs {
             switch output {
-            case .standardError: sinks.append(.descriptor(2, "standard error"))
-            case .standardOutput: sinks.append(.descriptor(1, "standard output"))
-            case .journal: sinks.append(.journal)
+            case .standardError: sinks.append(.stream(2, "standard error"))
+            case .standardOutput: sinks.append(.stream(1, "standard output"))
+            case .journal:
+                let hasStandardError = configuration.outputs.contains(.standardError)
+                sinks.append(.journal(fallback: hasStandardError ? nil : 2))
             case .file(let path):
                 do throws(PlatformError) {
                     files.append(try LogFile(path, configuration.rotation))
@@ -37,7 +50,26 @@ package final class Logger: Sendable {
         }
         self.sinks = sinks
         self.files = Mutex(files)
+        let usesJournal = sinks.contains { if case .descriptor = $0 { false } else { true } }
+        self.journal = usesJournal ? JournalWriter() : nil
     }
+
+    /// A field of journal entries that describes the member.
+    enum JournalField: String {
+        case member = "TERN_MEMBER"
+        case memberID = "TERN_MEMBER_ID"
+        case clusterID = "TERN_CLUSTER_ID"
+        case term = "TERN_TERM"
+    }
+
+    func set(_ field: JournalField, to value: String) {
+        self.journal?.set(field.rawValue, to: value)
+    }
+
+    /// Waits briefly for lines that are queued for the journal.
+    ///
+    /// Call it before the process exits.
+    func flush() { self.journal?.flush() }
 
     /// A logger to standard error, for what happens before anything is configured.
     package static let initial: Logger = {
@@ -93,6 +125,7 @@ package final class Logger: Sendable {
         line: Int = #line
     ) {
         self.write(.fatal, message, fields, file: file, line: line)
+        self.flush()
     }
 
     package func write(
@@ -103,28 +136,59 @@ package final class Logger: Sendable {
         line: Int = #line
     ) {
         guard level >= self.level else { return }
-        let caller = "\(file):\(line)"
-        let text =
-            self.isJSON
-            ? LogLine.json(level, caller, message, fields)
-            : LogLine.console(level, caller, message, fields)
+        let record = Record(level: level, message: message, fields: fields, file: file, line: line)
+        let text = self.text(of: record)
         self.files.withLock { files in
             for place in files.indices { files[place].append(Array(text.utf8)) }
             for sink in self.sinks {
-                switch sink {
-                case .descriptor(let descriptor, let path):
+                if case .descriptor(let descriptor, let path) = sink {
                     // Nobody is left to tell that telling failed.
                     try? Files.write(Array(text.utf8), to: descriptor, path: path)
-                case .journal:
-                    try? Journal.send([
-                        (name: "MESSAGE", value: message + LogLine.plain(fields)),
-                        (name: "PRIORITY", value: "\(level.priority)"),
-                        (name: "SYSLOG_IDENTIFIER", value: "ternd"),
-                        (name: "CODE_FILE", value: file),
-                    ])
+                    continue
+                }
+                self.journal?.write(Self.entry(record, text, for: sink)) { count in
+                    let notice = Record(
+                        level: .warn,
+                        message: "dropped log lines because the journal was not reading",
+                        fields: [.number("count", count)]
+                    )
+                    return Self.entry(notice, self.text(of: notice), for: sink)
                 }
             }
         }
+    }
+
+    private struct Record {
+        var level: LogLevel
+        var message: String
+        var fields: [LogField]
+        var file = #fileID
+        var line = #line
+    }
+
+    private func text(of record: Record) -> String {
+        let format = self.isJSON ? LogLine.json : LogLine.console
+        return format(record.level, "\(record.file):\(record.line)", record.message, record.fields)
+    }
+
+    private static func entry(
+        _ record: Record,
+        _ text: String,
+        for sink: Sink
+    ) -> JournalWriter.Entry {
+        let (message, fallback): (String, Int32?) =
+            switch sink {
+            case .journal(let fallback): (record.message + LogLine.plain(record.fields), fallback)
+            // The message that the journal would make of the line on the stream.
+            case .journalStream(let descriptor), .descriptor(let descriptor, _):
+                (String(text.unicodeScalars.dropLast()), descriptor)
+            }
+        return JournalWriter.Entry(
+            level: record.level,
+            message: message,
+            file: record.file,
+            fallback: fallback.map { (line: text, descriptor: $0) }
+        )
     }
 }
 

@@ -236,17 +236,23 @@ extension Member {
 
     private func tell(_ events: [ReplicaEvent]) {
         let own = LogField.id("local-member-id", self.core.id)
+        // Every change of term comes with an event.
+        self.logger.set(.term, to: "\(self.core.term)")
         for event in events {
             switch event {
+            case .election(let step): self.log(step)
             case .leaderChanged(let leader, let term):
                 if leader != 0 { self.counts.leaderChanges += 1 }
                 self.counts.leaderSince = V2Service.wallTime
-                let id = LogField.id("leader-member-id", leader)
-                self.logger.info("leader changed", own, id, .number("term", term))
+                let members =
+                    self.fields("local-member", self.core.id) + self.fields("leader-member", leader)
+                self.logger.write(.info, "leader changed", members + [.number("term", term)])
             case .leads(let term):
-                self.logger.info("this member became leader", own, .number("term", term))
+                let fields = self.fields("local-member", self.core.id) + [.number("term", term)]
+                self.logger.write(.info, "this member became leader", fields)
             case .stoppedLeading(let term):
-                self.logger.info("this member is no longer leader", own, .number("term", term))
+                let fields = self.fields("local-member", self.core.id) + [.number("term", term)]
+                self.logger.write(.info, "this member is no longer leader", fields)
             case .published:
                 self.logger.info(
                     "published local member to cluster through raft",

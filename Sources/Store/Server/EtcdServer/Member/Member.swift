@@ -128,12 +128,16 @@ final class Member {
     }
 
     func start(_ transport: PeerTransport, _ listener: PeerListener) {
+        self.logger.set(.memberID, to: String(self.core.id, radix: 16))
+        self.logger.set(.clusterID, to: String(self.core.header.clusterID, radix: 16))
+        self.logger.set(.term, to: "\(self.core.term)")
         self.transport = transport
         self.updatePeers()
         transport.serve(listener)
         self.startTicking()
         self.scheduleTurn()
         self.awaitReadiness()
+        self.startNotifying()
     }
 
     // Time.

@@ -43,6 +43,7 @@ public enum Program {
             host: DefaultRoute.address
         )
         let logger = try Logger(start.configuration.logging)
+        logger.set(.member, to: start.configuration.name)
         logger.info("running", .texts("args", CommandLine.arguments))
         start.tell(logger, ignored: ignored)
         Self.blameDatabase("\(start.configuration.dataDirectory)/member/snap/db", logger)
@@ -54,6 +55,7 @@ public enum Program {
             exit(error.status)
         }
         logger.info("ended")
+        logger.flush()
         // As etcd: the sender sees its signal, and a container that was stopped gracefully exits with 0.
         if signal != 0, !Signals.isProcessOne { Signals.exit(by: signal) }
     }

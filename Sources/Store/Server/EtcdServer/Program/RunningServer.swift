@@ -48,6 +48,7 @@ final class RunningServer: Sendable {
     func run() throws(ProgramError) -> Int32 {
         // A start that is refused drops it otherwise, at which a debug build of NIO traps.
         defer { self.ended.succeed(0) }
+        defer { ServiceStatus.flush() }
         let descriptors = DescriptorBudget(limit: OwnUsage.openFilesMax)
         let clientLimit = ConnectionLimit.make(descriptors.clients, on: self.loop)
         let listener = try self.bindPeerPort(connectionsMax: descriptors.peers)
@@ -163,9 +164,10 @@ final class RunningServer: Sendable {
         }
         member.becameReady = {
             for port in ports { port.serve() }
-            self.tellReady()
+            self.tellReady(member)
         }
         member.ended = { error in
+            ServiceStatus.tellStopping()
             if let error {
                 self.ended.fail(error)
             } else {
@@ -178,17 +180,15 @@ final class RunningServer: Sendable {
             delegate: member
         )
         member.start(transport, listener)
-        ServiceStatus.tell(["STATUS=waiting for a leader"])
     }
 
-    private func tellReady() {
-        let urls = self.configuration.listenClientURLs.map(\.text)
+    private func tellReady(_ member: Member) {
         self.logger.info("ready to serve client requests")
         for url in self.configuration.listenClientURLs {
             let how = url.isSecure ? "securely" : "insecurely"
             self.logger.info("serving client traffic \(how)", .text("address", url.address))
         }
-        ServiceStatus.tell(["READY=1", "STATUS=serving \(urls.joined(separator: ", "))"])
+        ServiceStatus.tell(["READY=1", "STATUS=\(member.serviceStatus)"])
     }
 
     private static func options(_ configuration: ServerConfiguration) -> GRPCServerOptions {
@@ -248,7 +248,7 @@ final class RunningServer: Sendable {
             "received signal; shutting down",
             .text("signal", Signals.name(of: signal))
         )
-        ServiceStatus.tell(["STOPPING=1", "STATUS=shutting down"])
+        ServiceStatus.tellStopping()
         let ended = self.ended
         // The last commit waits for room on a full disk, and only spares the next start a replay.
         let patience = 2 * self.configuration.requestTimeoutMilliseconds
@@ -257,12 +257,5 @@ final class RunningServer: Sendable {
             dismissClients: { service.dismissClients(on: self.loop) },
             { service.shutDown(grace: .milliseconds(100), on: self.loop) { ended.succeed(signal) } }
         )
-    }
-}
-
-/// Word to the service manager, which may not be there.
-enum ServiceStatus {
-    static func tell(_ assignments: [String]) {
-        _ = try? ServiceManager.notify(assignments)
     }
 }
