@@ -4,22 +4,20 @@ import Testing
 
 /// The packaged unit under a real systemd and journald, in namespaces of their own.
 @Suite(.serialized) struct PackagedUnitTests {
-    /// Installs the files, starts journald and defines the scripts' functions.
+    /// Installs the files and defines the scripts' functions.
     private static let prelude = #"""
         set -eEu
         cp "$1"/* /srv
         PATH=/srv:$PATH
         cd /run/systemd/system
-        cp /srv/ternd@.service /lib/systemd/system/systemd-journald.{service,socket} .
-        mkdir -p ternd@.service.d ../journald.conf.d
+        cp /srv/ternd@.service .
+        mkdir -p ternd@.service.d
         printf '[Service]\nUser=nobody\nGroup=nogroup\nRestartSec=0\n' >ternd@.service.d/test.conf
-        printf '[Journal]\nStorage=volatile\nReadKMsg=no\nAudit=\n' >../journald.conf.d/test.conf
         systemctl daemon-reload
-        systemctl start systemd-journald
 
         show() { systemctl show --value -p "$2" "ternd@$1"; }
         has() { [[ $(show "$1" "$2") =~ $3 ]]; }
-        journal() { journalctl -q -D /run/log/journal -o cat "$@"; }
+        journal() { journalctl -q -o cat "$@"; }
         logged() { local pattern=$1; shift; journal "$@" | grep -qE "$pattern"; }
         await() { for _ in $(seq 600); do "$@" && return; sleep 0.1; done; echo "never: $*"; false; }
         trap 'echo "failed: $BASH_COMMAND"; systemctl status -n0 "ternd@*"; journal -n 40' ERR
