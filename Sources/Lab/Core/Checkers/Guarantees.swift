@@ -48,12 +48,17 @@ package struct Guarantees: Hashable, Sendable {
                 guarantees.joined(RevisionSweep.check(history, options: sweep)), nil, guarantees
             )
         }
-        let swept = SweptHistory(of: history, options: sweep, isPatient: isPatient)
-        if !history.watches.isEmpty { guarantees.watch = WatchCheck.check(history, swept) }
-        if !courses.isEmpty {
-            guarantees.lease = LeaseCheck.check(courses, of: history, swept, options: lease)
+        let revisions = CondensedRevisions(of: history)
+        let swept = SweptHistory(of: revisions.history, options: sweep, isPatient: isPatient)
+        if !history.watches.isEmpty {
+            guarantees.watch = revisions.expanded(WatchCheck.check(revisions.history, swept))
         }
-        return (guarantees.joined(swept.report), swept.contradiction, guarantees)
+        if !courses.isEmpty {
+            let report = LeaseCheck.check(courses, of: revisions.history, swept, options: lease)
+            guarantees.lease = revisions.expanded(report)
+        }
+        let report = guarantees.joined(revisions.expanded(swept.report))
+        return (report, swept.contradiction.map(revisions.expanded), guarantees)
     }
 
     /// Adds the lock checker's verdict, which replaces the replay in a history with locks.

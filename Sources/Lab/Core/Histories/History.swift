@@ -73,6 +73,11 @@ public struct History: Sendable {
     /// What else happened, in order of time.
     public var events: [LabEvent] = []
 
+    /// Whether the store had other clients, which wrote other keys and compacted at any time.
+    ///
+    /// The history's own keys did not exist at its start, and only its requests wrote them.
+    public var hasForeignWrites = false
+
     /// Whether the file it was read from ended in a line cut short, as after a crash of the lab.
     public var isTruncated = false
 

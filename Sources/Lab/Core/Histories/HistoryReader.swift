@@ -177,7 +177,13 @@ extension HistoryReader {
         }
         self.version = number
         for field in fields where field.name != "version" {
-            self.history.header.append(Self.unprefixed(field))
+            if field == HistoryWriter.foreignWrites,
+                number >= HistoryWriter.formatVersionWithForeignWrites
+            {
+                self.history.hasForeignWrites = true
+            } else {
+                self.history.header.append(Self.unprefixed(field))
+            }
         }
     }
 

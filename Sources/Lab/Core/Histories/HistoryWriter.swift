@@ -35,8 +35,12 @@ public struct HistoryWriter: Sendable {
     public static let formatVersionWithUsers: Int64 = 2
     /// The version with nested transactions and with lock and election requests.
     public static let formatVersionWithNestingAndLocks: Int64 = 3
+    /// The version in which the store may have other clients.
+    public static let formatVersionWithForeignWrites: Int64 = 4
+    /// The header field that says that it has.
+    static let foreignWrites = LabEvent.Field("foreignWrites", "yes")
     /// The newest version; see "Versions" in `docs/reference/history-format.md`.
-    public static let formatVersionMax: Int64 = 3
+    public static let formatVersionMax: Int64 = 4
 
     public init() {}
 
@@ -44,11 +48,14 @@ public struct HistoryWriter: Sendable {
     public mutating func header(
         _ fields: [LabEvent.Field],
         hasUsers: Bool = false,
+        hasForeignWrites: Bool = false,
         versionMin: Int64 = Self.formatVersion
     ) {
         self.begin("header")
-        let needed = hasUsers ? Self.formatVersionWithUsers : Self.formatVersion
+        var needed = hasUsers ? Self.formatVersionWithUsers : Self.formatVersion
+        if hasForeignWrites { needed = Self.formatVersionWithForeignWrites }
         self.number("version", max(needed, versionMin))
+        if hasForeignWrites { self.field(Self.foreignWrites) }
         for field in fields { self.field(field) }
         self.endLine()
     }
@@ -109,6 +116,7 @@ public struct HistoryWriter: Sendable {
         self.header(
             history.header,
             hasUsers: history.hasUsers,
+            hasForeignWrites: history.hasForeignWrites,
             versionMin: isPlain ? Self.formatVersion : Self.formatVersionWithNestingAndLocks
         )
         for record in HistoryRecord.ordered(of: history) {

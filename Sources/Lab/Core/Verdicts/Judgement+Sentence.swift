@@ -63,7 +63,7 @@ extension Judgement {
         let changes = self.course.faults.count(where: \.isOperation)
         let faults =
             switch self.course.faults.count - changes {
-            case 0: "No fault was injected."
+            case 0: self.course.availability?.summary ?? "No fault was injected."
             case 1: "The fault took effect and was healed."
             case 2: "Both faults took effect and were healed."
             case let count: "All \(Figures.count(count)) faults took effect and were healed."

@@ -16,6 +16,8 @@ package struct RunCourse: Sendable {
     package let reads: Acknowledgements
     /// What each fault cost, in the order of `faults`.
     package let outages: [FaultOutage]
+    /// Elections and outages in a cluster that the lab does not run; nil otherwise.
+    package let availability: ObservedAvailability?
     /// The final comparison of the members; nil when there was none after the last restore.
     package let agreement: MemberAgreement?
     package let lateness: LabLateness
@@ -62,6 +64,13 @@ package struct RunCourse: Sendable {
             reads: seen[1],
             end: duration
         ).rows()
+        self.availability = ObservedAvailability(
+            of: history,
+            timeline,
+            writes: seen[0],
+            reads: seen[1],
+            end: duration
+        )
         self.epochs = Epochs(of: history, faults: faults)
         self.agreement = MemberAgreement(in: history, after: timeline.restores.last ?? .min)
         self.lateness = LabLateness(in: history)

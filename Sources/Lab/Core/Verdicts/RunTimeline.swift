@@ -8,6 +8,10 @@ package struct MemberSpan: Sendable, Hashable {
         case running
         case paused
         case down
+        /// A member that the lab does not run has stopped answering.
+        case unreachable
+        /// No endpoint leads to a member that the lab does not run.
+        case unobserved
     }
 
     /// When, in nanoseconds since the run's start.
@@ -164,6 +168,7 @@ package struct RunTimeline: Sendable {
         for event in history.events where event.name == "member" && event["member"] == name {
             guard let next = Self.state(after: event), event.time <= end else { continue }
             if isFirst, next == .starting { state = .down }
+            if isFirst, next == .unobserved { state = next }
             isFirst = false
             guard next != state else { continue }
             if start < event.time {
@@ -182,6 +187,8 @@ package struct RunTimeline: Sendable {
         case "ready", "running": .running
         case "paused": .paused
         case "exited": .down
+        case "unreachable": .unreachable
+        case "unobserved": .unobserved
         // A process may outlive any other signal.
         case "killed" where event["detail"]?.hasSuffix("KILL") ?? true: .down
         default: nil

@@ -46,7 +46,10 @@ struct OutageWords {
     }
 
     func gap(_ gap: Silence?, of outage: FaultOutage) -> String {
-        if outage.areOutagesCutShort { return FaultOutage.notMeasurable }
+        outage.areOutagesCutShort ? FaultOutage.notMeasurable : Self.gap(gap)
+    }
+
+    static func gap(_ gap: Silence?) -> String {
         guard let gap else { return "not measured" }
         return Figures.duration(gap.length) + (gap.isClosed ? "" : ", did not end")
     }

@@ -21,7 +21,8 @@ struct SummaryMarkdown {
         let parts = [
             summary.verdict(), summary.violation(), summary.furtherViolations(), summary.doubts(),
             summary.expectations(),
-            summary.outages(), summary.restores(), summary.probes(), summary.errors(),
+            summary.outages(), summary.elections(), summary.restores(), summary.probes(),
+            summary.errors(),
             summary.facts(),
         ]
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
@@ -113,6 +114,12 @@ struct SummaryMarkdown {
         if hasCatchUps { heads.insert("catch-up", at: 5) }
         return ["### Faults and outages", Self.table(heads, rows), self.report.cutShortNote]
             .filter { !$0.isEmpty }.joined(separator: "\n\n")
+    }
+
+    private func elections() -> String {
+        let rows = ElectionWords.rows(of: self.report)
+        if rows.isEmpty { return "" }
+        return "### Elections\n\n" + Self.table(ElectionWords.heads.map { $0.lowercased() }, rows)
     }
 
     private func restores() -> String {

@@ -12,7 +12,7 @@ enum VerdictJSON {
     static let version = 1
 
     static func text(_ report: RunReport) -> String {
-        JSONText.object([
+        let fields: [(String, JSONText)] = [
             ("version", .integer(Self.version)),
             ("verdict", .string(report.status.rawValue)),
             ("exitCode", .integer(Int64(report.status.exitCode))),
@@ -39,7 +39,30 @@ enum VerdictJSON {
             ),
             ("errors", .array(report.errors.map(Self.error))),
             ("agreement", report.agreement.map(Self.agreement) ?? .null),
-        ]).indented()
+        ]
+        let availability = report.judgement.course.availability.map(Self.availability)
+        return JSONText.object(fields + (availability.map { [("availability", $0)] } ?? []))
+            .indented()
+    }
+
+    private static func availability(_ availability: ObservedAvailability) -> JSONText {
+        .object([
+            ("writeOutage", Self.gap(availability.writeOutage)),
+            ("readOutage", Self.gap(availability.readOutage)),
+            ("elections", availability.elections.map { .array($0.map(Self.election)) } ?? .null),
+        ])
+    }
+
+    private static func election(_ election: Election) -> JSONText {
+        .object([
+            ("from", .integer(election.time.lowerBound)),
+            ("to", .integer(election.time.upperBound)),
+            ("oldLeader", .string(election.oldLeader)),
+            ("newLeader", election.newLeader.map { .string($0) } ?? .null),
+            ("term", .optional(election.term)),
+            ("writeOutage", Self.gap(election.writeOutage)),
+            ("readOutage", Self.gap(election.readOutage)),
+        ])
     }
 
     private static func run(_ report: RunReport) -> JSONText {

@@ -17,11 +17,12 @@ package struct Agreement: Sendable {
     package static func on(
         seeds: Range<UInt64>,
         options: SweepOptions = SweepOptions(),
+        hasForeignWrites: Bool = false,
         stopsAtDisagreement: Bool = false
     ) -> Agreement {
         var agreement = Agreement()
         for seed in seeds {
-            let history = RandomHistory.drawn(seed: seed)
+            let history = RandomHistory.drawn(seed: seed, hasForeignWrites: hasForeignWrites)
             let isLinearizable = ExhaustiveSearch(history).isLinearizable()
             switch RevisionSweep.check(history, options: options).verdict {
             case .unknown: agreement.undecided += 1

@@ -58,6 +58,11 @@ package struct NaiveStore {
 
     package var revision: Int64 { Int64(self.states.count) }
 
+    /// Lets another client write a key that the history does not know.
+    package mutating func writeForeignKey() {
+        self.states.append(self.states[self.states.count - 1])
+    }
+
     /// Carries out a request; nil when the store refuses it.
     package mutating func execute(_ operation: Operation) -> TransactionAnswer? {
         let succeeded = operation.compares.allSatisfy { self.holds(self.history.comparisons[$0]) }

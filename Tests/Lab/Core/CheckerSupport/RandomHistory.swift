@@ -20,8 +20,9 @@ package struct RandomHistory {
         var answer: TransactionAnswer?
     }
 
-    package static func drawn(seed: UInt64) -> History {
+    package static func drawn(seed: UInt64, hasForeignWrites: Bool = false) -> History {
         var generator = RandomHistory(seed: seed)
+        generator.history.hasForeignWrites = hasForeignWrites
         return generator.draw()
     }
 
@@ -55,7 +56,9 @@ package struct RandomHistory {
         let fails = !isUnknown && self.random.chance(0.06)
         let spread = self.random.chance(0.2) ? 60 : 18
         return Draft(
-            transaction: self.transaction(upTo: Int64(index) + 1),
+            transaction: self.transaction(
+                upTo: Int64(index) * (self.history.hasForeignWrites ? 2 : 1) + 1
+            ),
             call: point - Int64(self.random.below(spread)),
             ret: point + Int64(self.random.below(spread)),
             outcome: isUnknown ? .info : fails ? .fail : .ok,
@@ -81,6 +84,7 @@ package struct RandomHistory {
         var store = NaiveStore(of: scratch)
         self.history.symbols = scratch.symbols
         for index in drafts.indices where drafts[index].takesEffect {
+            while self.history.hasForeignWrites, self.random.chance(0.5) { store.writeForeignKey() }
             drafts[index].answer = store.execute(operations[index])
             // What the store refuses has no answer and did nothing.
             if drafts[index].answer == nil { drafts[index].outcome = .fail }

@@ -84,6 +84,8 @@ public struct OnlineSweep: Sendable {
         let operation = history.operations[id]
         let wrote = Classification.wrote(operation, of: history)
         self.insert(Self.key(operation, wrote: wrote), at: operation.ret)
+        // Foreign revisions are too many for `writers`, so the periodic sweeps find duplicates.
+        if history.hasForeignWrites { return false }
         if wrote, self.claim(Int(operation.revision), by: id) { return true }
         for result in operation.results {
             for keyValue in history.keyValues[history.results[result].keyValues]

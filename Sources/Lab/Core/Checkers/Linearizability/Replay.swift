@@ -89,9 +89,10 @@ struct Replay: Sendable {
 
     /// The requests that the last choices gave to gaps above a revision.
     private func chosen(above revision: Int) -> [OperationID] {
-        self.frames.filter { $0.revision > revision }.suffix(20).map {
-            Int(self.gaps.operation(spentOn: self.choices[$0.next - 1]))
-        }
+        self.frames.filter { $0.revision > revision && self.choices[$0.next - 1].kind != .foreign }
+            .suffix(20).map {
+                Int(self.gaps.operation(spentOn: self.choices[$0.next - 1]))
+            }
     }
 
     /// Carries out what was written at a revision.
@@ -172,6 +173,7 @@ struct Replay: Sendable {
         if frame.next == self.choices.count { return false }
         self.frames[last].next += 1
         let choice = self.choices[frame.next]
+        if choice.kind == .foreign { return true }
         let operation = self.history.operations[Int(self.gaps.spend(choice))]
         self.check.apply(operation, at: Int64(frame.revision), of: self.history)
         return true

@@ -125,6 +125,7 @@ private struct OrderBuilder {
             return forced
         }
         guard let choice else { return -1 }
+        if choice.kind == .foreign, !self.isSettled { return -1 }
         var choices: [GapChoices.Choice] = []
         self.gaps.append(
             to: &choices,
@@ -135,6 +136,7 @@ private struct OrderBuilder {
             self.history
         )
         self.isOnly = choices.count == 1
+        if choice.kind == .foreign { self.isSettled = self.isOnly }
         return self.gaps.spend(choice)
     }
 

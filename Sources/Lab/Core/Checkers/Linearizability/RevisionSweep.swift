@@ -24,6 +24,9 @@ public import Histories
 /// The history must begin with an empty store (revision 1) and hold every request that was sent to
 /// it. A lease that ends deletes its keys without a request, at one revision (`LeaseEnds`).
 ///
+/// In a history with foreign writes a gap need not be filled: another client may have created it,
+/// without touching the history's keys.
+///
 /// The Lock and Election services write keys at revisions that their responses do not show. In a
 /// history that uses them only (1) and (3) are checked, and `LockCheck` takes the place of (2).
 public enum RevisionSweep {
@@ -33,7 +36,9 @@ public enum RevisionSweep {
     )
         -> SweepReport
     {
-        Self.order(of: history, options: options, isWanted: false).report
+        let revisions = CondensedRevisions(of: history)
+        let swept = Self.order(of: revisions.history, options: options, isWanted: false)
+        return revisions.expanded(swept.report)
     }
 
     /// The verdict, and if it is wanted the order of writes that a `valid` one rests on.
@@ -84,9 +89,15 @@ private struct Sweep {
         self.report.highestRevision = highest
         let keySpace = KeySpace(of: self.history)
         if !self.history.lockCalls.isEmpty { return self.orderOnly(keySpace, duplicate) }
-        self.report.gaps = Int(highest) - 1 - distinct
-        if self.report.gaps > self.classification.maybeWrites.count {
-            return self.tooManyRevisions(writes, keySpace, duplicate)
+        if !self.history.hasForeignWrites {
+            self.report.gaps = Int(highest) - 1 - distinct
+            if self.report.gaps > self.classification.maybeWrites.count {
+                return self.tooManyRevisions(writes, keySpace, duplicate)
+            }
+        } else if highest > CondensedRevisions.countMax {
+            let sentence = "The history has too many unknown outcomes among foreign writes."
+            let order = self.orderOnly(keySpace, duplicate)
+            return order == .valid ? .unknown(Undecided(sentence: sentence, operations: [])) : order
         }
         let log = RevisionLog(of: self.history, self.classification, highest: Int(highest))
         let explanation = Explanation(self.history, log, keySpace)
@@ -94,6 +105,11 @@ private struct Sweep {
             return .invalid(explanation.duplicate(duplicate.0, duplicate.1))
         }
         if let violation = self.realTime(explanation) { return .invalid(violation) }
+        if self.history.hasForeignWrites,
+            let violation = MissedWrites(of: self.history, keySpace, acknowledged: writes).violation
+        {
+            return .invalid(violation)
+        }
         return self.contents(log, keySpace, explanation)
     }
 
@@ -260,13 +276,19 @@ private struct Sweep {
             self.history.leaseCalls.isEmpty
                 ? timeline.map { self.plan(log, pins, matcher, $0, writes, keySpace) } : nil,
             writes,
-            self.options
+            self.options,
+            hasForeignWrites: self.history.hasForeignWrites
         )
         var replay = Replay(self.history, log, pins, gaps, keySpace, self.options)
         let outcome = replay.run()
         self.report.comparedKeyValues = replay.check.compared
         switch outcome {
         case .explained:
+            if self.history.hasForeignWrites {
+                self.report.gaps =
+                    matcher.forced.count { $0 != nil }
+                    + replay.chosen.values.count { $0.kind != .foreign }
+            }
             if self.wantsOrder {
                 self.order = RevisionOrder(
                     self.history,
@@ -290,7 +312,7 @@ private struct Sweep {
     /// Whoever may fill a gap may fill every later one, so it is enough to count (Hall's condition on
     /// nested sets).
     private func firstGapWithoutWriter(_ log: RevisionLog) -> Int? {
-        if self.options.omitted.contains(.gapBound)
+        if self.history.hasForeignWrites || self.options.omitted.contains(.gapBound)
             || self.options.omitted.contains(.gapsMustBeFilled)
         {
             return nil
@@ -365,7 +387,8 @@ private struct Sweep {
             JointWrites(writes.others, supplies, of: self.history, keySpace),
             timeline,
             log,
-            workMax: self.options.planWorkMax
+            workMax: self.options.planWorkMax,
+            mustFillAll: !self.history.hasForeignWrites
         )
     }
 

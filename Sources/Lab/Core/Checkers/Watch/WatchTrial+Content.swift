@@ -34,7 +34,9 @@ extension WatchTrial {
         let what = "delivered \(self.text(event)), which did not happen at that revision"
         let isKnown = revision > 1 && revision <= Int64(order.highest)
         let changes = isKnown ? Array(order.changes(at: Int(revision))) : []
-        if !isKnown || changes.contains(where: { !$0.isCertain }) {
+        // That a revision is foreign is only the sweep's guess.
+        let isGuess = self.history.hasForeignWrites && changes.isEmpty
+        if !isKnown || isGuess || changes.contains(where: { !$0.isCertain }) {
             self.undecided(what)
         } else {
             self.violated(
@@ -141,7 +143,8 @@ extension WatchTrial {
     /// Whether what was there right before a revision may have been compacted away.
     private func mayBeCompacted(before revision: Int64, _ message: Int) -> Bool {
         let time = self.history.watchBatches[message].time
-        return self.compactions.contains { $0.revision >= revision && $0.call <= time }
+        return self.history.hasForeignWrites
+            || self.compactions.contains { $0.revision >= revision && $0.call <= time }
     }
 
     private static func agrees(_ got: KeyValue, _ state: KeyState) -> Bool {

@@ -291,9 +291,11 @@ extension WatchTrial {
     private mutating func closed(_ message: Int, _ batch: WatchBatch) {
         let compacted = batch.compactRevision
         guard compacted > 0, self.checks(.refusal) else { return }
-        let isRequested = self.compactions.contains {
-            $0.revision == compacted && $0.call <= batch.time
-        }
+        let isRequested =
+            self.history.hasForeignWrites
+            || self.compactions.contains {
+                $0.revision == compacted && $0.call <= batch.time
+            }
         let told = min(self.last?.revision ?? 0, Int64.max - 1)
         let next = max(self.start ?? 0, told + 1)
         if !isRequested {

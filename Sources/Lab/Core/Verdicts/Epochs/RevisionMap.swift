@@ -1,3 +1,4 @@
+import Checkers
 import Histories
 
 /// Removes the revisions that `--bump-revision` skipped, because the checkers need consecutive ones.
@@ -38,56 +39,13 @@ struct RevisionMap: Sendable {
     /// Converts every revision of a history.
     func apply(to history: inout History) {
         guard !self.skipped.isEmpty else { return }
-        for id in history.operations.indices {
-            history.operations[id].revision = self.floor(history.operations[id].revision)
-            guard history.operations[id].kind == .compaction else { continue }
-            history.operations[id].argument = self.floor(history.operations[id].argument)
-        }
-        for index in history.steps.indices {
-            guard case .range(var range) = history.steps[index] else { continue }
-            range.revision = self.floor(range.revision)
-            history.steps[index] = .range(range)
-        }
-        for index in history.comparisons.indices { self.apply(to: &history.comparisons[index]) }
-        for index in history.keyValues.indices { self.apply(to: &history.keyValues[index]) }
-        self.applyToWatches(of: &history)
-    }
-
-    private func applyToWatches(of history: inout History) {
-        for index in history.watches.indices {
-            history.watches[index].startRevision = self.ceiling(
-                history.watches[index].startRevision
-            )
-        }
-        for index in history.watchBatches.indices {
-            let batch = history.watchBatches[index]
-            history.watchBatches[index].revision = self.floor(batch.revision)
-            history.watchBatches[index].compactRevision = self.floor(batch.compactRevision)
-        }
-        for index in history.watchEvents.indices {
-            self.apply(to: &history.watchEvents[index].keyValue)
-            guard var previous = history.watchEvents[index].previous else { continue }
-            self.apply(to: &previous)
-            history.watchEvents[index].previous = previous
-        }
-    }
-
-    private func apply(to keyValue: inout KeyValue) {
-        keyValue.createRevision = self.floor(keyValue.createRevision)
-        keyValue.modRevision = self.floor(keyValue.modRevision)
-    }
-
-    /// Preserves the result: a client may still compare with a revision that was rolled back.
-    private func apply(to comparison: inout Comparison) {
-        guard comparison.target == .modRevision || comparison.target == .createRevision else {
-            return
-        }
-        let number = comparison.number
-        comparison.number =
-            switch comparison.relation {
-            case .greater: self.floor(number)
-            case .less: self.ceiling(number)
-            case .equal, .notEqual: self.isSkipped(number) ? -1 : self.floor(number)
+        history.mapRevisions { revision, use in
+            switch use {
+            case .state: self.floor(revision)
+            case .start: self.ceiling(revision)
+            // A client may still compare with a revision that was rolled back.
+            case .exact: self.isSkipped(revision) ? -1 : self.floor(revision)
             }
+        }
     }
 }

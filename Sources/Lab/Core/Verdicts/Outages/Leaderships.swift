@@ -59,7 +59,7 @@ struct Leaderships {
         self.timeline = timeline
         self.end = end
         self.requests = faults.map(\.requestedStart).sorted()
-        guard !faults.isEmpty else { return }
+        guard !faults.isEmpty || history.hasForeignWrites else { return }
         for fault in faults.sorted(by: { $0.requestedStart < $1.requestedStart }) {
             for member in fault.hit { self.hits[member, default: []].append(fault.requestedStart) }
         }
@@ -186,6 +186,11 @@ struct Leaderships {
     /// When a leader stepped down or its process ended.
     private func observedLoss(of leader: Leadership, next: Int64?) -> Int64 {
         let last = leader.seen.upperBound
+        // In a cluster that the lab does not run, only the last response dates the failure.
+        if self.history.hasForeignWrites, last < self.end, let served = self.lastServed[leader.term]
+        {
+            return min(last, max(served, leader.seen.lowerBound))
+        }
         guard last == next, !self.timeline.dies(leader.member, at: last) else { return last }
         // The whole election fell between two polls.
         let served = self.lastServed[leader.term] ?? .min

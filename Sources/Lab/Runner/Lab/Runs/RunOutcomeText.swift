@@ -14,6 +14,16 @@ package enum RunOutcomeText {
             let table = TextTable.lines([head] + rows, wrapping: 0, to: TextWrap.standardWidth - 2)
             lines += [""] + (table + [report.cutShortNote]).filter { !$0.isEmpty }.map { "  " + $0 }
         }
+        let elections = ElectionWords.rows(of: report)
+        if !elections.isEmpty {
+            let head = ElectionWords.heads.map { $0.uppercased() }
+            let table = TextTable.lines(
+                [head] + elections,
+                wrapping: 1,
+                to: TextWrap.standardWidth - 2
+            )
+            lines += [""] + table.map { "  " + $0 }
+        }
         let security = report.details.security
         lines += [""] + (security.isEmpty ? [] : ["security: \(security)"])
         lines += [

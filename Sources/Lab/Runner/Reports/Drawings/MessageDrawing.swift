@@ -74,10 +74,10 @@ struct MessageDrawing {
             for span in member.spans where span.time.overlaps(self.scene.time) {
                 let style =
                     switch span.state {
-                    case .running: "up"
+                    case .running, .unobserved: "up"
                     case .starting: "starting"
                     case .paused: "paused"
-                    case .down: "none"
+                    case .down, .unreachable: "none"
                     }
                 self.bar(span.time, y, 4, style, "\(member.name): \(span.state.rawValue)")
             }

@@ -83,7 +83,8 @@ extension TimelineDrawing {
                     style: self.colour(of: name)
                 )
             }
-            for span in spans.prefix(Self.spanLimit) where span.state != .running {
+            for span in spans.prefix(Self.spanLimit)
+            where span.state != .running && span.state != .unobserved {
                 self.interruption(span, top)
             }
             if hasRosterChanges { self.roster(of: name, top: top) }
@@ -106,9 +107,9 @@ extension TimelineDrawing {
     private mutating func interruption(_ span: MemberSpan, _ top: Double) {
         let style =
             switch span.state {
-            case .down: "none"
+            case .down, .unreachable: "none"
             case .paused: "paused"
-            case .starting, .running: "starting"
+            case .starting, .running, .unobserved: "starting"
             }
         let length = Figures.duration(span.time.upperBound - span.time.lowerBound)
         self.canvas.box(

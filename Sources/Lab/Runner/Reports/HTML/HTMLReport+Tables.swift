@@ -73,6 +73,20 @@ extension HTMLReport {
         )
     }
 
+    func elections() -> String {
+        let rows = ElectionWords.rows(of: self.report).map { cells in
+            "<tr>\(cells.map { "<td class=\"nw\">\(Self.text($0))</td>" }.joined())</tr>"
+        }
+        if rows.isEmpty { return "" }
+        return Self.section(
+            "elections",
+            "Elections",
+            lead: "An election is timed from the last request that the old leader served. "
+                + "Time without a quorum counts, because the lab does not know the faults.",
+            Self.table("Elections", ElectionWords.heads.map { ($0, "") }, rows)
+        )
+    }
+
     private func outage(_ outage: FaultOutage, longest: Int64) -> String {
         let fault = self.report.faults[outage.fault]
         let margin = max(500_000_000, (outage.window.upperBound - outage.window.lowerBound) / 2)

@@ -39,7 +39,7 @@ struct HTMLReport {
     private func document() -> String {
         let sections = [
             self.header(), self.expectations(), self.violation(), self.doubts(), self.outages(),
-            self.restores(),
+            self.elections(), self.restores(),
             self.timeline(), self.messages(), self.probes(), self.errors(), self.members(),
             self.experiment(),
             self.artefacts(),
@@ -131,6 +131,7 @@ struct HTMLReport {
         if !self.report.outcome.findings.isEmpty { links.append(("violation", "Violation")) }
         if !self.report.doubts.isEmpty { links.append(("doubts", "Inconclusive results")) }
         if !self.report.faults.isEmpty { links.append(("outages", "Outages")) }
+        if !ElectionWords.rows(of: self.report).isEmpty { links.append(("elections", "Elections")) }
         if !self.report.restores.isEmpty { links.append(("restore-1", "Restores")) }
         links.append(("timeline", "Timeline"))
         if self.report.history.events.contains(where: { $0.name == "message" }) {

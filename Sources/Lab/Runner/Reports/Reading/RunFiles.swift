@@ -47,7 +47,7 @@ package struct RunFiles: Sendable {
             details.experimentText = self.text(file) ?? ""
             details.experimentFile = file
         }
-        details.members = self.members(of: history)
+        if !history.hasForeignWrites { details.members = self.members(of: history) }
         details.artefacts = self.artefacts()
         return RunReport(record.judgement(), details: details)
     }

@@ -9,11 +9,16 @@ struct GapChoices: Sendable {
             case delete(Int)
             case guarded(UnknownWrites.GuardedKey)
             case other(Int32)
+            /// None of them: another client of the store.
+            case foreign
         }
 
         var kind: Kind
         /// Choices of low priority are tried first: the revision by which it is needed, or larger.
         var priority: Int
+
+        /// Tried after the requests that a response needs, and before the others.
+        static let foreign = Choice(kind: .foreign, priority: KeyTimeline.Room.unneeded - 1)
     }
 
     /// The request that alone can have made a gap, by the gap's position.
@@ -27,6 +32,7 @@ struct GapChoices: Sendable {
     private var joint: [Int: [Int32]] = [:]
     private let omitsBound: Bool
     private let omitsOnce: Bool
+    private let hasForeignWrites: Bool
     private var writes: UnknownWrites
 
     init(
@@ -36,8 +42,10 @@ struct GapChoices: Sendable {
         _ timeline: KeyTimeline?,
         _ plan: GapPlan?,
         _ writes: UnknownWrites,
-        _ options: SweepOptions
+        _ options: SweepOptions,
+        hasForeignWrites: Bool
     ) {
+        self.hasForeignWrites = hasForeignWrites
         self.pins = pins
         self.forced = matcher.forced
         self.matches = matcher.matches
@@ -66,7 +74,10 @@ struct GapChoices: Sendable {
         _ check: AnswerCheck,
         _ history: History
     ) -> Bool {
-        guard let write = self.plan[gap] else { return false }
+        guard let write = self.plan[gap] else {
+            if self.mayBeForeign(gap) { choices.append(.foreign) }
+            return self.mayBeForeign(gap)
+        }
         let base = choices.count
         if write.partners.isEmpty {
             self.append(
@@ -99,6 +110,7 @@ struct GapChoices: Sendable {
         _ history: History
     ) {
         let base = choices.count
+        if self.mayBeForeign(gap) { choices.append(.foreign) }
         if self.matches[gap].isEmpty {
             let wanted = self.pins.ofGap[gap].first
             for rank in wanted.map({ [Int($0.rank)] }) ?? self.writes.ranks {
@@ -126,7 +138,11 @@ struct GapChoices: Sendable {
         choices[base...].sort { $0.priority < $1.priority }
     }
 
-    /// Spends a request on a gap and says which.
+    private func mayBeForeign(_ gap: Int) -> Bool {
+        self.hasForeignWrites && self.pins.ofGap[gap].isEmpty
+    }
+
+    /// Spends a request on a gap and says which; -1 for a foreign write.
     mutating func spend(_ choice: Choice) -> Int32 {
         let id = self.operation(choice)
         switch choice.kind {
@@ -134,6 +150,7 @@ struct GapChoices: Sendable {
         case .delete(let rank): self.writes.deletes[rank]?.spent += 1
         case .guarded(let key): self.writes.guardedPuts[key]?.spent += 1
         case .other(let id): if !self.omitsOnce { self.writes.isSpent[Int(id)] = true }
+        case .foreign: break
         }
         return id
     }
@@ -145,6 +162,7 @@ struct GapChoices: Sendable {
         case .delete(let rank): self.writes.deletes[rank]?.spent -= 1
         case .guarded(let key): self.writes.guardedPuts[key]?.spent -= 1
         case .other(let id): self.writes.isSpent[Int(id)] = false
+        case .foreign: break
         }
     }
 
@@ -154,6 +172,7 @@ struct GapChoices: Sendable {
         case .put(let rank): Self.last(self.writes.puts[rank])
         case .delete(let rank): Self.last(self.writes.deletes[rank])
         case .guarded(let key): Self.last(self.writes.guardedPuts[key])
+        case .foreign: -1
         case .other(let id): id
         }
     }
@@ -189,6 +208,7 @@ struct GapChoices: Sendable {
         case .put(let rank): Self.next(self.writes.puts[rank])
         case .delete(let rank): Self.next(self.writes.deletes[rank])
         case .guarded(let key): Self.next(self.writes.guardedPuts[key])
+        case .foreign: -1
         case .other(let id): id
         }
     }

@@ -44,7 +44,8 @@ struct GapPlan: Sendable {
         _ joint: JointWrites,
         _ timeline: KeyTimeline,
         _ log: RevisionLog,
-        workMax: Int
+        workMax: Int,
+        mustFillAll: Bool
     ) {
         self.workMax = workMax
         self.writes = Array(repeating: nil, count: log.gaps.count)
@@ -56,9 +57,11 @@ struct GapPlan: Sendable {
         for supply in supplies {
             self.courses.append(KeyCourse(of: supply, timeline.facts(of: supply.rank), gaps))
         }
+        // At a price, a key takes only the gaps that it needs.
+        for gap in self.owners.indices where !mustFillAll { self.owners[price: gap] = 1 }
         for key in supplies.indices { self.bid(key) }
         self.settle()
-        self.giveAway()
+        if mustFillAll { self.giveAway() }
         for (gap, position) in gaps.positions.enumerated() {
             guard let owner = self.owners.owner(gap) else { continue }
             self.writes[position] = Write(
