@@ -405,8 +405,9 @@ let package = Package(
         tests(
             "Lab/Runner/LabTests",
             [
-                "Basics", "Checkers", "Clusters", "Faults", "Histories", "Lab", "LabPlatform",
-                "Platform", "Reports", "Simulator", "Verdicts", "Workloads",
+                "Basics", "Checkers", "CheckerSupport", "Clusters", "EtcdAPI", "Faults",
+                "Histories", "Lab", "LabPlatform", "Platform", "Reports", "Simulator", "Verdicts",
+                "WorkloadMessages", "Workloads",
             ]
         ),
         tests(

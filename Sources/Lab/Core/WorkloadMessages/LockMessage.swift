@@ -30,7 +30,7 @@ public enum LockMessage: Sendable {
 /// The parts of a Lock or Election response that a history records.
 public struct LockReply: Sendable {
     private let header: ResponseHeader?
-    private let key: [UInt8]?
+    var key: [UInt8]?
     private let createRevision: Int64
 
     public init(_ header: ResponseHeader?, key: [UInt8]? = nil, createRevision: Int64? = nil) {

@@ -1,5 +1,6 @@
 import Basics
 import Clusters
+import Faults
 import Lab
 import Platform
 import TestSupport
@@ -26,6 +27,19 @@ import Testing
         #expect(ports.allSatisfy { $0.count == 12 })
         #expect(ports[0].isDisjoint(with: ports[1]))
         withExtendedLifetime(plans) {}
+    }
+
+    @Test func `without its faults an experiment may be shorter than its schedule`() throws {
+        let place = try TemporaryDirectory()
+        var options = RunPlan.Options(
+            argument: "quick",
+            seed: 7,
+            duration: 1_000_000_000,
+            directory: place.path
+        )
+        options.dropsFaults = true
+        let plan = try RunPlan(options)
+        #expect(plan.schedule.steps.isEmpty && plan.command.hasSuffix(" --no-faults"))
     }
 
     @Test func `a run leaves alone the data that its cluster's file names`() throws {

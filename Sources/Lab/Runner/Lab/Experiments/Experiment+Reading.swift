@@ -8,13 +8,19 @@ import Workloads
 extension Experiment {
     /// Reads an experiment file; throws everything that is wrong in it, with its places.
     ///
-    /// `duration`, in nanoseconds, wins over the file's.
+    /// `duration`, in nanoseconds, wins over the file's. `dropsFaults` ignores its schedule or nemesis.
     package static func load(
         _ path: String,
-        duration: Int64? = nil
+        duration: Int64? = nil,
+        dropsFaults: Bool = false
     ) throws(YAMLError) -> Experiment {
         let text = try StrictYAML.text(ofFile: path)
-        let (experiment, problems) = try Self.draft(text, file: path, duration: duration)
+        let (experiment, problems) = try Self.draft(
+            text,
+            file: path,
+            duration: duration,
+            dropsFaults: dropsFaults
+        )
         guard !problems.isEmpty else { return experiment }
         // Told now, since the run would tell it only once the rest is mended.
         let cluster = try? ClusterSpec.load(experiment.clusterFile)
@@ -36,7 +42,8 @@ extension Experiment {
     private static func draft(
         _ text: String,
         file: String,
-        duration: Int64?
+        duration: Int64?,
+        dropsFaults: Bool = false
     ) throws(YAMLError) -> (Experiment, [YAMLProblem]) {
         let shape = YAMLShape.object(ExperimentDescription.experiment)
         let draft = try StrictYAML.draft(text, file: file, as: shape)
@@ -50,7 +57,7 @@ extension Experiment {
         experiment.duration = duration ?? experiment.duration
         let option = duration == nil ? "duration:" : "--duration"
         let setting = "\(option) \(SpanText.print(experiment.duration))"
-        experiment.readDisturbance(value, length: setting, &problems)
+        if !dropsFaults { experiment.readDisturbance(value, length: setting, &problems) }
         experiment.readExpectations(value["expectations"], &problems)
         return (experiment, problems)
     }

@@ -1,4 +1,3 @@
-import Clusters
 import EtcdAPI
 import EtcdClient
 import GRPCTransport
@@ -18,9 +17,9 @@ struct LoadClient: Sendable {
     let clients: Int
     /// Its member, a position in the history's members.
     let member: Int16
-    let store: EtcdClient
+    let store: LoadConnection
     /// The same member, spoken to as each of the workload's users.
-    let users: [String: EtcdClient]
+    let users: [String: LoadConnection]
     let recorder: RunRecorder
     let watches: LoadWatches
 
@@ -54,7 +53,7 @@ struct LoadClient: Sendable {
         if let slot = begun.progress { self.watches.askProgress(slot) }
         if let slot = begun.cancel { self.watches.cancel(slot) }
         guard let id = begun.id else { return nil }
-        return await self.ended(id) { () async throws(EtcdClientError) in
+        return await self.ended(id) { () async throws(LoadConnection.Failure) in
             if let request = begun.request {
                 let store = begun.user.flatMap { self.users[$0] } ?? self.store
                 let response = try await store.perform(request)
@@ -79,14 +78,14 @@ struct LoadClient: Sendable {
     /// Waits for an operation; what kept it from being answered is recorded.
     private func ended(
         _ id: OperationID,
-        _ body: () async throws(EtcdClientError) -> Void
+        _ body: () async throws(LoadConnection.Failure) -> Void
     ) async -> Outcome {
-        do throws(EtcdClientError) {
+        do throws(LoadConnection.Failure) {
             try await body()
             return .ok
         } catch {
             let time = self.recorder.clock.now
-            let outcome = Outcome(error)
+            let outcome = error.outcome
             self.recorder.ended(
                 id,
                 client: self.number,

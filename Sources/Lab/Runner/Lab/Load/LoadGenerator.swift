@@ -1,39 +1,27 @@
-import Clusters
 import EtcdClient
-import NIOCore
-import Workloads
 
-/// All the clients of a run. Each moves to another member when the roster changes.
+/// All the clients of a run. Each moves to another member when the routes change.
 actor LoadGenerator {
     private let experiment: Experiment
-    private let roster: RunRoster
+    private let target: any LoadTarget
     private let recorder: RunRecorder
-    private let group: any EventLoopGroup
-    private let users: LoadUsers
+    private let users: [EtcdCredentials]
     /// Every connection so far.
     ///
     /// Those to a former member stay open, because watches may still use them.
     private var clients: [LoadClient] = []
 
+    /// `users` are those of the workload, which must exist before it runs.
     init(
         _ experiment: Experiment,
-        roster: RunRoster,
-        recorder: RunRecorder,
-        group: any EventLoopGroup
+        target: any LoadTarget,
+        users: [EtcdCredentials] = [],
+        recorder: RunRecorder
     ) {
         self.experiment = experiment
-        self.roster = roster
+        self.target = target
         self.recorder = recorder
-        self.group = group
-        self.users = LoadUsers(experiment.workload.users)
-    }
-
-    /// Adds the users that the workload needs.
-    func prepare() async throws {
-        let access = self.roster.access
-        let store = access.client(of: access.cluster.voters[0], group: self.group)
-        defer { Task { await store.shutdown() } }
-        try await self.users.add(as: store)
+        self.users = users
     }
 
     /// Works from `start` to `end`, nanoseconds of the run's clock, or until the board shows a
@@ -53,40 +41,29 @@ actor LoadGenerator {
     private nonisolated func run(client number: Int, _ pace: LoadPace, _ board: RunBoard) async {
         let watches = LoadWatches()
         var process: Int32? = Int32(number)
-        var version = self.roster.version
-        while let first = process, let voter = self.voter(of: number) {
-            let client = await self.connect(number, to: voter, watches: watches)
+        var version = self.target.version
+        while let first = process, let route = self.route(of: number) {
+            let client = await self.connect(number, to: route, watches: watches)
             process = await client.run(pace, board, from: first) {
-                guard self.roster.version != version else { return true }
-                version = self.roster.version
-                return self.voter(of: number)?.member.advertiseClientURL
-                    == voter.member.advertiseClientURL
+                guard self.target.version != version else { return true }
+                version = self.target.version
+                return self.route(of: number)?.address == route.address
             }
         }
     }
 
-    private nonisolated func voter(of number: Int) -> (member: ResolvedMember, index: Int16)? {
-        self.roster.voter(ofClient: number, pinning: self.experiment.pinning)
+    private nonisolated func route(of number: Int) -> LoadRoute? {
+        self.target.route(ofClient: number, pinning: self.experiment.pinning)
     }
 
-    private func connect(
-        _ number: Int,
-        to voter: (member: ResolvedMember, index: Int16),
-        watches: LoadWatches
-    ) -> LoadClient {
-        let access = self.roster.access
-        func store(as user: ClusterAccess.User) -> EtcdClient {
-            access.client(of: voter.member, as: user, group: self.group) {
-                $0.localAddress = LoadPace.address(of: number)
-            }
-        }
+    private func connect(_ number: Int, to route: LoadRoute, watches: LoadWatches) -> LoadClient {
         let client = LoadClient(
             number: number,
             clients: self.experiment.clients,
-            member: voter.index,
-            store: store(as: .root),
+            member: route.index,
+            store: route.connect(number, nil),
             users: Dictionary(
-                uniqueKeysWithValues: self.users.all.map { ($0.name, store(as: .named($0))) }
+                uniqueKeysWithValues: self.users.map { ($0.name, route.connect(number, $0)) }
             ),
             recorder: self.recorder,
             watches: watches

@@ -2,6 +2,8 @@ import Basics
 import Clusters
 import EtcdAPI
 import EtcdClient
+import NIOCore
+import NIOPosix
 import WorkloadMessages
 
 /// The users of a workload, with passwords that are nowhere but here and in the store.
@@ -19,7 +21,12 @@ struct LoadUsers: Sendable {
         self.all = names.map { EtcdCredentials(name: $0, password: ClusterSecrets.newPassword()) }
     }
 
-    func add(as root: EtcdClient) async throws {
+    func add(to access: ClusterAccess) async throws {
+        let root = access.client(
+            of: access.cluster.voters[0],
+            group: .singletonMultiThreadedEventLoopGroup
+        )
+        defer { Task { await root.shutdown() } }
         for user in self.all { try await Self.add(user, as: root) }
     }
 

@@ -1,5 +1,4 @@
 import EtcdAPI
-import EtcdClient
 import Histories
 import Synchronization
 import WorkloadMessages
@@ -11,7 +10,7 @@ final class LoadWatches: Sendable {
     private struct Current {
         var number: Int32
         var task: Task<Void, Never>
-        var stream: WatchStream?
+        var stream: LoadConnection.Watch?
     }
 
     private let slots = Mutex<[Int: Current]>([:])
@@ -28,8 +27,7 @@ final class LoadWatches: Sendable {
     /// Asks the member of a watch how far it has come; what it says comes with the watch's messages.
     func askProgress(_ slot: Int) {
         guard let stream = self.slots.withLock({ $0[slot]?.stream }) else { return }
-        // A request that fails says nothing that the stream itself does not say.
-        Task { try? await stream.requestProgress() }
+        Task { await stream.requestProgress() }
     }
 
     func cancel(_ slot: Int) {
@@ -52,7 +50,7 @@ final class LoadWatches: Sendable {
     ) async {
         let recorder = client.recorder
         do {
-            let stream = try await client.store.watch(request, fragments: .passed)
+            let stream = try await client.store.watch(request)
             let standing = recorder.clock.now
             guard self.stands(stream, order) else { return }
             recorder.watched(stream.created, order, at: standing)
@@ -66,7 +64,7 @@ final class LoadWatches: Sendable {
     }
 
     /// Notes the stream of a watch; false when another one has its slot already.
-    private func stands(_ stream: WatchStream, _ order: WatchOrder) -> Bool {
+    private func stands(_ stream: LoadConnection.Watch, _ order: WatchOrder) -> Bool {
         self.slots.withLock { slots in
             guard slots[order.slot]?.number == order.number else { return false }
             slots[order.slot]?.stream = stream

@@ -1,8 +1,11 @@
 import Clusters
+import EtcdClient
+import NIOCore
+import NIOPosix
 import Synchronization
 
 /// A run's view of the supervisor's roster, which its clients and final reads follow.
-final class RunRoster: Sendable {
+final class RunRoster: LoadTarget {
     /// All members that the run will ever have, in the order of its history.
     private let names: [String]
     private let state: Mutex<ClusterAccess>
@@ -21,7 +24,6 @@ final class RunRoster: Sendable {
         self.changes.add(1, ordering: .releasing)
     }
 
-    /// A number that changes with the roster, and is cheap enough to check before every request.
     var version: Int { self.changes.load(ordering: .acquiring) }
 
     /// The current voters with their indexes in the history.
@@ -33,14 +35,19 @@ final class RunRoster: Sendable {
         }
     }
 
-    /// The voter of a client.
-    ///
-    /// Clients are spread over the pinned voters, or over all if none of those is left.
-    func voter(ofClient number: Int, pinning: [String]?) -> (member: ResolvedMember, index: Int16)?
-    {
-        let voters = self.voters
-        let pinned = (pinning ?? []).compactMap { name in voters.first { $0.member.name == name } }
-        let choices = pinned.isEmpty ? voters : pinned
-        return choices.isEmpty ? nil : choices[number % choices.count]
+    var routes: [LoadRoute] {
+        let access = self.access
+        return self.voters.map { member, index in
+            LoadRoute(name: member.name, index: index, address: "\(member.advertiseClientURL)") {
+                number,
+                user in
+                let client = access.client(
+                    of: member,
+                    as: user.map { .named($0) } ?? .root,
+                    group: .singletonMultiThreadedEventLoopGroup
+                ) { $0.localAddress = number.map(LoadPace.address(of:)) }
+                return LoadConnection(client, namespace: nil)
+            }
+        }
     }
 }

@@ -1,67 +1,73 @@
 import Basics
-import Checkers
 import Clusters
 import Faults
-import Histories
-import NIOCore
-import NIOPosix
+import Platform
 package import Reports
 import Verdicts
 import Workloads
 
+/// A run on a cluster that the lab starts.
 package struct ExperimentRun: Sendable {
-    package struct Interrupted: ExitCoded {
-        package let description: String
-        package var exitCode: Int32 { 130 }
-    }
+    private let plan: RunPlan
+    private let session: RunSession
 
-    let plan: RunPlan
-    let recorder: RunRecorder
-    let board = RunBoard()
-    let printer = ProgressPrinter()
+    private var recorder: RunRecorder { self.session.recorder }
+    private var board: RunBoard { self.session.board }
+    private var printer: ProgressPrinter { self.session.printer }
 
     /// Prepares a run: its directory says what will happen, but nothing is started.
     package init(_ plan: RunPlan) throws {
         self.plan = plan
-        try plan.write()
-        let clock = RunClock()
-        self.recorder = try RunRecorder(
-            path: plan.directory.history,
-            clock: clock,
-            header: plan.header + [.init("epoch", "\(clock.epoch)")],
-            members: plan.script.members,
-            workload: plan.experiment.workload.workload(
-                clients: plan.experiment.clients,
-                seed: plan.script.workloadSeed
-            ),
-            formatVersionMin: plan.script.hasRestore ? 3 : HistoryWriter.formatVersion
+        let facts = RunSession.Facts(
+            seed: plan.seed,
+            cluster: plan.cluster.name,
+            store: plan.store,
+            security: plan.cluster.security,
+            command: plan.command
+        )
+        self.session = try RunSession(
+            plan.experiment,
+            plan.script,
+            in: plan.directory,
+            facts: facts
         )
     }
 
-    /// Runs it to its verdict; cancelling the task ends everything and throws `Interrupted`.
+    /// Runs it to its verdict; cancelling the task ends everything and throws.
     package func run() async throws -> RunReport {
-        self.announce()
-        do {
-            try await self.withCluster { supervisor in
-                try await self.disturb(supervisor.client)
-            }
-        } catch {
-            self.recorder.finish()
-            self.printer.clear()
-            guard Task.isCancelled || error is CancellationError else { throw error }
-            self.printer.say("partial history: \(self.plan.directory.history)")
-            throw Interrupted(description: "interrupted")
+        let cluster = self.plan.cluster
+        self.session.announce(
+            on:
+                "\(cluster.name) (\(cluster.members.count) × \(ClusterText.stores(cluster.stores)))",
+            seed: self.plan.seed,
+            self.plan.schedule.steps.map { "  \($0)" }
+                + self.plan.forecast.sentences.map { "note: \($0)" }
+        )
+        let report = try await self.session.record {
+            try await self.withCluster { try await self.disturb($0.client) }
         }
-        self.recorder.finish()
-        self.printer.clear()
-        if let failure = self.recorder.failure { throw failure }
-        return try self.conclude()
+        try self.tidyData(keeps: report.status != .holds || self.plan.options.keepsData)
+        return report
+    }
+
+    private func tidyData(keeps: Bool) throws {
+        let directory = ClusterDirectory(path: self.plan.directory.path)
+        if !keeps, let use = try DirectoryUse.first(among: [directory.dataPath]) {
+            self.printer.say("note: the data of this run is kept: \(use)")
+        } else if !keeps {
+            try [directory.dataPath, directory.secretsPath].forEach(Files.remove)
+        } else if Files.exists(directory.secretsPath) {
+            self.printer.say(
+                "note: tern-secrets/ and data/ of this run contain its keys and passwords;"
+                    + " exclude them when you share the run"
+            )
+        }
     }
 
     private func withCluster(
         _ body: (SupervisorProcess) async throws -> Void
     ) async throws {
-        self.enter("setup")
+        self.session.enter("setup")
         let directory = ClusterDirectory(path: self.plan.directory.path)
         try directory.prepare(self.plan.cluster, source: self.plan.experiment.clusterFile)
         let supervisor = try await SupervisorProcess.start(
@@ -74,24 +80,15 @@ package struct ExperimentRun: Sendable {
         let catalog = ClusterCatalog()
         try? catalog.announce(run: directory)
         defer { catalog.withdraw(run: directory) }
-        do {
+        try await RunSession.doing {
             try await body(supervisor)
-            await Self.shielded { await supervisor.end(isOrderly: true) }
-        } catch {
-            await Self.shielded { await supervisor.end(isOrderly: false) }
-            throw error
+        } cleanUp: {
+            await supervisor.end(isOrderly: $0)
         }
-    }
-
-    /// Does something to its end although the task may be cancelled: whatever ends a run must not
-    /// itself be cut short by what ended it.
-    private static func shielded(_ body: @escaping @Sendable () async -> Void) async {
-        await Task { await body() }.value
     }
 
     /// Everything that happens while the cluster runs.
     private func disturb(_ client: ControlClient) async throws {
-        let group = MultiThreadedEventLoopGroup.singleton
         let roster = RunRoster(
             try ClusterAccess(self.plan.cluster),
             names: self.plan.script.members
@@ -100,15 +97,16 @@ package struct ExperimentRun: Sendable {
         await events.record(self.plan.cluster, at: 0)
         let following = Task { await events.follow(client) }
         defer { following.cancel() }
+        let users = LoadUsers(self.plan.experiment.workload.users)
         let load = LoadGenerator(
             self.plan.experiment,
-            roster: roster,
-            recorder: self.recorder,
-            group: group
+            target: roster,
+            users: users.all,
+            recorder: self.recorder
         )
-        do {
+        try await RunSession.doing {
             try await self.awaitReady(client)
-            try await load.prepare()
+            try await users.add(to: roster.access)
             let nemesis = NemesisDriver(
                 plan: self.plan,
                 client: client,
@@ -119,14 +117,12 @@ package struct ExperimentRun: Sendable {
                 printer: self.printer
             )
             let start = self.recorder.clock.now
-            try await self.work(load, nemesis)
+            try await self.session.work(load, nemesis)
             try await self.close(nemesis, roster)
             await self.recordDelays(client, since: start)
-        } catch {
-            await Self.shielded { await load.shutdown() }
-            throw error
+        } cleanUp: { _ in
+            await load.shutdown()
         }
-        await Self.shielded { await load.shutdown() }
     }
 
     private func awaitReady(_ client: ControlClient) async throws {
@@ -135,55 +131,14 @@ package struct ExperimentRun: Sendable {
         self.board.leads(status.leader, term: Int64(clamping: status.term))
     }
 
-    /// The load with its faults, the online check and the progress line.
-    private func work(_ load: LoadGenerator, _ nemesis: NemesisDriver) async throws {
-        self.enter("load")
-        let start = self.recorder.clock.now
-        let end = start + self.plan.experiment.duration
-        let watching = [
-            Task { await self.checkMeanwhile(nemesis) },
-            Task { await self.showProgress(from: start) },
-        ]
-        defer { for task in watching { task.cancel() } }
-        await withDiscardingTaskGroup { group in
-            group.addTask { await load.run(from: start, to: end, board: self.board) }
-            group.addTask { await nemesis.run(from: start) }
-        }
-        try Task.checkCancellation()
-        if let failure = self.recorder.failure { throw failure }
-    }
-
-    /// Ends the load at the first violation: what comes after it shows nothing more.
-    private func checkMeanwhile(_ nemesis: NemesisDriver) async {
-        var sweeper = RunSweeper(path: self.plan.directory.history, held: self.plan.experiment.held)
-        {
-            try await nemesis.faults().count(where: \.isRestore)
-        }
-        do {
-            guard let violation = try await sweeper.run() else { return }
-            self.board.violated(violation.sentence)
-            let sentence = "the load stops because of a violation: \(violation.sentence)"
-            self.recorder.event("note", [.init("text", sentence)])
-            self.printer.say(sentence)
-        } catch {
-            guard !Task.isCancelled else { return }
-            let sentence = "the online check stopped: \(error)"
-            self.recorder.event("note", [.init("text", sentence)])
-        }
-    }
-
     /// Heals, waits for the cluster to come back, and reads what it ended with.
     private func close(_ nemesis: NemesisDriver, _ roster: RunRoster) async throws {
-        self.enter("recovery")
+        self.session.enter("recovery")
         // The event of the last operation may still be on its way.
         if let cluster = try ClusterDirectory(path: self.plan.directory.path).cluster() {
             try roster.follow(cluster)
         }
-        let finale = RunFinale(
-            roster: roster,
-            recorder: self.recorder,
-            group: MultiThreadedEventLoopGroup.singleton
-        )
+        let finale = RunFinale(target: roster, recorder: self.recorder)
         defer { Task { await finale.shutdown() } }
         // The store is not held to a recovery that the lab prevents.
         let silent = await nemesis.healAll() ? try await finale.awaitRecovery() : []
@@ -194,7 +149,7 @@ package struct ExperimentRun: Sendable {
                     + "\(RunFinale.recoveryMax / 1_000_000_000) s after all faults were healed."
             )
         }
-        self.enter("final")
+        self.session.enter("final")
         let unread = await finale.readEverything()
         if !unread.isEmpty {
             self.recorder.doubt(
@@ -208,7 +163,7 @@ package struct ExperimentRun: Sendable {
     /// Records how late the lab itself was under the load, at its clients and in the supervisor.
     private func recordDelays(_ client: ControlClient, since start: Int64) async {
         let origin = self.recorder.clock.origin
-        var delays = self.recorder.delays
+        var delays: [LabDelay] = []
         do {
             guard case .delays(let links) = try await client.send(.delays) else { return }
             delays += links.map {
@@ -217,34 +172,6 @@ package struct ExperimentRun: Sendable {
         } catch {
             self.recorder.doubt("The supervisor's delays could not be retrieved: \(error).")
         }
-        for delay in delays where delay.time >= start {
-            let event = delay.event
-            self.recorder.event(event.name, event.fields, at: event.time)
-        }
-    }
-
-    private func enter(_ phase: String) {
-        self.board.enter(phase)
-        self.recorder.event("phase", [.init("name", phase)])
-    }
-
-    private func showProgress(from start: Int64) async {
-        var before = self.recorder.counts
-        var time = self.recorder.clock.now
-        while (try? await Task.sleep(nanoseconds: UInt64(self.printer.interval))) != nil {
-            let counts = self.recorder.counts
-            let now = self.recorder.clock.now
-            let ended = counts.total - before.total
-            self.printer.show(
-                RunProgress(
-                    elapsed: now - start,
-                    duration: self.plan.experiment.duration,
-                    operationsPerSecond: Double(ended) * 1e9 / Double(max(1, now - time)),
-                    counts: counts,
-                    board: self.board.snapshot
-                )
-            )
-            (before, time) = (counts, now)
-        }
+        self.session.recordDelays(delays, since: start)
     }
 }

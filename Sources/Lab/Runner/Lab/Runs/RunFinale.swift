@@ -1,10 +1,9 @@
-import Clusters
 import EtcdAPI
 import EtcdClient
 import Foundation
 import Histories
-import NIOCore
 import Verdicts
+import WorkloadMessages
 import Workloads
 
 /// The end of a run: whether the cluster recovers, what every member then holds, and whether they
@@ -14,7 +13,7 @@ struct RunFinale: Sendable {
     private struct Reader: Sendable {
         var name: String
         var index: Int16
-        var store: EtcdClient
+        var store: LoadConnection
     }
 
     /// How long the cluster may take to serve linearizable reads through every member again.
@@ -27,14 +26,10 @@ struct RunFinale: Sendable {
     private let readers: [Reader]
     private let recorder: RunRecorder
 
-    init(roster: RunRoster, recorder: RunRecorder, group: any EventLoopGroup) {
+    init(target: any LoadTarget, recorder: RunRecorder) {
         self.recorder = recorder
-        self.readers = roster.voters.map { member, index in
-            Reader(
-                name: member.name,
-                index: index,
-                store: roster.access.client(of: member, group: group)
-            )
+        self.readers = target.routes.map {
+            Reader(name: $0.name, index: $0.index, store: $0.connect(nil, nil))
         }
     }
 
@@ -59,21 +54,30 @@ struct RunFinale: Sendable {
         return silent
     }
 
+    /// Waits until a linearizable read succeeds through any member, or the time for it is over.
+    func awaitAnyMember() async throws {
+        let deadline = self.recorder.clock.now + Self.recoveryMax
+        while self.recorder.clock.now < deadline {
+            for reader in self.readers where await self.catchesUp(reader) { return }
+            try await Task.sleep(for: .milliseconds(50))
+        }
+    }
+
     /// Whether a linearizable read succeeds, after which the member has applied everything committed.
     private func catchesUp(_ reader: Reader) async -> Bool {
         var request = RangeRequest()
         request.key = [0]
         request.countOnly = true
-        return (try? await reader.store.range(request)) != nil
+        return (try? await reader.store.perform(.range(request))) != nil
     }
 
     /// Reads every key through every member, as operations of the history; returns the names of the
     /// members through which that failed.
-    func readEverything() async -> [String] {
+    func readEverything(attempts: Int = 5) async -> [String] {
         var silent: [String] = []
         for (number, reader) in self.readers.enumerated() {
             var isRead = false
-            for attempt in 0..<5 where !isRead {
+            for attempt in 0..<attempts where !isRead {
                 let process = Self.firstProcess + Int32(attempt * self.readers.count + number)
                 isRead = await self.readEverything(reader, process: process)
             }
@@ -93,8 +97,13 @@ struct RunFinale: Sendable {
             return self.recorder.answered(id, client: nil, response: response, at: time) != nil
         } catch {
             let time = self.recorder.clock.now
-            let outcome = Outcome(error)
-            self.recorder.ended(id, client: nil, outcome: outcome, error: error.label, at: time)
+            self.recorder.ended(
+                id,
+                client: nil,
+                outcome: error.outcome,
+                error: error.label,
+                at: time
+            )
             return false
         }
     }
@@ -134,7 +143,7 @@ struct RunFinale: Sendable {
     private func newestRevision() async -> Int64? {
         var newest: Int64 = 0
         for reader in self.readers {
-            guard let status = try? await reader.store.status(StatusRequest()) else { return nil }
+            guard let status = try? await reader.store.status() else { return nil }
             newest = max(newest, status.header?.revision ?? 0)
         }
         return newest > 0 ? newest : nil

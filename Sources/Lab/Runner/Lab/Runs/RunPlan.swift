@@ -1,7 +1,6 @@
 import Basics
 package import Clusters
 package import Faults
-import Foundation
 import Platform
 import Workloads
 
@@ -24,6 +23,8 @@ package struct RunPlan: Sendable {
         package var store: StoreKind?
         /// The `tern` that supervises; this process's own file when nil.
         package var executable: String?
+        /// Whether the experiment's schedule or nemesis is ignored.
+        package var dropsFaults = false
 
         package init(
             argument: String,
@@ -55,14 +56,10 @@ package struct RunPlan: Sendable {
     /// The cluster's ports, held as long as this plan lives; nil when its file names them all.
     let reservation: PortReservation?
     package let directory: RunDirectory
-    package let startedAt: String
 
     /// Reads and resolves everything, and makes the run's directory.
     package init(_ options: Options) throws {
-        var experiment = try Experiment.load(
-            ExperimentCatalog.path(of: options.argument),
-            duration: options.duration
-        )
+        var experiment = try options.experiment()
         experiment.clusterFile = try options.cluster.map(Self.clusterFile) ?? experiment.clusterFile
         let written = try ClusterSpec.load(experiment.clusterFile)
         var options = options
@@ -74,12 +71,10 @@ package struct RunPlan: Sendable {
         experiment.store = options.store ?? experiment.store
         // A history begins with an empty store, and what lies where the file says is somebody's data.
         let spec = (experiment.store.map { written.running($0) } ?? written).withoutData()
-        // Below 2^53, so that every JSON reader keeps it exactly.
-        let seed = options.seed ?? experiment.seed ?? UInt64.random(in: 0..<(1 << 53))
+        let seed = options.seed(for: experiment)
         self.experiment = experiment
         self.options = options
         self.seed = seed
-        self.startedAt = ISO8601DateFormatter().string(from: Date())
         self.script = RunScript(experiment, members: spec.members.map(\.name), seed: seed)
         var resolution = ResolutionOptions()
         resolution.reservation = try spec.reservePorts(resolution)
@@ -123,25 +118,36 @@ package struct RunPlan: Sendable {
     }
 
     /// The command that repeats this run.
-    package var command: String {
-        var words = ["tern", "run", self.options.argument, "--seed", "\(self.seed)"]
-        if let duration = self.options.duration {
-            words += ["--duration", SpanText.print(duration)]
-        }
-        if let cluster = self.options.cluster { words += ["--cluster", cluster] }
-        if let store = self.options.store { words += ["--store", store.rawValue] }
-        return words.map(ShellWord.quoted).joined(separator: " ")
-    }
+    package var command: String { self.options.command(seed: self.seed) }
 
     /// The store's kind and version, such as `etcd 3.4.23`.
     package var store: String {
         self.cluster.stores.map(\.recordedName).joined(separator: ", ")
     }
+}
 
-    /// Writes down what will happen.
-    func write() throws {
-        let text = self.experiment.resolvedText(schedule: self.schedule, seed: self.seed)
-        try Files.writeAtomically(Array(text.utf8), to: self.directory.experiment)
+extension RunPlan.Options {
+    func experiment() throws -> Experiment {
+        try Experiment.load(
+            ExperimentCatalog.path(of: self.argument),
+            duration: self.duration,
+            dropsFaults: self.dropsFaults
+        )
+    }
+
+    /// A random seed is below 2^53, so that every JSON reader keeps it exactly.
+    func seed(for experiment: Experiment) -> UInt64 {
+        self.seed ?? experiment.seed ?? UInt64.random(in: 0..<(1 << 53))
+    }
+
+    /// The command that repeats a run with these options.
+    func command(seed: UInt64, adding more: [String] = []) -> String {
+        var words = ["tern", "run", self.argument, "--seed", "\(seed)"]
+        if let duration = self.duration { words += ["--duration", SpanText.print(duration)] }
+        if let cluster = self.cluster { words += ["--cluster", cluster] }
+        if let store = self.store { words += ["--store", store.rawValue] }
+        if self.dropsFaults { words.append("--no-faults") }
+        return (words + more).map(ShellWord.quoted).joined(separator: " ")
     }
 }
 

@@ -74,6 +74,7 @@ package final class RunRecorder: Sendable {
         header: [LabEvent.Field],
         members: [String],
         workload: any Workload,
+        hasForeignWrites: Bool = false,
         formatVersionMin: Int64 = HistoryWriter.formatVersion
     ) throws(WriteError) {
         let descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0o644)
@@ -87,10 +88,12 @@ package final class RunRecorder: Sendable {
         self.descriptor = descriptor
         var state = State(workload: workload)
         state.history.header = header
+        state.history.hasForeignWrites = hasForeignWrites
         for member in members { _ = state.history.member(member) }
         state.writer.header(
             header,
             hasUsers: workload is UsersWorkload,
+            hasForeignWrites: hasForeignWrites,
             versionMin: max(formatVersionMin, workload.formatVersionMin)
         )
         self.state = Mutex(state)

@@ -15,13 +15,13 @@ struct TLSOptions: ParsableArguments {
 
     var isGiven: Bool { (self.cacert ?? self.cert ?? self.key) != nil }
 
-    func context() throws -> TLSContext {
+    func context(verifiesServers: Bool = true) throws -> TLSContext {
         guard (self.cert == nil) == (self.key == nil) else {
             throw PKIError("--cert and --key must be given together")
         }
         let pair = self.cert.map { TLSSettings.Pair(certificate: $0, key: self.key ?? "") }
-        return try PKIError.from {
-            try TLSContext(TLSSettings(pair: pair, authorities: self.cacert))
-        }
+        var settings = TLSSettings(pair: pair, authorities: self.cacert)
+        settings.verifiesServers = verifiesServers
+        return try PKIError.from { try TLSContext(settings) }
     }
 }

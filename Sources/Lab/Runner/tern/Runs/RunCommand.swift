@@ -13,7 +13,8 @@ struct RunCommand: AsyncParsableCommand {
         usage: "tern run <experiment> [<options>]",
         discussion: """
             Starts the experiment's cluster, injects faults under load, and checks the history \
-            against the expectations.
+            against the expectations. With --endpoints, it loads and checks a cluster that already \
+            runs, under a fresh key prefix that it deletes afterwards.
 
             Exits with 0 for Holds, 1 for Violated, 2 for Inconclusive, 3 if the lab failed, and \
             130 if interrupted.
@@ -57,27 +58,49 @@ struct RunCommand: AsyncParsableCommand {
     @Flag(help: "Keep the members' data even if the verdict is Holds.")
     var keep = false
 
+    @Flag(help: "Ignore the experiment's schedule or nemesis.")
+    var noFaults = false
+
     @OptionGroup var options: OutputOptions
 
+    @OptionGroup(title: "For a running cluster") var existing: EndpointOptions
+
+    func validate() throws {
+        let given: KeyValuePairs = [
+            "--cluster": self.cluster != nil, "--store": self.store != nil, "--keep": self.keep,
+        ]
+        if !self.existing.endpoints.isEmpty, let option = given.first(where: \.value) {
+            throw ValidationError("\(option.key) cannot be combined with --endpoints")
+        }
+    }
+
     func run() async throws {
-        let plan = try RunPlan(
-            RunPlan.Options(
-                argument: self.experiment,
-                seed: self.seed,
-                duration: self.duration,
-                directory: self.out,
-                keepsData: self.keep,
-                cluster: self.cluster,
-                store: self.store
-            )
+        var options = RunPlan.Options(
+            argument: self.experiment,
+            seed: self.seed,
+            duration: self.duration,
+            directory: self.out,
+            keepsData: self.keep,
+            cluster: self.cluster,
+            store: self.store
         )
+        options.dropsFaults = self.noFaults
+        if let settings = try self.existing.settings() {
+            // This run outlives a closed pipe, because it has keys to delete.
+            let run = try await ExistingClusterRun(options, settings)
+            try self.finish(await Interruption.whileWatching { try await run.run() }, run.directory)
+        }
+        let plan = try RunPlan(options)
         Readers.endWhenGone()
         let run = try ExperimentRun(plan)
-        let report = try await Interruption.whileWatching { try await run.run() }
+        try self.finish(await Interruption.whileWatching { try await run.run() }, plan.directory)
+    }
+
+    private func finish(_ report: RunReport, _ directory: RunDirectory) throws -> Never {
         print(
             self.options.output == .json
                 ? report.text(as: .json)
-                : Screen.output.prose(RunOutcomeText.text(report, directory: plan.directory))
+                : Screen.output.prose(RunOutcomeText.text(report, directory: directory))
         )
         throw ExitCode(report.status.exitCode)
     }

@@ -1,0 +1,55 @@
+import Faults
+import Verdicts
+import Workloads
+
+extension Experiment {
+    /// Adapts the experiment to a cluster that has other clients and unknown faults.
+    ///
+    /// - Returns: A sentence for each change that the user might not expect.
+    /// - Throws: `UnfitExperiment` if it cannot run there.
+    mutating func adaptToExistingCluster() throws(UnfitExperiment) -> [String] {
+        guard self.disturbance == .none || self.disturbance == .schedule(FaultSchedule([])) else {
+            throw UnfitExperiment(
+                description:
+                    "\(self.name) has faults, which cannot be injected through --endpoints:"
+                    + " drop them with --no-faults, or describe the members with --cluster FILE"
+            )
+        }
+        var notes: [String] = []
+        let compaction = WatchWorkload.Action.compact.rawValue
+        if self.workload.resolvedWeights.contains(where: {
+            $0.action == compaction && $0.weight > 0
+        }) {
+            self.workload.weights.append(.init(compaction, 0))
+            notes.append("the workload does not compact this cluster")
+        }
+        if let reason = self.workload.obstacle {
+            throw UnfitExperiment(
+                description:
+                    "the workload \"\(self.workload.kind.rawValue)\" cannot run with --endpoints: \(reason)"
+            )
+        }
+        if self.expectations.newLeaderWithin != nil || self.expectations.writeOutage != nil {
+            notes.append(
+                "elections and outages are measured but have no limit, because the faults are unknown"
+            )
+        }
+        self.expectations.newLeaderWithin = nil
+        self.expectations.writeOutage = nil
+        self.expectations.agreement = false
+        return notes
+    }
+}
+
+extension WorkloadOptions {
+    /// Why it cannot share a cluster with other clients; nil if it can.
+    fileprivate var obstacle: String? {
+        switch self.kind {
+        case .users: "it adds users and changes roles"
+        case .transactions:
+            "it needs compactions, and its failing transactions can make etcd's members diverge"
+        case .register, .kubernetes, .watch, .lease, .lock:
+            self.problem == nil ? nil : "its only action is compaction"
+        }
+    }
+}

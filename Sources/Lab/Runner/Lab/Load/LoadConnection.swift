@@ -1,0 +1,103 @@
+import EtcdAPI
+import EtcdClient
+import Histories
+import WorkloadMessages
+
+/// The one place where the requests of a run's clients leave.
+///
+/// With a namespace it confines each request to it, or fails the request without sending it.
+struct LoadConnection: Sendable {
+    struct Failure: Error {
+        var outcome: Outcome
+        /// The error as a history records it.
+        var label: String
+        /// Nil if the namespace refused the request.
+        var cause: EtcdClientError?
+    }
+
+    /// An open watch.
+    struct Watch: Sendable {
+        fileprivate let stream: WatchStream
+        fileprivate let namespace: Namespace?
+
+        var created: WatchResponse { self.stream.created }
+
+        func next() async throws(Failure) -> WatchResponse? {
+            let response = try await LoadConnection.sending { try await self.stream.next() }
+            return response.map { self.namespace?.stripped($0) ?? $0 }
+        }
+
+        /// A failure shows in the stream itself.
+        func requestProgress() async { try? await self.stream.requestProgress() }
+    }
+
+    private let client: EtcdClient
+    private let namespace: Namespace?
+
+    init(_ client: EtcdClient, namespace: Namespace?) {
+        self.client = client
+        self.namespace = namespace
+    }
+
+    func perform(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
+        let response = try await Self.sending {
+            try await self.client.perform(self.namespace?.confined(request) ?? request)
+        }
+        return self.namespace?.stripped(response) ?? response
+    }
+
+    func perform(_ message: LeaseMessage) async throws(Failure) -> LeaseReply {
+        let reply = try await Self.sending {
+            try await self.client.perform(self.namespace?.confined(message) ?? message)
+        }
+        return self.namespace?.stripped(reply) ?? reply
+    }
+
+    func perform(_ message: LockMessage) async throws(Failure) -> LockReply {
+        let reply = try await Self.sending {
+            try await self.client.perform(self.namespace?.confined(message) ?? message)
+        }
+        return self.namespace?.stripped(reply) ?? reply
+    }
+
+    func perform(_ change: AccessMessage) async throws(Failure) {
+        try await Self.sending {
+            guard self.namespace == nil else { throw Namespace.Refusal.access }
+            try await self.client.perform(change)
+        }
+    }
+
+    func watch(_ request: WatchCreateRequest) async throws(Failure) -> Watch {
+        let request = self.namespace?.confined(request) ?? request
+        let stream = try await Self.sending {
+            try await self.client.watch(request, fragments: .passed)
+        }
+        return Watch(stream: stream, namespace: self.namespace)
+    }
+
+    func status() async throws(EtcdClientError) -> StatusResponse { try await self.client.status() }
+
+    func members() async throws(EtcdClientError) -> [Member] {
+        try await self.client.memberList().members
+    }
+
+    func hashKV(_ request: HashKVRequest) async throws(EtcdClientError) -> HashKVResponse {
+        try await self.client.hashKV(request)
+    }
+
+    func shutdown() async { await self.client.shutdown() }
+
+    private static func sending<Reply>(
+        _ body: () async throws -> Reply
+    ) async throws(Failure) -> Reply {
+        do {
+            return try await body()
+        } catch let refusal as Namespace.Refusal {
+            throw Failure(outcome: .fail, label: "not sent: \(refusal.reason)")
+        } catch let error as EtcdClientError {
+            throw Failure(outcome: Outcome(error), label: error.label, cause: error)
+        } catch {
+            throw Failure(outcome: .info, label: "\(error)")
+        }
+    }
+}

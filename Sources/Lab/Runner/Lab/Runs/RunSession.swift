@@ -1,0 +1,199 @@
+import Basics
+import Faults
+import Foundation
+import Histories
+import Platform
+import Reports
+import Verdicts
+import Workloads
+
+/// The part of a run that is the same on every cluster: its history, load, online check and report.
+struct RunSession: Sendable {
+    struct Interrupted: ExitCoded {
+        let description = "interrupted"
+        var exitCode: Int32 { 130 }
+    }
+
+    /// What a history's header says about the run, besides its experiment.
+    struct Facts {
+        var seed: UInt64
+        var cluster: String
+        var store: String
+        var security: String
+        /// The command that repeats the run.
+        var command: String
+        /// The key prefix of a run in a store that has other clients.
+        var prefix: String?
+    }
+
+    let experiment: Experiment
+    let directory: RunDirectory
+    let recorder: RunRecorder
+    let board = RunBoard()
+    let printer = ProgressPrinter()
+
+    /// Writes the resolved experiment and the history's header.
+    init(
+        _ experiment: Experiment,
+        _ script: RunScript,
+        in directory: RunDirectory,
+        facts: Facts
+    ) throws {
+        self.experiment = experiment
+        self.directory = directory
+        let text = experiment.resolvedText(schedule: script.schedule, seed: facts.seed)
+        try Files.writeAtomically(Array(text.utf8), to: directory.experiment)
+        let clock = RunClock()
+        let header: [LabEvent.Field] = [
+            .init("run", directory.id),
+            .init("experiment", experiment.name),
+            .init("seed", "\(facts.seed)"),
+            .init("cluster", facts.cluster),
+            .init("store", facts.store),
+            .init("security", facts.security),
+            .init("workload", experiment.workload.kind.rawValue),
+            .init("reads", experiment.workload.reads.rawValue),
+            .init("clients", "\(experiment.clients)"),
+            .init("rate", experiment.rateText),
+            .init("startedAt", ISO8601DateFormatter().string(from: Date())),
+            .init("command", facts.command),
+            .init("lab", Release.text),
+            experiment.held.field,
+            .init("epoch", "\(clock.epoch)"),
+        ]
+        self.recorder = try RunRecorder(
+            path: directory.history,
+            clock: clock,
+            header: header + (facts.prefix.map { [.init("prefix", $0)] } ?? []),
+            members: script.members,
+            workload: experiment.workload.workload(
+                clients: experiment.clients,
+                seed: script.workloadSeed
+            ),
+            hasForeignWrites: facts.prefix != nil,
+            formatVersionMin: script.hasRestore ? 3 : HistoryWriter.formatVersion
+        )
+    }
+
+    /// Prints the run, its cluster and its workload, and then `details`.
+    func announce(on cluster: String, seed: UInt64, _ details: [String]) {
+        let experiment = self.experiment
+        let lines = [
+            "run \(self.directory.id): \(experiment.name) on \(cluster), seed \(seed)",
+            "workload \(experiment.workload.kind.rawValue), "
+                + "\(experiment.clients) clients, \(experiment.rateText) op/s for "
+                + SpanText.print(experiment.duration),
+        ]
+        for line in lines + details { self.printer.say(line) }
+    }
+
+    /// Records `body`, then reads the run back from its directory, checks it and writes its reports.
+    ///
+    /// Cancelling the task throws `Interrupted`.
+    func record(_ body: () async throws -> Void) async throws -> RunReport {
+        do {
+            defer {
+                self.recorder.finish()
+                self.printer.clear()
+            }
+            try await body()
+        } catch {
+            guard Task.isCancelled || error is CancellationError else { throw error }
+            self.printer.say("partial history: \(self.directory.history)")
+            throw Interrupted()
+        }
+        if let failure = self.recorder.failure { throw failure }
+        let report = try RunFiles(path: self.directory.path).report()
+        try report.write(to: self.directory)
+        return report
+    }
+
+    /// Runs `body` and then `cleanUp`, which neither an error nor a cancellation cuts short.
+    static func doing(
+        _ body: () async throws -> Void,
+        cleanUp: @escaping @Sendable (_ succeeded: Bool) async -> Void
+    ) async throws {
+        do {
+            try await body()
+        } catch {
+            await Task { await cleanUp(false) }.value
+            throw error
+        }
+        await Task { await cleanUp(true) }.value
+    }
+
+    /// Runs the load, with the online check, the progress line and the faults, if there are any.
+    func work(_ load: LoadGenerator, _ nemesis: NemesisDriver? = nil) async throws {
+        self.enter("load")
+        let start = self.recorder.clock.now
+        let end = start + self.experiment.duration
+        let watching = [
+            Task {
+                await self.checkMeanwhile {
+                    try await nemesis?.faults().count(where: \.isRestore) ?? 0
+                }
+            },
+            Task { await self.showProgress(from: start) },
+        ]
+        defer { for task in watching { task.cancel() } }
+        await withDiscardingTaskGroup { group in
+            group.addTask { await load.run(from: start, to: end, board: self.board) }
+            group.addTask { await nemesis?.run(from: start) }
+        }
+        try Task.checkCancellation()
+        if let failure = self.recorder.failure { throw failure }
+    }
+
+    /// Ends the load at the first violation: what comes after it shows nothing more.
+    private func checkMeanwhile(_ restoresBegun: @escaping @Sendable () async throws -> Int) async {
+        var sweeper = RunSweeper(
+            path: self.directory.history,
+            held: self.experiment.held,
+            restoresBegun: restoresBegun
+        )
+        do {
+            guard let violation = try await sweeper.run() else { return }
+            self.board.violated(violation.sentence)
+            let sentence = "the load stops because of a violation: \(violation.sentence)"
+            self.recorder.event("note", [.init("text", sentence)])
+            self.printer.say(sentence)
+        } catch {
+            guard !Task.isCancelled else { return }
+            let sentence = "the online check stopped: \(error)"
+            self.recorder.event("note", [.init("text", sentence)])
+        }
+    }
+
+    /// Records the harness delays since `start`: those of the clients, and `others`.
+    func recordDelays(_ others: [LabDelay] = [], since start: Int64) {
+        for delay in self.recorder.delays + others where delay.time >= start {
+            let event = delay.event
+            self.recorder.event(event.name, event.fields, at: event.time)
+        }
+    }
+
+    func enter(_ phase: String) {
+        self.board.enter(phase)
+        self.recorder.event("phase", [.init("name", phase)])
+    }
+
+    private func showProgress(from start: Int64) async {
+        var before = self.recorder.counts
+        var time = self.recorder.clock.now
+        while (try? await Task.sleep(nanoseconds: UInt64(self.printer.interval))) != nil {
+            let counts = self.recorder.counts
+            let now = self.recorder.clock.now
+            let ended = counts.total - before.total
+            self.printer.show(
+                RunProgress(
+                    elapsed: now - start,
+                    duration: self.experiment.duration,
+                    operationsPerSecond: Double(ended) * 1e9 / Double(max(1, now - time)),
+                    counts: counts,
+                    board: self.board.snapshot
+                )
+            )
+            (before, time) = (counts, now)
+        }
+    }
+}
