@@ -13,10 +13,18 @@ package enum TextWrap {
         }.joined(separator: "\n")
     }
 
-    /// The line, cut after a whole word and marked with an ellipsis if it is too long.
+    /// The most columns that a truncated line leaves unused in order to end with a whole word.
+    private static let slackMax = 16
+
+    /// The line, cut and marked with an ellipsis if it is too long.
+    ///
+    /// It ends with a whole word, unless that would drop a long one such as a path.
     package static func truncated(_ line: String, to width: Int) -> String {
         guard line.count > width else { return line }
-        return Self.lines(line[...], width: width - 1, indent: 0)[0] + "…"
+        let room = max(0, width - 1)
+        let words = Self.lines(line[...], width: room, indent: 0)[0]
+        let fits = (room - Self.slackMax...room).contains(words.count)
+        return (fits ? words : String(line.prefix(room))) + "…"
     }
 
     /// The parts of one line, of which all but the first are indented.

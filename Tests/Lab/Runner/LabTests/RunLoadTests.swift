@@ -118,7 +118,7 @@ import Workloads
         #expect(run.line.hasPrefix("20260101-000000-quick  Violated: words"))
         #expect(run.line.hasSuffix(" words…"))
         run.sentence = String(repeating: "x", count: 200)
-        #expect(run.line == "20260101-000000-quick…")
+        #expect(run.line == "20260101-000000-quick  " + String(repeating: "x", count: 56) + "…")
     }
 
     @Test func `a file where the runs should be is told`() throws {
