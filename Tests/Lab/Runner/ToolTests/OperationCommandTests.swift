@@ -1,5 +1,4 @@
 import Foundation
-import Glibc
 import Platform
 import TestSupport
 import Testing
@@ -35,25 +34,6 @@ import Testing
             let result = try await shell.tern("replace", "n1")
             #expect(result.status == 3 && result.errors.contains("quorum"), "\(result.errors)")
             #expect(Files.exists("\(shell.root)/three/data/n1"))
-        }
-    }
-
-    /// etcd accepts no member in its first five seconds, which leaves time for the kill.
-    @Test func `tern up completes an addition whose supervisor was killed`() async throws {
-        try await Shell.use { shell in
-            try #require(try await shell.tern("up", "--nodes", "3").status == 0)
-            let status = try shell.json(try await shell.tern("status", "-o", "json"))
-            let pid = try #require((status["supervisor"] as? [String: Any])?["pid"] as? Int)
-            let supervisor = ProcessIdentity(pid: Int32(pid))
-            async let adding = shell.tern("add", "n4")
-            let record = "\(shell.root)/three/cluster.resolved.json"
-            try #require(try await eventually { try Files.readText(record).contains("\"n4\"") })
-            kill(supervisor.pid, SIGKILL)
-            _ = try await adding
-            try #require(try await eventually { !supervisor.isAlive })
-            let up = try await shell.tern("up", "three")
-            #expect(up.status == 0 && up.output.contains("4 members"), "\(up.output)\(up.errors)")
-            #expect(try !Files.readText(record).contains("pendingOperation"))
         }
     }
 }

@@ -145,6 +145,10 @@ package struct ClusterDirectory: Hashable, Sendable {
     @discardableResult
     package func cleanUpAfterDeath(of record: SupervisorRecord) throws -> [String] {
         let survivors = ProcessLauncher.killSurvivors(among: record.members)
+        // The temporary files of atomic writes that the kill interrupted.
+        for path in [self.recordPath, self.clusterPath] {
+            try Files.remove("\(path).\(record.supervisor.pid).new")
+        }
         try self.removeTraces()
         return survivors
     }

@@ -1,0 +1,85 @@
+import Clusters
+import Faults
+import Foundation
+import Lab
+import Platform
+import TestSupport
+import Testing
+
+@Suite struct FailedOperationTests {
+    @Test func `a restore is refused if a wal-dir is inside its data directory`() async throws {
+        try await Shell.use { shell in
+            let data = shell.path("data")
+            try await shell.up(
+                members: "[{name: n1, dataDirectory: \(data), flags: {wal-dir: \(data)/wal}}]"
+            )
+            try await shell.succeed("backup", "first.db")
+            let result = try await shell.tern("restore", "first.db")
+            #expect(result.status == 64, "\(result.errors)")
+            #expect(result.errors.contains("the wal-dir of n1 is inside its data directory"))
+            #expect(try await shell.value() == "first")
+        }
+    }
+
+    @Test func `an addition that the store refuses stays on record, and leaves no member`()
+        async throws
+    {
+        try await Shell.use { shell in
+            try await shell.up(members: "1")
+            try await shell.succeed("add", "n2", "--learner")
+            let result = try await shell.tern("add", "n3", "--learner")
+            #expect(
+                result.status == 64 && result.errors.contains("too many learner"),
+                "\(result.errors)"
+            )
+            guard case .faults(let records) = try await shell.directory.client.send(.faults) else {
+                throw FixtureError("the supervisor did not list its faults")
+            }
+            #expect(records.map(\.outcome) == [.effective, .notHealed])
+            #expect(try shell.record().members.map(\.name) == ["n1", "n2"])
+            #expect(try shell.record().pendingOperation == nil)
+        }
+    }
+
+    @Test func `a restore that fails halfway stays pending until tern up completes it`()
+        async throws
+    {
+        try await Shell.use { shell in
+            try await shell.up(members: "1")
+            try await shell.succeed("backup", "first.db")
+            try await shell.ternctl("put", "key", "second")
+            // Even root cannot delete a directory by a path longer than PATH_MAX.
+            let half = String(repeating: "/" + String(repeating: "d", count: 200), count: 12)
+            let (outer, inner) = ("\(shell.directory.dataPath)/n1\(half)", shell.path("inner"))
+            for path in [outer, inner + half] {
+                try FileManager.default.createDirectory(
+                    atPath: path,
+                    withIntermediateDirectories: true
+                )
+            }
+            try #require(rename(inner, "\(outer)/inner") == 0)
+            let failed = try await shell.tern("restore", "first.db")
+            try #require(rename("\(outer)/inner", inner) == 0)
+            #expect(failed.status == 3, "\(failed.errors)")
+            #expect(try await shell.tern("start", "n1").errors.contains("restore"))
+            try await shell.succeed("down")
+            _ = try await shell.resume()
+            #expect(try await shell.value() == "first")
+        }
+    }
+
+    @Test func `a paused member counts towards the quorum once it is killed and started`()
+        async throws
+    {
+        try await Shell.use { shell in
+            try await shell.up(members: "1")
+            try await shell.succeed("pause", "n1")
+            #expect(try await shell.tern("compact").errors.contains("no quorum"))
+            try await shell.succeed("kill", "n1")
+            try await shell.succeed("start", "n1")
+            let status = try await shell.directory.client.status()
+            try #require(status.activeFaults.contains { $0.fault.kind == .pause })
+            try await shell.succeed("compact")
+        }
+    }
+}
