@@ -23,7 +23,6 @@ import grpc
 from etcd3 import etcdrpc as rpc
 
 from cluster import CACHE, ROOT, AcceptanceError, Cluster, eventually, free_ports, refuse
-from failover import leader
 from storeclient import Client, Unknown
 
 PROGRAMS = CACHE / "prometheus/usr/bin"
@@ -154,6 +153,18 @@ def load(clusters, clients):
                     client.grant(1, 600)
             number += 1
             time.sleep(0.05)
+
+
+def leader(cluster, clients):
+    """The member that says it leads; None while there is none."""
+    for member in cluster.members:
+        try:
+            status = clients[member.name].status(timeout=2)
+        except Unknown:
+            continue
+        if status.leader == status.header.member_id:
+            return member
+    return None
 
 
 def kill_leader(cluster, clients):

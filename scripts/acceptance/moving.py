@@ -21,7 +21,6 @@ import urllib.request
 from cluster import ROOT, AcceptanceError, Cluster, eventually, find, refuse
 from ledger import Judge, Writer
 from storeclient import Client, varint
-from upgrade import await_writes
 
 RESTORE_MEGABYTES_MAX = 80
 LEASES = 50
@@ -161,6 +160,12 @@ def snapshots(programs, directory, ours, saved):
     return problems, (f"{saved['keys']:,} keys both ways, HashKV, users and leases equal; ternctl restored "
                       f"{os.path.getsize(theirs) / 1e6:.0f} MB in {restored - began:.1f} s with {peak:.0f} MB of "
                       f"memory, and ternd served {serving - restored:.1f} s later")
+
+
+def await_writes(writers, count=300):
+    """Waits until every writer has had so many more writes acknowledged."""
+    for writer, before in [(writer, len(writer.acknowledged)) for writer in writers]:
+        eventually(f"writes through {writer.endpoint} go on", lambda: len(writer.acknowledged) >= before + count, 120)
 
 
 def await_version(cluster, version):
