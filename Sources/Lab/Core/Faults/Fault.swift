@@ -4,7 +4,9 @@
 /// folder with its kinds, their syntax and a `FaultClass`.
 public struct Fault: Sendable {
     public let kind: FaultKind
-    /// Its class, with its arguments. Each class adds a typed accessor, such as `process`.
+    /// Its class, with its arguments.
+    ///
+    /// Each class adds a typed accessor, such as `process`.
     var rules: any FaultClass
     /// Whether it lasts until its members can catch up only by snapshot.
     public internal(set) var endsAtSnapshot = false

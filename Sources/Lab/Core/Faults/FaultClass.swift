@@ -2,7 +2,9 @@
 ///
 /// Nothing has a default that affects a verdict, so the compiler lists everything a new class must decide.
 protocol FaultClass: Hashable, Sendable {
-    /// The kinds of the class. A new kind comes last, because the order affects the simulator's seeds.
+    /// The kinds of the class.
+    ///
+    /// A new kind comes last, because the order affects the simulator's seeds.
     static var kinds: [FaultKind] { get }
 
     /// The targets, in the order written.

@@ -7,7 +7,9 @@ public struct FaultKind: Sendable {
     typealias Reading = @Sendable (inout FaultWords) throws(FaultSyntaxError) -> Fault
     typealias Drawing = @Sendable (inout FaultDrawing) -> Fault?
 
-    /// The registry of classes. Help texts and schemas list their kinds in this order.
+    /// The registry of classes.
+    ///
+    /// Help texts and schemas list their kinds in this order.
     private static let classes: [any FaultClass.Type] = [
         ProcessFault.self, LinkFault.self, OperationFault.self,
     ]
@@ -17,7 +19,9 @@ public struct FaultKind: Sendable {
     public let summary: String
     /// The rest of its help; empty if the summary is enough.
     public let details: String
-    /// Parses the words after the verb. A word that it leaves over is an error.
+    /// Parses the words after the verb.
+    ///
+    /// A word that it leaves over is an error.
     let read: Reading
     /// Generates a fault for a nemesis; nil if the members do not allow it.
     let draw: Drawing

@@ -1,4 +1,6 @@
-/// An admin operation of the simulator. The order of the cases affects the run of a seed.
+/// An admin operation of the simulator.
+///
+/// The order of the cases affects the run of a seed.
 package enum ChoreKind: String, SimulatedKind {
     case compact
     case moveLeader = "move-leader"

@@ -1,4 +1,6 @@
-/// An unscheduled fault of the simulator. The order of the cases affects the run of a seed.
+/// An unscheduled fault of the simulator.
+///
+/// The order of the cases affects the run of a seed.
 package enum HazardKind: String, SimulatedKind {
     /// A process dies, possibly in the middle of an event loop iteration or a disk batch.
     case kill = "crash"

@@ -12,6 +12,8 @@ extension SimulatedKind {
 }
 
 extension FaultKind {
-    /// The kinds in the simulator's schedules. A change to this list changes the run of every seed.
+    /// The kinds in the simulator's schedules.
+    ///
+    /// A change to this list changes the run of every seed.
     package static let simulated = ProcessFault.kinds + LinkFault.kinds
 }

@@ -145,7 +145,9 @@ actor SnapshotIsolationDriver: FaultDriver {
         }
     }
 
-    /// Appends at least so many entries. Deleting a key that does not exist takes an entry, but no revision.
+    /// Appends at least so many entries.
+    ///
+    /// Deleting a key that does not exist takes an entry, but no revision.
     private func advanceLog(by count: UInt64) async throws {
         let admin = self.admin
         func index() async throws -> UInt64 {

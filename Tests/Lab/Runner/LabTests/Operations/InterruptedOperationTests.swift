@@ -170,7 +170,9 @@ import Testing
         return try "\(Files.readText(shell.directory.clusterPath)) \(processes) \(files.sorted())"
     }
 
-    /// An operation that was recorded must be complete afterwards. Any other must succeed when it is repeated.
+    /// An operation that was recorded must be complete afterwards.
+    ///
+    /// Any other must succeed when it is repeated.
     private static func expectResumption(
         of test: Case,
         in shell: Shell,

@@ -13,7 +13,9 @@ extension Shell {
 
     func path(_ name: String) -> String { "\(self.scratch.path)/\(name)" }
 
-    /// Writes `ops.yaml`. The script `store` runs `prologue` before it becomes `ternd`.
+    /// Writes `ops.yaml`.
+    ///
+    /// The script `store` runs `prologue` before it becomes `ternd`.
     ///
     /// The prologue finds the member's name in `$name`. While a file `hold-NAME` exists, that member
     /// creates `held-NAME` and waits.
