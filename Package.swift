@@ -129,6 +129,7 @@ let package = Package(
             pkgConfig: "libsystemd",
             providers: [.apt(["libsystemd-dev"])]
         ),
+        .systemLibrary(name: "CBus", path: "Sources/Lab/Runner/CBus", pkgConfig: "libsystemd"),
 
         // Vocabulary and deterministic cores.
         core("Shared/Basics"),
@@ -207,8 +208,8 @@ let package = Package(
         edge(
             "Lab/Runner/Clusters",
             [
-                "Basics", "EtcdAPI", "EtcdClient", "Faults", "GRPCTransport", "LabPlatform",
-                "Platform", "TerminalText", "TLS", "YAMLChecks", yams,
+                "Basics", "CBus", "EtcdAPI", "EtcdClient", "Faults", "GRPCTransport",
+                "LabPlatform", "Platform", "TerminalText", "TLS", "YAMLChecks", yams,
             ] + nio
         ),
         edge(
@@ -304,11 +305,11 @@ let package = Package(
         .executableTarget(
             name: "tern-fuzz",
             dependencies: [
-                "Backends", "Basics", "Bolt", "CheckerSupport", "Checkers", "Clusters",
+                "Backends", "Basics", "Bolt", "Checkers", "CheckerSupport", "Clusters",
                 "DataDirectories", "EtcdAPI", "EtcdAPISupport", "EtcdClient", "EtcdServer",
-                "Faults", "GRPCTransport",
-                "Histories", "Lab", "MVCC", "MVCCSupport", "PeerTransport", "Platform", "Raft",
-                "ReplicaCore", "Reports", "Simulator", "Storage", "TestSupport", "V2", "Verdicts",
+                "Faults", "GRPCTransport", "Histories", "Lab", "MVCC", "MVCCSupport",
+                "PeerTransport", "Platform", "Raft", "ReplicaCore", "Reports", "Simulator",
+                "Storage", "StoreBasics", "TestSupport", "V2", "Verdicts",
             ] + nio,
             path: "Tools/Fuzz",
             swiftSettings: strict

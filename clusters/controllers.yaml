@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=cluster.schema.json
 #
-# Three hosts of a Kubernetes control plane, with TLS for clients and peers. No member runs on this
-# machine: render the units and copy them to the hosts.
+# Three hosts of a Kubernetes control plane, with TLS for clients and peers. The addresses are
+# examples, so tern up refuses this file: copy it and enter your own hosts, or only render its units.
 #     tern units render clusters/controllers.yaml --out units/controllers
 apiVersion: tern/v1
 kind: Cluster

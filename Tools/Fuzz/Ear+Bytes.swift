@@ -8,6 +8,7 @@ import Raft
 import ReplicaCore
 import Simulator
 import Storage
+import StoreBasics
 
 extension Ear {
     /// Every message of the API, of the log and of raft.

@@ -24,7 +24,10 @@ extension Expectations {
         var timed: [ExpectationResult] = []
         if let limit = self.newLeaderWithin { timed.append(Self.newLeader(limit, course)) }
         if let limit = self.writeOutage { timed.append(Self.outage(limit, course)) }
-        if course.delay?.complaint != nil {
+        let hasLostHost = course.timeline.members.contains {
+            $0.spans.contains { $0.state == .unreachable }
+        }
+        if course.delay?.complaint != nil || hasLostHost {
             // The store cannot be held to times that were not its own.
             for index in timed.indices where timed[index].status == .violated {
                 timed[index].status = .inconclusive

@@ -13,7 +13,7 @@ extension FaultRecord {
 
     /// Whether it is a cluster operation, such as an upgrade, and not a failure.
     package var isOperation: Bool {
-        self.fault.isInstant && self.fault.kind != .restart && self.fault.kind != .reset
+        self.fault.operation != nil
     }
 
     package var isRestore: Bool { self.fault.kind == .restore }

@@ -17,6 +17,8 @@ package struct MemberSpan: Sendable, Hashable {
     /// When, in nanoseconds since the run's start.
     package var time: Range<Int64>
     package var state: State
+    /// For a time down: the automatic restart that ended it, or the start limit that prevented one.
+    package var note: String?
 }
 
 package struct RunTimeline: Sendable {
@@ -141,7 +143,9 @@ package struct RunTimeline: Sendable {
         }
         return periods.flatMap { period in
             spans.filter { $0.time.overlaps(period) }
-                .map { MemberSpan(time: $0.time.clamped(to: period), state: $0.state) }
+                .map {
+                    MemberSpan(time: $0.time.clamped(to: period), state: $0.state, note: $0.note)
+                }
         }
     }
 
@@ -165,19 +169,26 @@ package struct RunTimeline: Sendable {
         var state = MemberSpan.State.running
         var start: Int64 = 0
         var isFirst = true
+        var note: String?
         for event in history.events where event.name == "member" && event["member"] == name {
-            guard let next = Self.state(after: event), event.time <= end else { continue }
+            guard event.time <= end else { continue }
+            if let detail = event["detail"], state == .down {
+                if detail.hasPrefix("start limit") { note = detail }
+                if event["state"] == "started" { note = "then \(detail)" }
+            }
+            guard let next = Self.state(after: event) else { continue }
             if isFirst, next == .starting { state = .down }
             if isFirst, next == .unobserved { state = next }
             isFirst = false
             guard next != state else { continue }
             if start < event.time {
-                spans.append(MemberSpan(time: start..<event.time, state: state))
+                spans.append(MemberSpan(time: start..<event.time, state: state, note: note))
             }
+            note = nil
             state = next
             start = event.time
         }
-        if start < end { spans.append(MemberSpan(time: start..<end, state: state)) }
+        if start < end { spans.append(MemberSpan(time: start..<end, state: state, note: note)) }
         return spans
     }
 

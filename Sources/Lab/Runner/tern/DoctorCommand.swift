@@ -3,18 +3,43 @@ import Basics
 import Clusters
 import Lab
 
-struct DoctorCommand: ParsableCommand {
+struct DoctorCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "doctor",
-        abstract: "Check the lab's prerequisites on this machine.",
+        abstract: "Check the lab's prerequisites here, or on a cluster's hosts.",
         discussion: "Suggests a fix for each problem. Exits with 3 if a required check fails.",
         example: "tern doctor"
     )
 
+    @Argument(
+        help: "Cluster file whose hosts to check for its systemd launcher.",
+        completion: .file(extensions: ["yaml", "yml", "json"])
+    )
+    var file: String?
+
+    @OptionGroup var launcher: LauncherOption
     @OptionGroup var options: OutputOptions
 
-    func run() throws {
-        let findings = Doctor.examine()
+    func validate() throws {
+        guard self.file != nil || self.launcher.launcher == nil else {
+            throw ValidationError("--launcher requires a cluster file")
+        }
+    }
+
+    func run() async throws {
+        let cluster = try self.file.map {
+            try ClusterPreview(
+                file: $0,
+                shipped: ShippedFiles.file($0),
+                launcher: self.launcher.launcher
+            ).cluster
+        }
+        let findings =
+            if let cluster, cluster.usesSystemd {
+                try await HostSurvey.all(of: cluster).flatMap(\.findings)
+            } else {
+                Doctor.examine()
+            }
         switch self.options.output {
         case .text: print(Screen.output.table(Doctor.text(findings)), terminator: "")
         case .json: print(Doctor.json(findings).pretty, terminator: "")

@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct FaultTextTests {
     private static let blind =
-        "rule active, 0 bytes passed; not asked: fault 8 (kill n3) interferes"
+        "rule active, 0 bytes passed; not probed: fault 8 (kill n3) interferes"
 
     private func done(_ probes: [ProbeResult]) -> [String] {
         let record = FaultRecord(

@@ -125,9 +125,13 @@ import Testing
 
     static let unlaunchable: [(String, String)] = [
         (
-            "members: [{name: a, address: 192.0.2.10}]",
+            "members: [{name: a, address: 192.0.2.10}]\nlauncher: process",
             "starting cluster lab: its members run on 192.0.2.10, not on this machine;"
-                + " render their units with tern units render"
+                + " use the launcher systemd"
+        ),
+        (
+            "members: [{name: a, host: db1, address: 192.0.2.10}]",
+            "cluster lab: a has the example address 192.0.2.10; copy the file and enter your own hosts"
         ),
         (
             "members: 1\nscheme: https\nstore: {flags: {cert-file: c, key-file: k,"

@@ -21,10 +21,11 @@ import Testing
             "client.cacert": "client: {cacert: other, cert: c, key: k}",
             "client.cert": "client: {cacert: a, cert: other, key: k}",
             "client.key": "client: {cacert: a, cert: c, key: other}",
+            "launcher": "launcher: systemd", "copyBinary": "copyBinary: true\nlauncher: systemd",
             "members.name": "members: [{name: other}]",
         ]
         let member = [
-            "host": "host: localhost", "address": "address: 127.0.0.2",
+            "unit": "unit: etcd", "host": "host: localhost", "address": "address: 127.0.0.2",
             "dataDirectory": "dataDirectory: /elsewhere", "flags": "flags: {snapshot-count: 5}",
             "environment": "environment: {A: b}", "ports.client": "ports: {client: 24003}",
             "ports.peer": "ports: {peer: 24013}", "client.cacert": "client: {cacert: other}",
@@ -43,6 +44,7 @@ import Testing
             "restart": "always", "restartDelay": "7s", "startLimitBurst": "7",
             "startLimitInterval": "7s", "timeoutStop": "7s", "killSignal": "SIGINT",
             "openFiles": "77", "user": "other", "group": "other", "hardening": "false",
+            "watchdog": "7s",
         ]
         for (key, value) in systemd { changes["systemd.\(key)"] = "systemd: {\(key): \(value)}" }
         return changes
@@ -90,7 +92,7 @@ import Testing
             let options = ResolutionOptions(stateDirectory: changed.stateDirectory)
             #expect(try changed.difference(from: running, options) != nil)
         } catch let error as YAMLError {
-            let reasons = ["has data for", "/nowhere/etcd", "requires version"]
+            let reasons = ["has data for", "/nowhere/etcd", "requires version", "rendered units"]
             #expect(reasons.contains { error.description.contains($0) }, "\(error)")
         }
     }

@@ -21,9 +21,9 @@ import Testing
             "f:6:1: tls: auto generates the client's files; remove either tls or client"
         ),
         (
-            "tls: auto\nmembers: [{name: a, address: 192.0.2.10}]",
-            "f:4:6: tls: auto generates certificates on this machine, but a runs on 192.0.2.10; generate them"
-                + " with tern pki, and set them in store.flags with scheme: https"
+            "tls: auto\nmembers: [{name: a, address: 192.0.2.10}]\nlauncher: process",
+            "f:4:6: tls: auto generates certificates on this machine, but a runs on 192.0.2.10;"
+                + " set launcher: systemd, which copies them there"
         ),
         (
             "members: 1\nclient: {cert: c}",

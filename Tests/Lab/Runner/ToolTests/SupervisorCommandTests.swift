@@ -57,7 +57,7 @@ import Testing
             #expect(down.output.contains("tern down three -v"))
             let follow = try await shell.tern("logs", "--follow", "--cluster", "three")
             #expect(follow.status == 64 && follow.errors.contains("cluster three is down"))
-            #expect(try await shell.tern("down").output == "no cluster is up\n")
+            #expect(try await shell.tern("down").output == "no cluster is running\n")
             #expect(try await shell.tern("up", "three").status == 0, "by name, with its data")
         }
     }
@@ -379,7 +379,7 @@ import Testing
             #expect(!pause.output.contains("\"\(stopped)\""), "\(pause.output)")
             #expect(try await shell.tern("unpause", "@all").status == 0)
             let both = try await shell.tern("pause", others[0], others[1])
-            #expect(both.output.contains("hits    \(others[0]), \(others[1])"), "\(both.output)")
+            #expect(both.output.contains("targets \(others[0]), \(others[1])"), "\(both.output)")
             #expect(try await shell.tern("unpause", others[0], others[1]).status == 0)
 
             let start = try await shell.tern("start", "@all")

@@ -19,15 +19,21 @@ public struct ProbeResult: Codable, Hashable, Sendable {
     /// The name of the failed probe of a fault that could not be undone.
     public static let undoName = "undoing"
 
-    /// How the detail of a look begins, or ends, that could not ask because of another fault.
-    public static let notAsked = "not asked: "
+    /// The words before the reason in the detail of a probe that another fault prevented.
+    public static let notAsked = "not probed: "
+    /// The same in older histories.
+    private static let formerNotAsked = "not asked: "
 
     /// Whether the look could ask whom it is about; one that could not is neither good nor bad news.
     public var wasAsked: Bool { self.hindrance == nil }
 
     /// What stood in the way of asking; nil when nothing did.
     public var hindrance: String? {
-        guard let start = self.detail.utf8.firstRange(of: Self.notAsked.utf8) else { return nil }
+        let detail = self.detail.utf8
+        guard
+            let start = detail.firstRange(of: Self.notAsked.utf8)
+                ?? detail.firstRange(of: Self.formerNotAsked.utf8)
+        else { return nil }
         return String(self.detail[start.upperBound...])
     }
 

@@ -107,7 +107,7 @@ struct Leaderships {
         // An instant fault is over when it is known to have taken effect, and a leader that gets a
         // signal other than SIGKILL leads until it steps down.
         let lasting = faults.filter { record in
-            guard case .processes(.signal(let number), _) = record.fault.meaning else {
+            guard case .signal(let number) = record.fault.process?.effect else {
                 return !record.fault.isInstant
             }
             return number == 9

@@ -46,7 +46,7 @@ package struct ObservedAvailability: Sendable, Hashable {
     package var writeOutage: Silence?
     package var readOutage: Silence?
 
-    /// Nil for a history of a cluster that the lab ran.
+    /// Nil for a history of a cluster that the lab ran, or injected faults into.
     init?(
         of history: History,
         _ timeline: RunTimeline,
@@ -54,7 +54,8 @@ package struct ObservedAvailability: Sendable, Hashable {
         reads: Acknowledgements,
         end: Int64
     ) {
-        guard history.hasForeignWrites else { return nil }
+        guard history.hasForeignWrites, !history.events.contains(where: { $0.name == "fault" })
+        else { return nil }
         if timeline.leaders.contains(where: { !$0.member.isEmpty }) {
             self.elections = Election.all(
                 in: history,

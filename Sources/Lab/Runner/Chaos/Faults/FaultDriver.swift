@@ -4,6 +4,9 @@ package import Faults
 ///
 /// The injector decides when, and keeps the record.
 package protocol FaultDriver: Sendable {
+    /// The targets that the fault really affects, if these differ from the requested ones.
+    func widen(_ action: FaultAction) async -> FaultAction
+
     /// Throws if the fault cannot be injected; `FaultNotReady` if it may be possible later.
     func check(_ fault: Fault, _ action: FaultAction) async throws
 
@@ -17,6 +20,10 @@ package protocol FaultDriver: Sendable {
     func awaitEnd(of fault: ActiveFault) async throws -> Bool
 
     func undo(_ fault: ActiveFault) async throws
+}
+
+extension FaultDriver {
+    package func widen(_ action: FaultAction) async -> FaultAction { action }
 }
 
 /// Makes the driver for a fault; nil for a fault of another class.

@@ -20,7 +20,7 @@ extension FaultInjector {
             let requested = MonotonicClock.now()
             do {
                 var resolver = await self.resolver(for: fault.targets, seed: seed)
-                let action = try resolver.action(of: fault)
+                let action = await driver.widen(try resolver.action(of: fault))
                 try self.requireNoOperation(against: fault, on: action.members)
                 try await driver.check(fault, action)
                 try self.requireNoOperation(against: fault, on: action.members)

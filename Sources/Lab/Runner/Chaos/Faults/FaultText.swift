@@ -11,7 +11,7 @@ package enum FaultText {
     ) -> String {
         if record.fault.operation != nil { return self.completed(record) }
         let heading = "fault \(record.id): \(record.fault) \(self.verdict(record))"
-        let lines = [heading, self.row("hits", record.resolved.joined(separator: ", "))]
+        let lines = [heading, self.row("targets", record.resolved.joined(separator: ", "))]
         return (lines + self.probes(record) + [self.ending(record, duration, cluster)])
             .joined(separator: "\n")
     }

@@ -21,29 +21,19 @@ extension LinkFaultDriver {
         _ phase: ProbeResult.Phase,
         _ fault: ActiveFault
     ) async -> [ProbeResult] {
-        if let reason = await self.hindrance(of: link, besides: fault.id) {
+        if let reason = await self.injector.hindrance(of: link, besides: fault.id) {
             return [await self.lookFromOutside(at: link, phase, fault, because: reason)]
         }
         let concluded = await self.injector.finished.count
         let results = await self.measure(link, phase, fault)
         if results.allSatisfy(\.passed) { return results }
-        let reason = await self.hindrance(of: link, besides: fault.id)
-        let starting = await self.startingEnd(of: link, besides: fault.id)
+        let reason = await self.injector.hindrance(of: link, besides: fault.id)
+        let starting = await self.injector.startingEnd(of: link, besides: fault.id)
         if let reason = reason ?? starting {
             return [await self.lookFromOutside(at: link, phase, fault, because: reason)]
         }
         guard await self.injector.finished.count > concluded else { return results }
         return await self.measure(link, phase, fault)
-    }
-
-    /// Names an end of a link that is coming back from another fault.
-    private func startingEnd(of link: Link, besides id: Int) async -> String? {
-        for case .member(let name) in [link.source, link.target] {
-            if let other = await self.injector.recovery(of: name, besides: id) {
-                return "\(name) is recovering from \(other.title)"
-            }
-        }
-        return nil
     }
 
     private func measure(
@@ -62,35 +52,6 @@ extension LinkFaultDriver {
 
     private func condition(of link: Link, in fault: ActiveFault) -> LinkCondition {
         fault.action.links.contains(link) ? LinkCondition(self.effect) : .open
-    }
-
-    /// What keeps the ends of a link from being asked: another fault, or that one of them is down.
-    private func hindrance(of link: Link, besides id: Int) async -> String? {
-        if let other = await self.obstacle(on: link, besides: id) {
-            return "\(other.title) interferes"
-        }
-        for case .member(let name) in [link.source, link.target] {
-            if let state = await self.injector.absence(of: name) {
-                return "\(name) is \(state)"
-            }
-        }
-        return nil
-    }
-
-    /// Another fault that works on a link, its way back, or a process at its ends.
-    private func obstacle(on link: Link, besides id: Int) async -> ActiveFault? {
-        await self.injector.active.first { fault in
-            guard fault.id != id && !fault.isUndone else { return false }
-            let touches = fault.action.links.contains { other in
-                other.covers(link) || other.covers(link.reversed)
-            }
-            // What was reset or only restarted does not hinder any more.
-            if touches && !fault.record.fault.isInstant { return true }
-            return fault.action.members.contains { name in
-                fault.targets(name)
-                    && (link.source == .member(name) || link.target == .member(name))
-            }
-        }
     }
 
     /// What can be told without the help of the link's ends: the rules in force, and the counters.

@@ -58,7 +58,13 @@ extension LinkFabric {
         guard let target = SocketEnd(resolving: address.host, port: address.port) else {
             return VersionAnswer()
         }
-        return await VersionProbe.ask(target, tls: member.tls[.client], limit: limit)
+        let anyAddress = SocketEnd(host: target.host.map { _ in 0 }, port: 0)
+        return await VersionProbe.ask(
+            target,
+            from: anyAddress,
+            tls: member.tls[.client],
+            limit: limit
+        )
     }
 
     /// As whom a connection is meant that was dialled by a probe; nil for everybody else's.

@@ -40,12 +40,15 @@ extension FabricMember {
     /// A member of a cluster file: proxied wherever it advertises another address than its own.
     package init(_ member: ResolvedMember, _ access: ClusterAccess) {
         func side(_ advertised: MemberURL, _ own: MemberURL) -> ProxiedSide? {
-            guard advertised != own else { return nil }
+            let cluster = access.cluster
+            guard advertised != own, cluster.links == .proxy || !cluster.usesSystemd else {
+                return nil
+            }
             return ProxiedSide(listen: LinkAddress(advertised), target: LinkAddress(own))
         }
         self.init(
             name: member.name,
-            serves: LinkAddress(member.listenClientURL),
+            serves: LinkAddress(member.directClientURL),
             peer: side(member.advertisePeerURL, member.listenPeerURL),
             client: side(member.advertiseClientURL, member.listenClientURL)
         )

@@ -34,6 +34,7 @@ final class VersionProbe: SocketUser {
     ///
     /// - Parameters:
     ///   - target: Whom to ask.
+    ///   - source: The local address; loopback by default.
     ///   - tls: What to speak; nil for plain text.
     ///   - padding: Further bytes in the request, to measure a rate.
     ///   - limit: How long to wait for the answer.
@@ -42,6 +43,7 @@ final class VersionProbe: SocketUser {
     /// - Returns: How far it came, and in what time.
     static func ask(
         _ target: SocketEnd,
+        from source: SocketEnd? = nil,
         tls: TLSContext?,
         padding: Int = 0,
         limit: Duration,
@@ -51,7 +53,7 @@ final class VersionProbe: SocketUser {
         guard
             let socket = try? TCPSocket.dial(
                 target,
-                from: .loopback(like: target),
+                from: source ?? .loopback(like: target),
                 receiveBuffer: Proxy.receiveBuffer,
                 bound: { dialling($0.port) }
             )

@@ -52,6 +52,7 @@ actor ProcessFaultDriver: FaultDriver {
             self.processes[member] = process ?? self.processes[member]
             await self.injector.noteStruck(member, by: fault.id)
         }
+        try await self.units.setDeadline(for: member, staysDown: self.effect != .freeze)
         switch self.effect {
         case .signal(let number):
             try await self.units.kill(member, signal: number, hold: fault.holdsDown)

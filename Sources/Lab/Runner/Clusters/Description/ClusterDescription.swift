@@ -36,6 +36,7 @@ package enum ClusterDescription {
     static let wordForm = YAMLText("a word without spaces", pattern: "[^ \\t,=]+")
     static let pathForm = YAMLText("a path")
     static let accountForm = YAMLText("an account name", pattern: "[A-Za-z_][A-Za-z0-9_-]*")
+    static let unitForm = YAMLText("the name of a service", pattern: "[A-Za-z0-9][A-Za-z0-9:_.@-]*")
 
     static let port = YAMLShape.integer(1...65_535)
     static let environment = YAMLShape.table(keys: Self.variableNameForm, .scalar)
@@ -95,6 +96,19 @@ package enum ClusterDescription {
                 .choice(LinkMode.allCases.map(\.rawValue)),
                 "Whether traffic passes through the lab's proxies, so that links can be cut."
                     + " Default: proxy when all members are on this machine, otherwise direct."
+            ),
+            YAMLField(
+                "launcher",
+                .choice(Launcher.allCases.map(\.rawValue)),
+                "The program that runs the members: the lab itself, the user's systemd manager, or the"
+                    + " system manager of each host. Default: process, or systemd if all members"
+                    + " are on other hosts."
+            ),
+            YAMLField(
+                "copyBinary",
+                .boolean,
+                "Whether the store's binary is found on this machine and copied to the other hosts."
+                    + " Default: false."
             ),
             YAMLField(
                 "scheme",
@@ -182,7 +196,7 @@ package enum ClusterDescription {
             YAMLField(
                 "host",
                 .text(Self.hostForm),
-                "The host that the member runs on. Default: its address, or this machine."
+                "The host that the member runs on, as ssh knows it. Default: its address, or this machine."
             ),
             YAMLField(
                 "address",
@@ -190,6 +204,12 @@ package enum ClusterDescription {
                 "The address in the member's URLs. Default: the host, or 127.0.0.1."
             ),
             YAMLField("ports", .object(Self.memberPorts), "The member's ports."),
+            YAMLField(
+                "unit",
+                .text(Self.unitForm),
+                "An existing service that runs the member, such as etcd.service. The lab controls"
+                    + " it, but never changes its file or its data. Default: a rendered unit."
+            ),
             YAMLField(
                 "store",
                 .object(Self.store),
@@ -316,6 +336,12 @@ package enum ClusterDescription {
                 .integer(64...1_048_576),
                 "The limit on open files and connections. Default: 65536, or this machine's"
                     + " limit if that is lower."
+            ),
+            YAMLField(
+                "watchdog",
+                .duration,
+                "The watchdog timeout of ternd members. systemd also ends a paused member after it."
+                    + " Default: no watchdog."
             ),
             YAMLField("user", .text(Self.accountForm), "The account that runs the process."),
             YAMLField("group", .text(Self.accountForm), "The group that runs the process."),

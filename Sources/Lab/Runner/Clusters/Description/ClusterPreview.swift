@@ -13,8 +13,13 @@ package struct ClusterPreview: Sendable {
     /// Reads and resolves the file, or takes a cluster by the name under which it was last up.
     ///
     /// `shipped` is the file that the word means when it is neither.
-    package init(file: String, shipped: String? = nil, links: LinkMode? = nil) throws {
-        if links == nil, !file.contains("/"), !Files.isFile(file),
+    package init(
+        file: String,
+        shipped: String? = nil,
+        links: LinkMode? = nil,
+        launcher: Launcher? = nil
+    ) throws {
+        if links == nil, launcher == nil, !file.contains("/"), !Files.isFile(file),
             let known = try ResolvedCluster.recorded(
                 in: ClusterSpec.defaultStateDirectory(of: file)
             )
@@ -33,10 +38,14 @@ package struct ClusterPreview: Sendable {
                 )
             ])
         }
-        let spec = try ClusterSpec.load(file)
+        var spec = try ClusterSpec.load(file).launched(by: launcher)
         var options = ResolutionOptions(links: links, needsBinary: false)
         let directory = spec.effectiveStateDirectory(options)
         options.previous = try ResolvedCluster.recorded(in: directory)
+        if let installed = options.previous, installed.isInstalled == true {
+            spec = spec.launched(by: spec.launcher ?? installed.launcher)
+            options.links = links ?? .direct
+        }
         var notes: [String] = []
         if PortPlan.needsReservation(spec, options, links: spec.effectiveLinks(options)) {
             notes.append("note: tern up allocates the unspecified ports at startup")

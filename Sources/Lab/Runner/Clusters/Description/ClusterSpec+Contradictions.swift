@@ -106,7 +106,9 @@ extension ClusterSpec {
                 let schemes = Set(urls.map { $0?.scheme ?? self.scheme })
                 let hasPair = names.isSuperset(of: ["\(prefix)cert-file", "\(prefix)key-file"])
                 let hasCertificate = hasPair || names.contains("\(prefix)auto-tls")
-                guard schemes.contains(.https), !hasCertificate else { return nil }
+                guard schemes.contains(.https), !hasCertificate, member.unit == nil else {
+                    return nil
+                }
                 let message =
                     "the \(side) URLs of \(member.name) are https, but neither \(prefix)cert-file"
                     + " with \(prefix)key-file nor \(prefix)auto-tls is among its flags"

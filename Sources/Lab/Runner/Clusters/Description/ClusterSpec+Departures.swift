@@ -9,7 +9,9 @@ extension ClusterSpec {
     func departures(of cluster: ResolvedCluster, _ previous: ResolvedCluster?) -> [YAMLProblem] {
         guard let previous else { return [] }
         let advice = "delete its data with tern down \(cluster.name) -v, or use another name"
-        let holdsData = previous.localMembers.contains { Files.exists($0.dataDirectory) }
+        let holdsData = previous.launchedMembers.contains {
+            !$0.isLocal || Files.exists($0.dataDirectory)
+        }
         guard cluster.storeKind == previous.storeKind || !holdsData else {
             let message =
                 "cluster \(cluster.name) has data of \(previous.storeKind.rawValue), and would run on"

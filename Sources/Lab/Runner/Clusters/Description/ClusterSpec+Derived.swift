@@ -8,6 +8,7 @@ extension ClusterSpec {
         let ports = links.isEmpty ? self.portProblems(cluster) : links
         return self.schemeProblems(cluster) + ports + self.dataProblems(cluster)
             + self.wildcardProblems(cluster) + self.securityProblems(in: cluster)
+            + self.launcherProblems(in: cluster)
     }
 
     /// The place to show for a URL of a member: where it was written, or what it was derived from.

@@ -49,6 +49,7 @@ extension ClusterSpec {
         var asked = try self.resolve(same)
         asked.links = self.effectiveLinks(options)
         asked.openFilesCeiling = running.openFilesCeiling
+        asked.isInstalled = running.isInstalled
         if asked.version == nil { asked.binary = running.binary }
         if self.store.version == nil { asked.version = running.version }
         return asked
@@ -57,7 +58,8 @@ extension ClusterSpec {
     /// The file's keys for the fields that are named otherwise.
     private static let keys = [
         "binary": "store.binary", "version": "store.version", "extraFlags": "flags",
-        "isLocal": "host", "listenClientURL": "ports", "advertiseClientURL": "ports",
+        "copiesBinary": "copyBinary", "isLocal": "host", "listenClientURL": "ports",
+        "advertiseClientURL": "ports",
         "listenPeerURL": "ports", "advertisePeerURL": "ports",
     ]
 

@@ -44,6 +44,8 @@ extension ClusterSpec {
             client: value["client"].map(ClientFiles.init),
             systemd: SystemdSpec(value["systemd"]),
             stateDirectory: value["stateDirectory"]?.string,
+            launcher: value["launcher"].flatMap(Self.word),
+            copiesBinary: value["copyBinary"]?.boolean ?? false,
             positions: [:]
         )
         Self.collectPositions(of: value, "", into: &self.positions)
@@ -171,6 +173,7 @@ extension MemberSpec {
             environment: [EnvironmentVariable](value["environment"]),
             client: value["client"].map(ClientFiles.init)
         )
+        self.unit = value["unit"]?.string.map { $0.hasSuffix(".service") ? $0 : "\($0).service" }
         if let written = value["store"] {
             var store = StoreSpec(written)
             if written["kind"] == nil { store.kind = kind }
@@ -212,6 +215,7 @@ extension SystemdSpec {
         self.openFilesMax = value["openFiles"]?.integer
         self.user = value["user"]?.string
         self.group = value["group"]?.string
+        self.watchdogMilliseconds = Self.milliseconds(value["watchdog"])
         self.isHardened = value["hardening"]?.boolean
     }
 

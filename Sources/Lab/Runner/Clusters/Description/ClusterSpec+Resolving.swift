@@ -18,6 +18,8 @@ package struct ResolutionOptions: Sendable {
     package var environment: [String: String]
     /// Whether a missing executable is an error; otherwise only its name is resolved.
     package var needsBinary: Bool
+    /// The suffix that makes a cluster under systemd temporary, for a run.
+    package var runID: String?
     /// How many open files a member of this machine can be allowed.
     package var openFilesMax = Machine.openFilesMax()
 
@@ -62,7 +64,7 @@ extension ClusterSpec {
             self.store,
             at: "store",
             options,
-            isLocal: members.contains(where: \.isLocal)
+            isLocal: self.copiesBinary || members.contains(where: \.isLocal)
         )
         let settings = SystemdSettings.defaults(
             forLab: links == .proxy,
@@ -83,6 +85,7 @@ extension ClusterSpec {
             users: self.users
         )
         cluster.openFilesCeiling = settings.openFilesMax
+        self.place(&cluster, options)
         var problems =
             self.contradictions(in: cluster) + self.departures(of: cluster, options.previous)
         problems += self.unwritablePaths(of: cluster)
@@ -122,7 +125,8 @@ extension ClusterSpec {
 
     func effectiveLinks(_ options: ResolutionOptions) -> LinkMode {
         let areAllLocal = self.members.allSatisfy { self.isLocal($0, options) }
-        return options.links ?? self.links ?? (areAllLocal ? .proxy : .direct)
+        let isProxied = areAllLocal && !self.hasOwnUnits
+        return options.links ?? self.links ?? (isProxied ? .proxy : .direct)
     }
 
     func effectiveStateDirectory(_ options: ResolutionOptions) -> String {
@@ -243,12 +247,13 @@ extension ClusterSpec {
             environment: Self.merged(self.store.environment, member.environment, by: \.name),
             client: urls.listenClient.isSecure ? self.clientFiles(for: member) : nil
         )
+        resolved.unit = member.unit
         if let store = member.store {
             let found = try self.binary(
                 store,
                 at: "members.\(index).store",
                 options,
-                isLocal: isLocal
+                isLocal: self.copiesBinary || isLocal
             )
             resolved.store = MemberStore(
                 kind: store.kind,

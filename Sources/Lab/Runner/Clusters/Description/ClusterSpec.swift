@@ -27,6 +27,10 @@ package struct ClusterSpec: Sendable {
     package var systemd: SystemdSpec
     /// Where the lab keeps state, as written, when told.
     package var stateDirectory: String?
+    /// The launcher, if the file or the command line names one.
+    package var launcher: Launcher?
+    /// Whether the store's binary is copied from this machine to the other hosts.
+    package var copiesBinary = false
     /// Where things stand in the file, by path, such as `store.flags.cert-file`.
     var positions: [String: SourcePosition]
 }
@@ -60,6 +64,8 @@ package struct MemberSpec: Sendable, Equatable {
     package var client: ClientFiles?
     /// Its own executable, if the file gives one; flags and environment are merged into the member's.
     package var store: StoreSpec?
+    /// An existing unit that runs the member.
+    package var unit: String?
 
     /// The URLs of a member as far as its file tells them.
     package struct URLs: Sendable, Equatable {
@@ -97,6 +103,7 @@ package struct SystemdSpec: Sendable, Equatable {
     var user: String?
     var group: String?
     var isHardened: Bool?
+    var watchdogMilliseconds: Int?
 
     func over(_ defaults: SystemdSettings) -> SystemdSettings {
         SystemdSettings(
@@ -112,7 +119,8 @@ package struct SystemdSpec: Sendable, Equatable {
             openFilesMax: self.openFilesMax ?? defaults.openFilesMax,
             user: self.user ?? defaults.user,
             group: self.group ?? defaults.group,
-            isHardened: self.isHardened ?? defaults.isHardened
+            isHardened: self.isHardened ?? defaults.isHardened,
+            watchdogMilliseconds: self.watchdogMilliseconds
         )
     }
 }

@@ -12,13 +12,24 @@ extension MemberStore {
             let found = try StoreBinary.find(kind ?? .etcd, asWritten: nil, in: search)
             return MemberStore(kind: kind ?? .etcd, binary: found.path, version: found.version)
         }
+        guard let path = Executables.find(binary, path: search.environment["PATH"]),
+            Files.isFile(path)
+        else {
+            throw ClustersError("--binary \(binary)", "there is no such executable", exitCode: 64)
+        }
+        let output = try BriefCommand.output(of: path, ["--version"])
+        return try MemberStore(
+            binary: StoreBinary.absolute(path),
+            kind: kind,
+            versionOutput: output
+        )
+    }
+
+    /// The store that printed this for `--version`, which must be of `kind` if that is given.
+    package init(binary: String, kind: StoreKind?, versionOutput output: String) throws {
         func refusal(_ reason: String) -> ClustersError {
             ClustersError("--binary \(binary)", reason, exitCode: 64)
         }
-        guard let path = Executables.find(binary, path: search.environment["PATH"]),
-            Files.isFile(path)
-        else { throw refusal("there is no such executable") }
-        let output = try BriefCommand.output(of: path, ["--version"])
         guard let version = StoreBinary.version(inOutput: output, of: .etcd) else {
             throw refusal("it is neither etcd nor ternd")
         }
@@ -27,7 +38,7 @@ extension MemberStore {
         guard kind == nil || kind == found else {
             throw refusal("its kind is \(found.rawValue); omit --store")
         }
-        return MemberStore(kind: found, binary: StoreBinary.absolute(path), version: version)
+        self.init(kind: found, binary: binary, version: version)
     }
 
     /// The store's complaint about a member's flags; nil when it accepts them.

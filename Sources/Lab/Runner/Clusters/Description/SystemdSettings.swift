@@ -19,6 +19,8 @@ package struct SystemdSettings: Codable, Hashable, Sendable {
     package var group: String?
     /// Whether the unit fences the process in: `ProtectSystem=strict` and its relatives.
     package var isHardened: Bool
+    /// `WatchdogSec=` of `ternd` members, in milliseconds; nil for no watchdog.
+    package var watchdogMilliseconds: Int?
 
     /// Settings that suit a cluster on this machine under the lab's hands, or a real one elsewhere.
     ///

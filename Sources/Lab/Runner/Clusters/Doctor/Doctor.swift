@@ -96,7 +96,12 @@ extension Doctor {
         )
         do throws(ClustersError) {
             let found = try StoreBinary.find(kind, asWritten: nil, in: search)
-            return Finding(name, .ok, "\(found.path), version \(found.version)")
+            let store = StoreName.text("\(kind.rawValue) \(found.version)", release: Release.text)
+            return Finding(
+                name,
+                .ok,
+                "\(found.path), " + (kind == .etcd ? "version \(found.version)" : store)
+            )
         } catch {
             // Its sentence ends with what to do.
             let parts = error.reason.split(separator: "; ", maxSplits: 1).map(String.init)
@@ -212,16 +217,20 @@ extension Doctor {
         }
         let isOld = Files.isDirectory("/sys/fs/cgroup/freezer")
         let found = isOld ? "version 1 with a freezer" : "none mounted"
-        let advice = "not required: the lab pauses members with signals"
+        let advice = "not required: without version 2, the lab pauses members with signals"
         return Finding("cgroup", .warn, found, advice: advice)
     }
 
     private static func systemd(_ environment: [String: String]) -> Finding {
         guard Executables.find("systemd-analyze", path: environment["PATH"]) != nil else {
-            let advice = "required only to verify rendered units: install the systemd package"
+            let advice = "required only for the systemd launchers: install the systemd package"
             return Finding("systemd", .warn, "systemd-analyze is missing", advice: advice)
         }
         let runs = Files.isDirectory("/run/systemd/system")
-        return Finding("systemd", .ok, runs ? "running" : "installed, not running; not needed")
+        return Finding(
+            "systemd",
+            .ok,
+            runs ? "running" : "installed, not running; the process launcher does not need it"
+        )
     }
 }

@@ -30,7 +30,7 @@ package final class ConnectionOwner: Sendable {
             if holders.count > Self.holdersMax { holders.removeAll(keepingCapacity: true) }
             // Members dial in swarms when one of them starts: a look at one socket may answer for others.
             for process in processes {
-                let directory = "/proc/\(process.invocation.process.pid)/fd"
+                let directory = "/proc/\(process.invocation.pid)/fd"
                 for name in (try? Files.list(directory)) ?? [] {
                     guard let file = try? Files.destination(ofLink: "\(directory)/\(name)"),
                         file.hasPrefix("socket:")

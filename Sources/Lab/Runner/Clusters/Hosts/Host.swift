@@ -16,14 +16,23 @@ package protocol UnitControl: Sendable {
     /// Freezes a member's process, and returns when all its threads are stopped.
     func pause(_ member: String) async throws
     func unpause(_ member: String) async throws
+    /// Has the member's host thaw it, and with `staysDown` start it, should the lab die during a fault.
+    func setDeadline(for member: String, staysDown: Bool) async throws
 }
 
-/// The machine that runs a cluster's members: their units, logs and files.
+extension UnitControl {
+    /// Members that end with the lab need no deadline.
+    package func setDeadline(for member: String, staysDown: Bool) async throws {}
+}
+
+/// The launcher of a cluster's members, with their units, logs and files.
 ///
 /// Code above this protocol may display a pid, but never acts on one.
 package protocol Host: UnitControl {
-    /// Adds a member's unit, or replaces it. A replacement applies from the member's next start.
-    func install(_ service: MemberService) async throws
+    /// Adds the members' units, or replaces them. A replacement applies from the member's next start.
+    func install(_ cluster: ResolvedCluster, from unitDirectory: String) async throws
+    /// Kills a member and keeps it down.
+    func destroy(_ member: String) async throws
     /// Kills a member and forgets its unit. Its log stays.
     func uninstall(_ member: String) async throws
     /// Directives of the installed units that this host ignores, sorted.
@@ -37,18 +46,30 @@ package protocol Host: UnitControl {
 
     /// The location of a member's log, for messages.
     func logPath(of member: String) async throws -> String
-    func logLines(of member: String, last count: Int) async throws -> [String]
-
-    func exists(_ path: String) async -> Bool
-    /// Deletes a file or a tree, if it exists.
-    func remove(_ path: String) async throws
-    /// Renames a file or a directory atomically.
-    func move(_ path: String, to destination: String) async throws
-    /// Runs a program to its end and returns its standard output.
-    ///
-    /// - Throws: `ClustersError` with the program's last message if it fails.
-    func run(_ program: String, _ arguments: [String]) async throws -> String
+    func files(of member: ResolvedMember) async throws -> any HostFiles
 
     /// Stops all members for good, gracefully or by SIGKILL. A graceful end stops the leader last.
     func end(isOrderly: Bool, leader: String?) async
+}
+
+extension Host {
+    package func logLines(of member: String, last count: Int) async throws -> [String] {
+        try MemberLog.lastLines(count, of: await self.logPath(of: member)).map { String($0) }
+    }
+
+    /// Stops members gracefully, or by SIGKILL.
+    ///
+    /// A graceful stop leaves the leader for last, and a moment after the others: etcd's leader hands
+    /// over before it ends, and waits seven seconds for a successor that it does not know is gone.
+    func stopAll(_ names: [String], isOrderly: Bool, leader: String?) async {
+        if isOrderly, let leader, names.count > 1 {
+            await self.stopAll(names.filter { $0 != leader }, isOrderly: true, leader: nil)
+            try? await Task.sleep(for: .milliseconds(500))
+        }
+        await withDiscardingTaskGroup { group in
+            for name in names {
+                group.addTask { try? await isOrderly ? self.stop(name) : self.destroy(name) }
+            }
+        }
+    }
 }

@@ -8,7 +8,7 @@ package enum MemberState: String, Codable, Hashable, Sendable {
     case starting
     /// Ready, as far as the unit's `Type=` can tell.
     case running
-    /// Frozen by SIGSTOP.
+    /// Frozen by SIGSTOP or in its cgroup.
     case paused
     case stopping
     /// Ended unasked, and nobody will start it again.
@@ -26,7 +26,7 @@ package enum MemberState: String, Codable, Hashable, Sendable {
 
 package struct MemberEvent: Codable, Hashable, Sendable {
     package enum Kind: String, Codable, Sendable {
-        /// Its program is being executed.
+        /// Its program is being executed; after an automatic restart, `detail` has their count.
         case started
         case ready
         /// A signal was sent to it on purpose; `detail` is its name.
@@ -43,6 +43,8 @@ package struct MemberEvent: Codable, Hashable, Sendable {
         case failed
         /// It reports how it is doing; `detail` is what it says.
         case status
+        /// The lab has lost its connection to the member's host; `detail` names the host.
+        case unreachable
     }
 
     /// When, on the machine's monotonic clock, in nanoseconds.
@@ -65,7 +67,10 @@ package struct MemberEvent: Codable, Hashable, Sendable {
 package struct MemberSnapshot: Codable, Hashable, Sendable {
     package var member: String
     package var state: MemberState
+    /// Its process, if that is a child of the lab.
     package var process: ProcessIdentity?
+    /// The pid on its host, if systemd runs it.
+    package var unitPID: Int32?
     /// When it was started, on the machine's monotonic clock in nanoseconds.
     package var startedAt: Int64?
     /// How many times it was started again without anybody asking.
@@ -76,6 +81,8 @@ package struct MemberSnapshot: Codable, Hashable, Sendable {
     package var statusText: String?
     /// Whether it stays down until it is started on purpose, whatever its restart policy says.
     package var isHeld: Bool
+    /// The reason why this snapshot may be outdated.
+    package var hostProblem: String?
 
-    package var pid: Int32? { self.process?.pid }
+    package var pid: Int32? { self.process?.pid ?? self.unitPID }
 }

@@ -26,6 +26,8 @@ package actor ProcessLauncher {
         var recentStarts: [Int64] = []
         var startedAt: Int64?
         var restarts = 0
+        /// Whether its latest start is due to `Restart=`.
+        var isRestarting = false
         var lastExit: String?
         var statusText: String?
     }
@@ -34,7 +36,7 @@ package actor ProcessLauncher {
     /// The members' names, in order of installation.
     private var names: [String] = []
     private nonisolated let broadcast = Broadcast<MemberEvent>()
-    let notifyDirectory: String
+    private let notifyDirectory: String
     private let logDirectory: String
     private let masksTokens: Bool
     private var notifySockets: [String: NotifySocket] = [:]
@@ -112,6 +114,7 @@ package actor ProcessLauncher {
         guard try !self.managed(name).state.hasProcess else { return }
         self.members[name]?.restarting?.cancel()
         self.members[name]?.isHeld = false
+        self.members[name]?.isRestarting = false
         // Asking in person begins a new count; the limit is against loops.
         self.members[name]?.recentStarts = []
         try await self.launch(name)
@@ -192,7 +195,11 @@ extension ProcessLauncher {
         let child = try await ChildProcess.start(plan)
         self.guardian?.watch(group: child.pid)
         self.members[name]?.child = child
-        self.tell(.started, name)
+        self.tell(
+            .started,
+            name,
+            detail: managed.isRestarting ? "restart \(managed.restarts)" : nil
+        )
         if managed.service.unit.type != .notify { self.becomeReady(name) }
         self.members[name]?.watching = Task {
             let exit = await child.wait()
@@ -321,37 +328,17 @@ extension ProcessLauncher {
     private func restartAfterDelay(_ name: String) async {
         guard self.members[name]?.state == .waiting, !Task.isCancelled else { return }
         self.members[name]?.restarts += 1
+        self.members[name]?.isRestarting = true
         // A failure has been told as an event; there is nobody to throw at.
         try? await self.launch(name)
     }
 
     /// Ends every member and starts none again; with `isOrderly` false at once, by SIGKILL.
-    ///
-    /// An orderly end leaves the leader for last, and a moment after the others: etcd's leader hands
-    /// over before it ends, and waits seven seconds for a successor that it does not know is gone.
     package func end(isOrderly: Bool, leader: String? = nil) async {
         self.isEnded = true
-        if isOrderly, let leader, self.names.count > 1 {
-            await self.end(self.names.filter { $0 != leader }, isOrderly)
-            try? await Task.sleep(for: .milliseconds(500))
-        }
-        await self.end(self.names, isOrderly)
+        await self.stopAll(self.names, isOrderly: isOrderly, leader: leader)
         for socket in self.notifySockets.values { socket.close() }
         self.notifySockets = [:]
         self.broadcast.finish()
-    }
-
-    private func end(_ names: [String], _ isOrderly: Bool) async {
-        await withTaskGroup(of: Void.self) { group in
-            for name in names {
-                group.addTask {
-                    if isOrderly {
-                        try? await self.stop(name)
-                    } else {
-                        try? await self.destroy(name)
-                    }
-                }
-            }
-        }
     }
 }

@@ -11,18 +11,32 @@ package struct UnitInvocation: Hashable, Sendable, CustomStringConvertible {
         case ended
     }
 
-    let process: ProcessIdentity
+    /// The pid on the member's host.
+    let pid: Int32
+    /// The process, if it is a child of the lab.
+    private let process: ProcessIdentity?
+    /// The member and the start time on its host, if systemd started the process.
+    private(set) var member: String?
+    private(set) var start: Int64?
 
-    /// The invocation that a process of this machine represents.
+    /// The invocation that a child of the lab represents.
     package init(local process: ProcessIdentity) {
+        self.pid = process.pid
         self.process = process
     }
 
-    package var description: String { "process \(self.process.pid)" }
+    init(member: String, pid: Int32, start: Int64) {
+        self.pid = pid
+        self.process = nil
+        self.member = member
+        self.start = start
+    }
+
+    package var description: String { "process \(self.pid)" }
 
     /// The condition according to this machine's process table.
     package var localCondition: Condition {
-        guard self.process.isAlive else { return .ended }
-        return ProcessTable.isFrozen(self.process.pid) ? .frozen : .running
+        guard self.process?.isAlive == true else { return .ended }
+        return ProcessTable.isFrozen(self.pid) ? .frozen : .running
     }
 }

@@ -28,7 +28,7 @@ package final class MemberClients: Sendable {
     package func follow(_ access: ClusterAccess) async {
         let removed = self.state.withLock { state in
             state.access = access
-            let current = access.cluster.members.map(\.listenClientURL)
+            let current = access.cluster.members.map(\.directClientURL)
             return state.clients.keys.filter { !current.contains($0) }.flatMap {
                 [state.clients.removeValue(forKey: $0), state.borrowed.removeValue(forKey: $0)]
             }
@@ -38,18 +38,18 @@ package final class MemberClients: Sendable {
 
     package func client(of member: ResolvedMember) -> EtcdClient {
         self.state.withLock { state in
-            if let known = state.clients[member.listenClientURL] { return known }
+            if let known = state.clients[member.directClientURL] { return known }
             let client = Self.connect(member, state.access) { _ in }
-            state.clients[member.listenClientURL] = client
+            state.clients[member.directClientURL] = client
             return client
         }
     }
 
     /// A member's status, also after its token has expired and also from a learner.
     package func status(of member: ResolvedMember) async throws(EtcdClientError) -> StatusResponse {
-        if let borrowed = self.state.withLock({ $0.borrowed[member.listenClientURL] }) {
+        if let borrowed = self.state.withLock({ $0.borrowed[member.directClientURL] }) {
             if let status = try? await borrowed.status() { return status }
-            await self.state.withLock { $0.borrowed.removeValue(forKey: member.listenClientURL) }?
+            await self.state.withLock { $0.borrowed.removeValue(forKey: member.directClientURL) }?
                 .shutdown()
         }
         do {
@@ -74,7 +74,7 @@ package final class MemberClients: Sendable {
             }
             let client = Self.connect(learner, access) { ($0.credentials, $0.token) = (nil, token) }
             await self.state.withLock {
-                $0.borrowed.updateValue(client, forKey: learner.listenClientURL)
+                $0.borrowed.updateValue(client, forKey: learner.directClientURL)
             }?
             .shutdown()
             return client

@@ -24,7 +24,9 @@ extension ResolvedCluster {
             ("systemd", self.systemd.document),
             ("stateDirectory", .string(self.stateDirectory)),
         ]
-        return .object(members + security)
+        let launcher = self.launcher.map { [("launcher", JSONText.string($0.rawValue))] } ?? []
+        let copy = self.copiesBinary.map { [("copyBinary", JSONText.boolean($0))] } ?? []
+        return .object(members + security + launcher + copy)
     }
 }
 
@@ -51,6 +53,7 @@ extension ResolvedMember {
             ("urls", .object(urls)),
             ("dataDirectory", .string(self.dataDirectory)),
         ]
+        if let unit = self.unit { members.append(("unit", .string(unit))) }
         if let store = self.store { members.append(("store", store.document)) }
         if !self.extraFlags.isEmpty {
             members.append(("flags", .object(self.extraFlags.map { ($0.name, .string($0.value)) })))
@@ -70,6 +73,7 @@ extension SystemdSettings {
     fileprivate var document: JSONText {
         let user = self.user.map { [("user", JSONText.string($0))] } ?? []
         let group = self.group.map { [("group", JSONText.string($0))] } ?? []
+        let watchdog = self.watchdogMilliseconds.map { [("watchdog", Self.span($0))] } ?? []
         return .object(
             [
                 ("restart", .string(self.restart.rawValue)),
@@ -79,7 +83,7 @@ extension SystemdSettings {
                 ("timeoutStop", Self.span(self.timeoutStopMilliseconds)),
                 ("killSignal", .string(self.killSignal)),
                 ("openFiles", .integer(self.openFilesMax)),
-            ] + user + group + [("hardening", .boolean(self.isHardened))]
+            ] + user + group + watchdog + [("hardening", .boolean(self.isHardened))]
         )
     }
 

@@ -102,20 +102,32 @@ extension ResolvedCluster {
         "wal-dir", "listen-metrics-urls", "listen-client-http-urls", "log-outputs",
     ]
 
-    /// A new member like the first one, on the first four of the reserved ports.
+    /// The member that a new one resembles, and whose host it shares.
+    ///
+    /// With several hosts, this is the first one of the host with the fewest members.
+    package var model: ResolvedMember {
+        guard self.members.contains(where: { !$0.isLocal }) else { return self.members[0] }
+        func load(_ member: ResolvedMember) -> Int { self.members.count { $0.host == member.host } }
+        return (self.members + self.original.members).min { load($0) < load($1) } ?? self.members[0]
+    }
+
+    /// A new member like `model`: on the first four of the reserved ports, or without a reservation on
+    /// the next ports that the members of its host leave free.
     package func newMember(
         _ name: String,
         isLearner: Bool,
-        ports: PortReservation
+        ports: PortReservation?
     ) -> ResolvedMember {
-        var member = self.members[0]
-        let first = ports.ports.lowerBound
+        var member = self.model
+        let used = (self.members + self.original.members).filter { $0.host == member.host }
+            .flatMap { [$0.listenClientURL.port, $0.listenPeerURL.port] }
+        let first = ports?.ports.lowerBound ?? (used.max() ?? 0) + 1
         let offset = self.links == .proxy ? 2 : 0
         func moved(_ url: MemberURL, to port: Int) -> MemberURL {
             MemberURL(url.scheme, url.host, port)
         }
         member.name = name
-        member.dataDirectory = "\(self.stateDirectory)/data/\(name)"
+        member.dataDirectory = self.dataDirectory(ofNew: name, isLocal: member.isLocal)
         member.advertiseClientURL = moved(member.advertiseClientURL, to: first)
         member.advertisePeerURL = moved(member.advertisePeerURL, to: first + 1)
         member.listenClientURL = moved(member.listenClientURL, to: first + offset)

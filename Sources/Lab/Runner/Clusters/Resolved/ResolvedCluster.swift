@@ -29,6 +29,14 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var originalMembers: [ResolvedMember]?
     /// The operation in progress, which `tern up` completes if the supervisor dies.
     package var pendingOperation: PendingOperation?
+    /// The kind of systemd manager that runs the members; nil for the process launcher.
+    package var launcher: Launcher?
+    /// Whether the units stay on their hosts, so that the lab only attaches to them.
+    package var isInstalled: Bool?
+    /// The suffix of the unit names of a run's temporary cluster under systemd.
+    package var runID: String?
+    /// Whether the stores' binaries are files of this machine that are copied to the other hosts.
+    package var copiesBinary: Bool?
 
     package init(
         name: String,
@@ -62,7 +70,7 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
         self.members.first { $0.name == name }
     }
 
-    /// The members that run on this machine: the only ones the lab launches.
+    /// The members that run on this machine.
     package var localMembers: [ResolvedMember] {
         self.members.filter(\.isLocal)
     }
@@ -84,7 +92,7 @@ package struct ResolvedMember: Codable, Hashable, Sendable {
     /// The member's name, unique in the cluster.
     package var name: String
     package var host: String
-    /// Whether that host is this machine; other members are rendered, never launched.
+    /// Whether that host is this machine; only the launcher `systemd` reaches other hosts.
     package var isLocal: Bool
     /// Where the member keeps its data: an absolute path.
     package var dataDirectory: String
@@ -108,6 +116,8 @@ package struct ResolvedMember: Codable, Hashable, Sendable {
     package var joins: Bool?
     /// Whether it is a learner; nil for a voter.
     package var isLearner: Bool?
+    /// The name of an existing unit, which the lab controls but never writes.
+    package var unit: String?
 
     package init(
         name: String,

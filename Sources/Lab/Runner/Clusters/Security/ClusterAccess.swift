@@ -54,7 +54,7 @@ package struct ClusterAccess: Sendable {
         group: any EventLoopGroup,
         change: (inout EtcdClientOptions) -> Void = { _ in }
     ) -> EtcdClient {
-        let url = way == .direct ? member.listenClientURL : member.advertiseClientURL
+        let url = way == .direct ? member.directClientURL : member.advertiseClientURL
         var endpoint = Endpoint(host: url.host, port: url.port)
         endpoint.isSecure = url.isSecure
         var options = self.options(for: member, as: user)
@@ -91,19 +91,14 @@ package struct ClusterAccess: Sendable {
     ) throws(ClustersError) -> [String: TLSContext] {
         var contexts: [String: TLSContext] = [:]
         for member in cluster.members {
-            guard let files = cluster.clientFiles(for: member) else { continue }
-            var settings = TLSSettings(authorities: files.cacert)
-            if let cert = files.cert, let key = files.key {
-                settings.pair = .init(certificate: cert, key: key)
-            }
+            guard var settings = cluster.clientSettings(for: member) else { continue }
             // Also on the direct way, whose address may be in no certificate.
             settings.serverName = member.advertiseClientURL.host
-            settings.verifiesServers = files.cacert != nil || !member.signsItself(.client)
             do {
                 contexts[member.name] = try TLSContext(settings)
             } catch {
                 // Another host's files need not be here; then it is seen as unreachable.
-                guard member.isLocal else { continue }
+                guard member.isLocal || cluster.usesSystemd else { continue }
                 throw ClustersError(
                     "connecting to \(member.name) of cluster \(cluster.name)",
                     "\(error)",

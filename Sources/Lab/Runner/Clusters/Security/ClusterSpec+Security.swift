@@ -46,11 +46,12 @@ extension ClusterSpec {
     }
 
     func securityProblems(in cluster: ResolvedCluster) -> [YAMLProblem] {
-        if self.tls != nil, let far = cluster.members.first(where: { !$0.isLocal }) {
+        if self.tls != nil, !cluster.usesSystemd,
+            let far = cluster.members.first(where: { !$0.isLocal })
+        {
             let message =
                 "tls: auto generates certificates on this machine, but \(far.name) runs on"
-                + " \(far.host); generate them with tern pki, and set them in store.flags with"
-                + " scheme: https"
+                + " \(far.host); set launcher: systemd, which copies them there"
             return [self.problem("tls", message)]
         }
         let costs = cluster.members.compactMap { $0.setting("bcrypt-cost").flatMap { Int($0) } }

@@ -1,5 +1,5 @@
 import Basics
-import TLS
+package import TLS
 
 /// The one value of `tls` and `users`: the lab makes what is needed.
 package enum Automatic: String, Codable, Sendable, CaseIterable {
@@ -69,9 +69,15 @@ extension ResolvedCluster {
         let pair = secrets.pair(of: member)
         var flags = (self.tls == nil ? [] : MemberPort.allCases).flatMap { port in
             [
-                ServerFlag(port.flag("cert-file"), pair.certificate),
-                ServerFlag(port.flag("key-file"), pair.key),
-                ServerFlag(port.flag("trusted-ca-file"), secrets.authority),
+                ServerFlag(
+                    port.flag("cert-file"),
+                    self.path(ofSecret: pair.certificate, for: member)
+                ),
+                ServerFlag(port.flag("key-file"), self.path(ofSecret: pair.key, for: member)),
+                ServerFlag(
+                    port.flag("trusted-ca-file"),
+                    self.path(ofSecret: secrets.authority, for: member)
+                ),
                 ServerFlag(port.flag("client-cert-auth"), "true"),
             ]
         }
@@ -91,6 +97,17 @@ extension ResolvedCluster {
             files.cacert = self.file("trusted-ca-file", of: member)
         }
         return files
+    }
+
+    /// The TLS settings of the lab's client for a member; nil where it speaks plain text.
+    package func clientSettings(for member: ResolvedMember) -> TLSSettings? {
+        guard let files = self.clientFiles(for: member) else { return nil }
+        var settings = TLSSettings(authorities: files.cacert)
+        if let cert = files.cert, let key = files.key {
+            settings.pair = .init(certificate: cert, key: key)
+        }
+        settings.verifiesServers = files.cacert != nil || !member.signsItself(.client)
+        return settings
     }
 
     /// What a member shows when it dials a peer.

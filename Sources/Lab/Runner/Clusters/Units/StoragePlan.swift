@@ -39,7 +39,7 @@ struct StoragePlan {
             + (writable.isEmpty ? [] : [Self.list("ReadWritePaths", writable.map { dash + $0 })])
             + Self.logLines(member)
         let paths =
-            kept + [directory, cluster.store(of: member).binary]
+            kept + [directory, cluster.executable(of: member)]
             + Self.paths(toldTo: member, of: cluster)
         let isInHome = Self.anyLies(paths, in: ["/home", "/root", "/run/user"])
         self.hardening = Self.fence(

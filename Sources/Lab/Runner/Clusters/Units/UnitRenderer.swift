@@ -18,18 +18,12 @@ package struct UnitRenderer: Sendable {
 
     /// Every unit: the services in the order of the members, then the target, then the slice.
     package func all() -> [Unit] {
-        self.cluster.members.map(self.service) + [self.target(), self.slice()]
+        let rendered = self.cluster.members.filter { $0.unit == nil }
+        return rendered.isEmpty ? [] : rendered.map(self.service) + [self.target(), self.slice()]
     }
-
-    package static func serviceName(cluster: String, member: String) -> String {
-        "tern-\(cluster)-\(member).service"
-    }
-
-    private var targetName: String { "tern-\(self.cluster.name).target" }
-    private var sliceName: String { "tern-\(self.cluster.name).slice" }
 
     package func service(for member: ResolvedMember) -> Unit {
-        let name = Self.serviceName(cluster: self.cluster.name, member: member.name)
+        let name = self.cluster.unitName(of: member)
         let settings = self.cluster.systemd
         let storage = StoragePlan(member, of: self.cluster)
         let description =
@@ -38,20 +32,25 @@ package struct UnitRenderer: Sendable {
             UnitTemplates.member,
             lines: [
                 "links": self.linkNote(member),
-                "environment": member.environment.map { variable in
+                "environment": (self.identity(of: member) + member.environment).map { variable in
                     "Environment=" + UnitText.listItem("\(variable.name)=\(variable.value)")
                 },
                 "account": [
                     settings.user.map { "User=\($0)" }, settings.group.map { "Group=\($0)" },
                 ].compactMap(\.self),
-                "storage": storage.lines,
-                "hardening": settings.isHardened ? storage.hardening : [],
+                "network": self.isUser
+                    ? [] : ["Wants=network-online.target", "After=network-online.target"],
+                "watchdog": self.watchdog(of: member),
+                "storage": storage.lines.filter {
+                    !self.isUser || !$0.hasPrefix("ReadWritePaths=")
+                },
+                "hardening": settings.isHardened ? self.hardening(storage) : [],
             ],
             words: [
                 "unit": name,
                 "file": self.source,
-                "target": self.targetName,
-                "slice": self.sliceName,
+                "target": self.cluster.targetName,
+                "slice": self.cluster.sliceName,
                 "description": UnitText.line(description),
                 "start-limit-interval": TimeSpan.text(
                     milliseconds: settings.startLimitIntervalMilliseconds
@@ -72,19 +71,46 @@ package struct UnitRenderer: Sendable {
         return Unit(name: name, text: text)
     }
 
+    private var isUser: Bool { self.cluster.launcher == .systemdUser }
+
+    /// A user manager can apply only the restrictions that need neither mounts nor capabilities.
+    private func hardening(_ storage: StoragePlan) -> [String] {
+        let privileged = ["Protect", "Private", "Capability"]
+        return storage.hardening.filter {
+            !self.isUser || !privileged.contains(where: $0.hasPrefix)
+        }
+    }
+
+    /// `SyslogIdentifier=` does not apply to the entries that ternd sends to the journal itself.
+    private func identity(of member: ResolvedMember) -> [EnvironmentVariable] {
+        guard self.cluster.usesSystemd, self.cluster.store(of: member).kind == .tern else {
+            return []
+        }
+        return [EnvironmentVariable("SYSLOG_IDENTIFIER", "\(self.cluster.name)/\(member.name)")]
+    }
+
+    /// etcd sends no watchdog notifications.
+    private func watchdog(of member: ResolvedMember) -> [String] {
+        guard let limit = self.cluster.systemd.watchdogMilliseconds,
+            self.cluster.store(of: member).kind == .tern
+        else { return [] }
+        // ternd takes the default, SIGABRT, for a crash of its own.
+        return ["WatchdogSec=" + TimeSpan.text(milliseconds: limit), "WatchdogSignal=SIGKILL"]
+    }
+
     private func target() -> Unit {
-        let members = self.cluster.members.map(\.name)
-        let services = members.map { Self.serviceName(cluster: self.cluster.name, member: $0) }
+        let services = self.cluster.members.map(self.cluster.unitName(of:))
         let text = Self.fill(
             UnitTemplates.target,
             lines: ["wants": services.map { "Wants=\($0)" }],
             words: [
-                "unit": self.targetName,
+                "unit": self.cluster.targetName,
                 "file": self.source,
+                "wanted-by": self.isUser ? "default.target" : "multi-user.target",
                 "description": "all members of cluster \(self.cluster.name)",
             ]
         )
-        return Unit(name: self.targetName, text: text)
+        return Unit(name: self.cluster.targetName, text: text)
     }
 
     private func slice() -> Unit {
@@ -92,12 +118,12 @@ package struct UnitRenderer: Sendable {
             UnitTemplates.slice,
             lines: [:],
             words: [
-                "unit": self.sliceName,
+                "unit": self.cluster.sliceName,
                 "file": self.source,
                 "description": "processes of cluster \(self.cluster.name)",
             ]
         )
-        return Unit(name: self.sliceName, text: text)
+        return Unit(name: self.cluster.sliceName, text: text)
     }
 
     /// The command line: what Tern derives in a fixed order, then the file's own flags.
@@ -118,7 +144,7 @@ package struct UnitRenderer: Sendable {
             UnitText.commandWord($0.argument)
         }
         // The executable's path is a word too, but `$` means nothing in it.
-        return ([UnitText.listItem(self.cluster.store(of: member).binary)] + flags).joined(
+        return ([UnitText.listItem(self.cluster.executable(of: member))] + flags).joined(
             separator: " \\\n    "
         )
     }

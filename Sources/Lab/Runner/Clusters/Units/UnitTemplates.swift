@@ -16,8 +16,7 @@ package enum UnitTemplates {
         [Unit]
         Description={{description}}
         Documentation=https://etcd.io/docs/
-        Wants=network-online.target
-        After=network-online.target
+        {{network}}
         PartOf={{target}}
         StartLimitIntervalSec={{start-limit-interval}}
         StartLimitBurst={{start-limit-burst}}
@@ -32,6 +31,7 @@ package enum UnitTemplates {
         RestartSec={{restart-delay}}
         TimeoutStartSec=0
         TimeoutStopSec={{timeout-stop}}
+        {{watchdog}}
         KillSignal={{kill-signal}}
         KillMode=mixed
         LimitNOFILE={{open-files}}
@@ -57,10 +57,14 @@ package enum UnitTemplates {
         [Unit]
         Description={{description}}
         Documentation=https://etcd.io/docs/
+        # With default dependencies, a boot would wait for this target, and this target for a quorum.
+        DefaultDependencies=no
+        Conflicts=shutdown.target
+        Before=shutdown.target
         {{wants}}
 
         [Install]
-        WantedBy=multi-user.target
+        WantedBy={{wanted-by}}
 
         """#
 

@@ -31,7 +31,16 @@ package struct ClusterDown: Sendable {
         let cluster = try? self.directory.cluster()
         let name = cluster?.name ?? self.directory.path.split(separator: "/").last.map(String.init)
         var result = Result(name: name ?? "", removed: [], kept: [])
-        switch self.directory.supervision() {
+        if deletesData, cluster?.hasOwnUnits == true {
+            throw ControlError(
+                "the lab does not delete the data of units that it did not render; forget the cluster"
+                    + " with tern units uninstall \(result.name)",
+                exitCode: 64
+            )
+        }
+        if cluster?.isInstalled == true { try await self.stopInstalled(&result) }
+        let supervision = self.directory.supervision()
+        switch supervision {
         case .running(let record):
             try await self.end(record, isOrderly, &result)
         case .stale(let record):
@@ -43,6 +52,14 @@ package struct ClusterDown: Sendable {
         case .none:
             break
         }
+        if let cluster, cluster.usesSystemd {
+            // A supervisor removes its units, unless it was killed or could not reach a host.
+            let mayHaveUnits = cluster.isInstalled != true && supervision != .none
+            if deletesData || mayHaveUnits {
+                result.removed += try await InstalledUnits(cluster).remove(deletesData: deletesData)
+            }
+            if !deletesData { result.kept += InstalledUnits(cluster).remains }
+        }
         if deletesData {
             // Members that were just killed hold their files until they have ended.
             let patience = Duration.seconds(result.removed.isEmpty ? 0 : 2)
@@ -51,6 +68,46 @@ package struct ClusterDown: Sendable {
         } else if Files.exists(self.directory.dataPath) {
             result.kept.append("data and logs in \(self.directory.path)")
         }
+        return result
+    }
+
+    /// Ends the supervisor of an installed cluster.
+    ///
+    /// Its faults end, and the members keep running.
+    func detach() async throws {
+        guard case .running(let record) = self.directory.supervision() else { return }
+        var result = Result(name: record.cluster, removed: [], kept: [])
+        try await self.end(record, true, &result)
+    }
+
+    private func stopInstalled(_ result: inout Result) async throws {
+        let client = try await self.directory.runningClient()
+        try await client.send(.heal(id: nil))
+        let running = try await client.status().members.filter(\.process.state.hasProcess)
+        for member in running.filter({ !$0.isLeader }) + running.filter(\.isLeader) {
+            try await client.send(.stop(members: [member.process.member]))
+            result.removed.append("member \(member.process.member)")
+        }
+    }
+
+    /// Removes an installed cluster's units and keeps its data; a cluster with its own units is only forgotten.
+    package func uninstall() async throws -> Result {
+        guard var cluster = try self.directory.cluster(), cluster.isInstalled == true else {
+            throw ControlError("cluster \(self.directory.name) is not installed", exitCode: 64)
+        }
+        var result = Result(name: cluster.name, removed: [], kept: [])
+        try await self.detach()
+        guard !cluster.hasOwnUnits else {
+            try self.deleteData(nil, keepsLogs: false, &result)
+            try self.catalog.unregister(cluster.name)
+            result.kept.append("its units and data, untouched")
+            return result
+        }
+        result.removed += try await InstalledUnits(cluster).remove(deletesData: false)
+        cluster.isInstalled = nil
+        try self.directory.write(cluster, to: self.directory.clusterPath)
+        try Files.remove(self.directory.consentPath)
+        result.kept += InstalledUnits(cluster).remains + ["its state in \(self.directory.path)"]
         return result
     }
 

@@ -1,3 +1,4 @@
+import Clusters
 import Platform
 
 package struct ClusterListing: Codable, Hashable, Sendable {
@@ -10,6 +11,8 @@ package struct ClusterListing: Codable, Hashable, Sendable {
         case crashed
         /// It was taken down; its data is still there.
         case down
+        /// Its units stay on their hosts; a supervisor attaches for each command.
+        case installed
     }
 
     package var name: String
@@ -32,6 +35,7 @@ package struct ClusterListing: Codable, Hashable, Sendable {
             listing.status = try? await directory.client.status()
             listing.state = listing.status == nil ? .silent : .up
         }
+        if listing.status == nil, directory.isInstalled { listing.state = .installed }
         return listing
     }
 }
@@ -42,7 +46,11 @@ extension ClusterDirectory {
         self.path.split(separator: "/").last.map(String.init) ?? self.path
     }
 
-    package func runningClient() throws -> ControlClient {
+    /// A client of the cluster's supervisor.
+    ///
+    /// An installed cluster gets one if it has none.
+    package func runningClient() async throws -> ControlClient {
+        if self.isInstalled, !self.isSupervised { try await self.attach() }
         switch self.supervision() {
         case .running:
             return self.client
@@ -60,6 +68,33 @@ extension ClusterDirectory {
     }
 }
 
+extension ClusterDirectory {
+    /// Whether the cluster's units stay on their hosts, with or without a supervisor.
+    var isInstalled: Bool { (try? self.cluster())?.isInstalled == true }
+
+    var isSupervised: Bool { if case .running = self.supervision() { true } else { false } }
+
+    /// Starts a supervisor for installed units, and gives it a moment to observe the members.
+    private func attach() async throws {
+        if case .stale(let record) = self.supervision() { try self.cleanUpAfterDeath(of: record) }
+        do {
+            _ = try await SupervisorProcess.start(in: self, ownership: .detached)
+        } catch {
+            // Another command may have been faster.
+            guard self.isSupervised else { throw error }
+        }
+        for _ in 0..<100 {
+            let status = try await self.client.status()
+            let isSeen = status.members.allSatisfy {
+                !$0.process.state.hasProcess || $0.observation != nil
+            }
+            let claims = status.members.contains { $0.observation?.claimsToLead == true }
+            if isSeen, !claims || !status.leader.isEmpty { return }
+            try await Task.sleep(for: .milliseconds(20))
+        }
+    }
+}
+
 extension ClusterCatalog {
     /// What `tern down` means: to end nothing is no error, so that it may be done again.
     package func meantByDown(
@@ -69,12 +104,14 @@ extension ClusterCatalog {
     ) throws -> [ClusterDirectory] {
         let known = try self.names()
         let deletable = deletesData ? known + (try self.failures()) : known
-        if all { return deletable.map { self.directory(of: $0) } }
+        if all { return deletable.map { self.directory(of: $0) }.filter { !$0.isInstalled } }
         if let name {
             let isKnown = deletable.contains(name) || !Files.exists(self.root)
             return [isKnown ? self.directory(of: name) : try self.find(name)]
         }
-        let left = known.filter { self.directory(of: $0).supervision() != .none }
+        let left = known.filter {
+            self.directory(of: $0).supervision() != .none || self.directory(of: $0).isInstalled
+        }
         if left.isEmpty, !deletesData || known.isEmpty { return [] }
         let candidates = left.isEmpty ? Candidates.any : .supervised
         return [try self.find(nil, among: candidates, advice: "tern down NAME, or --all")]

@@ -14,6 +14,8 @@ package struct ClusterLogs: Sendable {
         var member: String
         var place: Int
         var path: String
+        /// The member's journal, which replaces its log file under systemd.
+        var journal: UnitJournal?
     }
 
     private let sources: [Source]
@@ -25,21 +27,39 @@ package struct ClusterLogs: Sendable {
             throw ControlError("cluster \(directory.name) has no logs yet")
         }
         self.directory = directory
-        let known = cluster.localMembers.map(\.name)
+        let known = cluster.launchedMembers.map(\.name)
         for member in members where !known.contains(member) {
             throw LaunchError.unknownMember(member, known: known)
         }
-        self.sources = known.enumerated()
-            .filter { members.isEmpty || members.contains($0.element) }
+        self.sources = try cluster.launchedMembers.enumerated()
+            .filter { members.isEmpty || members.contains($0.element.name) }
             .map { place, member in
-                Source(member: member, place: place, path: directory.logPath(of: member))
+                Source(
+                    member: member.name,
+                    place: place,
+                    path: directory.logPath(of: member.name),
+                    journal: cluster.usesSystemd ? try UnitJournal(of: member, in: cluster) : nil
+                )
             }
     }
 
     /// The newest lines of all of them together, in the order of their timestamps.
-    package func tail(_ count: Int) throws -> [LogLine] {
+    ///
+    /// A host that cannot be reached is passed to `warn`, unless it is the only one.
+    package func tail(_ count: Int, warn: (String) -> Void = { _ in }) async throws -> [LogLine] {
         var lines: [(time: String, line: LogLine)] = []
-        for source in self.sources where Files.exists(source.path) {
+        for source in self.sources {
+            guard let journal = source.journal else { continue }
+            do {
+                // Microseconds since the epoch have the same number of digits, so they sort as text.
+                lines += try await journal.last(count).map {
+                    ("\($0.time)", self.line(source, $0.text[...]))
+                }
+            } catch let error as ClustersError where self.sources.count > 1 {
+                warn("warning: \(error)")
+            }
+        }
+        for source in self.sources where source.journal == nil && Files.exists(source.path) {
             var time = ""
             for text in try MemberLog.lastLines(count, of: source.path) {
                 // A line without a time of its own belongs to the one before it.
@@ -57,6 +77,10 @@ package struct ClusterLogs: Sendable {
     package func follow() -> AsyncStream<LogLine> {
         AsyncStream { continuation in
             let task = Task {
+                guard self.sources.allSatisfy({ $0.journal == nil }) else {
+                    await self.followJournals { continuation.yield($0) }
+                    return continuation.finish()
+                }
                 var tails = self.sources.map { LogTail(path: $0.path) }
                 while !Task.isCancelled {
                     for index in tails.indices {
@@ -70,6 +94,17 @@ package struct ClusterLogs: Sendable {
                 continuation.finish()
             }
             continuation.onTermination = { _ in task.cancel() }
+        }
+    }
+
+    private func followJournals(_ take: @escaping @Sendable (LogLine) -> Void) async {
+        await withDiscardingTaskGroup { group in
+            for source in self.sources {
+                group.addTask {
+                    guard let entries = try? await source.journal?.follow() else { return }
+                    for await entry in entries { take(self.line(source, entry.text[...])) }
+                }
+            }
         }
     }
 

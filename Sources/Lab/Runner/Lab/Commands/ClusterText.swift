@@ -68,7 +68,7 @@ package enum ClusterText {
     /// What `tern down` prints.
     package static func down(_ results: [ClusterDown.Result]) -> String {
         let done = results.filter { !$0.removed.isEmpty || !$0.kept.isEmpty }
-        guard !done.isEmpty else { return "no cluster is up" }
+        guard !done.isEmpty else { return "no cluster is running" }
         return done.map { result in
             let removed = result.removed.map { "  removed \($0)" }
             let kept = result.kept.map { "  kept    \($0)" }
@@ -82,6 +82,12 @@ package enum ClusterText {
             return (["cluster \(result.name) \(heading)"] + removed + kept + hint)
                 .joined(separator: "\n")
         }.joined(separator: "\n")
+    }
+
+    /// The output of `tern units uninstall`.
+    package static func uninstalled(_ result: ClusterDown.Result) -> String {
+        let lines = result.removed.map { "  removed \($0)" } + result.kept.map { "  kept    \($0)" }
+        return (["cluster \(result.name) is uninstalled"] + lines).joined(separator: "\n")
     }
 
     /// What `tern ps` prints.

@@ -41,8 +41,13 @@ package struct ClusterUp: Sendable {
     package func run() async throws -> Result {
         let begun = ContinuousClock.now
         let directory = try self.request.directory(in: self.catalog)
-        try self.request.checkIsUpAsAsked(in: directory, of: self.catalog)
-        if case .running = directory.supervision() {
+        if self.request.installs {
+            try await self.detach(from: directory)
+        } else {
+            try self.request.checkIsUpAsAsked(in: directory, of: self.catalog)
+        }
+        if directory.isSupervised || directory.isInstalled && !self.request.installs {
+            _ = try await directory.runningClient()
             let status = try await self.join(directory)
             return Self.result(status, wasUp: true, since: begun)
         }
@@ -59,13 +64,19 @@ package struct ClusterUp: Sendable {
         // Rendered units write data here without a record of the cluster.
         hadData = hadData || self.catalog.owns(directory) && Files.exists(directory.dataPath)
         do {
-            let (cluster, reservation) = try self.request.resolve(
+            var (cluster, reservation) = try self.request.resolve(
                 previous: directory.cluster(),
                 in: directory
             )
             defer { withExtendedLifetime(reservation) {} }
             // Somebody may have put a backup where the members of a new cluster look for their data.
             hadData = hadData || cluster.localMembers.contains { Files.exists($0.dataDirectory) }
+            try cluster.checkIsLaunchable()
+            let units = try await self.survey(&cluster)
+            hadData = hadData || units.contains(where: \.hasData)
+            if !units.contains(where: \.isActive) {
+                try cluster.checkPortsAreFree(self.request.portOrigin)
+            }
             let status = try await self.launch(cluster, in: directory, reservation)
             return Self.result(status, wasUp: false, since: begun)
         } catch {
@@ -87,6 +98,43 @@ package struct ClusterUp: Sendable {
         )
     }
 
+    /// Ends the supervisor of an installed cluster, whose units are about to change.
+    private func detach(from directory: ClusterDirectory) async throws {
+        guard directory.isInstalled || !directory.isSupervised else {
+            throw ControlError(
+                "cluster \(directory.name) is up; stop it first with tern down \(directory.name)",
+                exitCode: 64
+            )
+        }
+        if directory.isSupervised {
+            try await ClusterDown(directory, catalog: self.catalog).detach()
+        }
+    }
+
+    /// Checks the hosts of a cluster under systemd, and notes whether its units are installed there.
+    private func survey(_ cluster: inout ResolvedCluster) async throws -> [HostSurvey.Unit] {
+        if self.request.installs { try InstalledUnits(cluster).checkCanBeInstalled() }
+        guard cluster.usesSystemd else { return [] }
+        let surveys = try await HostSurvey.all(of: cluster)
+        try surveys.checkAreReady(to: "starting cluster \(cluster.name)")
+        cluster.version = cluster.version ?? surveys.storeVersion
+        let units = surveys.flatMap(\.units)
+        guard !self.request.installs, !cluster.hasOwnUnits else {
+            cluster.isInstalled = true
+            return units
+        }
+        guard let installed = units.first(where: \.isInstalled) else { return units }
+        guard units.allSatisfy(\.isInstalled), cluster.links == .direct else {
+            throw ControlError(
+                "\(installed.path) already exists on \(installed.member.remoteHost ?? "this machine");"
+                    + " adopt it with tern units install, or choose another --name",
+                exitCode: 64
+            )
+        }
+        cluster.isInstalled = true
+        return units
+    }
+
     /// Starts what does not run of a cluster that has its supervisor.
     private func join(_ directory: ClusterDirectory) async throws -> ClusterStatus {
         let members = try await directory.client.status().members.map(\.process)
@@ -103,15 +151,14 @@ package struct ClusterUp: Sendable {
         in directory: ClusterDirectory,
         _ reservation: PortReservation?
     ) async throws -> ClusterStatus {
-        try cluster.checkIsLaunchable()
-        try cluster.checkPortsAreFree(self.request.portOrigin)
-        for member in cluster.members where !member.isLocal {
+        for member in cluster.members where !member.isLocal && !cluster.usesSystemd {
             self.progress("\(member.name) is on remote host \(member.host); not starting it")
         }
         try self.catalog.register(cluster.name, at: directory)
         try directory.prepare(cluster, source: self.request.source)
+        if self.request.installs { try await InstalledUnits(cluster).install(from: directory) }
         self.progress(
-            "starting \(ClusterText.count(cluster.localMembers.count)) of"
+            "\(cluster.isInstalled == true ? "attaching to" : "starting") \(ClusterText.count(cluster.launchedMembers.count)) of"
                 + " \(ClusterText.stores(cluster.stores))"
         )
         let supervisor = try await SupervisorProcess.start(
@@ -127,12 +174,15 @@ package struct ClusterUp: Sendable {
                 self.progress("warning: \(error)")
             }
         }
+        if cluster.isInstalled == true { return try await self.join(directory) }
         try await ClusterReadiness(client: directory.client)
             .wait(within: self.timeout, advice: Self.advice)
         return try await directory.client.status()
     }
 
     private func undo(_ directory: ClusterDirectory, hadData: Bool, keepsLogs: Bool) async {
+        // Installed units stay, so that their state can be examined.
+        guard !directory.isInstalled else { return }
         // Also when the attempt was cancelled: a fresh task is not.
         await Task {
             _ = try? await ClusterDown(directory, catalog: self.catalog)

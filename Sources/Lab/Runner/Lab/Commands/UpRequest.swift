@@ -17,6 +17,8 @@ package struct UpRequest: Sendable {
     package var executable: String?
     /// A link mode that wins over the file's.
     package var links: LinkMode?
+    /// Whether the units are written to stay, as by `tern units install`.
+    package var installs = false
 
     package init(_ spec: ClusterSpec) {
         self.init(definition: .spec(spec), source: spec.file)
@@ -163,6 +165,29 @@ package struct UpRequest: Sendable {
         }
     }
 
+    /// Selects the launcher.
+    ///
+    /// Without one, a cluster that is up or installed keeps its own.
+    package mutating func choose(_ launcher: Launcher?, in catalog: ClusterCatalog) throws {
+        let directory = try self.directory(in: catalog)
+        let previous = try? directory.cluster()
+        let isKept = previous?.isInstalled == true || directory.isSupervised
+        guard case .spec(let spec) = self.definition else {
+            guard launcher == nil || launcher == previous?.launcher ?? .process else {
+                throw ControlError(
+                    "cannot change the launcher of cluster \(self.source); use --launcher with its cluster file",
+                    exitCode: 64
+                )
+            }
+            return
+        }
+        let fallback = isKept ? previous?.launcher : nil
+        let chosen = launcher ?? spec.launcher ?? fallback ?? (self.installs ? .systemd : nil)
+        self.definition = .spec(spec.launched(by: chosen))
+        // The proxies end with the supervisor, and installed members must work without it.
+        if self.installs || previous?.isInstalled == true { self.links = .direct }
+    }
+
     /// Where the ports come from when the cluster has data; without its file, from the data.
     var portOrigin: PortOrigin {
         guard case .spec(let spec) = self.definition else { return .data }
@@ -173,7 +198,7 @@ package struct UpRequest: Sendable {
     func checkIsUpAsAsked(in directory: ClusterDirectory, of catalog: ClusterCatalog) throws {
         guard case .spec(let spec) = self.definition else { return }
         let home = [directory, catalog.directory(of: spec.name)].first {
-            if case .running = $0.supervision() { true } else { false }
+            $0.isSupervised || $0.isInstalled
         }
         guard let home, let running = try home.cluster()?.original else { return }
         // The catalog's link leads to a state directory that the file does not name.
@@ -183,10 +208,21 @@ package struct UpRequest: Sendable {
             links: self.links
         )
         guard let difference = try spec.difference(from: running, options) else { return }
-        let down = "tern down \(running.name)"
+        guard running.isInstalled != true || running.hasOwnUnits else {
+            throw ControlError(
+                "cluster \(running.name) is installed \(difference.phrase); compare with tern units"
+                    + " diff, and apply the file with tern units install",
+                exitCode: 64
+            )
+        }
+        let down =
+            running.hasOwnUnits
+            ? "tern units uninstall \(running.name)" : "tern down \(running.name)"
         let advice =
-            difference.fitsData
-            ? "stop it first with \(down)" : "stop it and delete its data first with \(down) -v"
+            running.hasOwnUnits
+            ? "forget it first with \(down)"
+            : difference.fitsData
+                ? "stop it first with \(down)" : "stop it and delete its data first with \(down) -v"
         throw ControlError(
             "cluster \(running.name) is already up, \(difference.phrase); \(advice), or start the"
                 + " new cluster with a different --name",

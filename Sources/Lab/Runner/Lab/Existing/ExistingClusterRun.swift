@@ -1,21 +1,41 @@
+package import Clusters
 import EtcdClient
+import Faults
 import Histories
 package import Reports
 import Workloads
 
-/// A run against a cluster that the lab does not run: load and checks, without faults.
+/// A run against a cluster that the lab did not start.
+///
+/// It has faults only if its units are known.
 package struct ExistingClusterRun: Sendable {
     private let cluster: ExistingCluster
     private let session: RunSession
+    private let faults: InstalledFaults?
 
     package var directory: RunDirectory { self.session.directory }
 
     /// Verifies the experiment and the cluster, makes the run's directory and announces the run.
     ///
     /// It changes nothing in the cluster.
-    package init(_ options: RunPlan.Options, _ settings: EndpointSettings) async throws {
+    ///
+    /// - Parameters:
+    ///   - options: The command line.
+    ///   - given: The endpoints that the user named; by default, those of `units`.
+    ///   - units: The installed cluster to inject faults into.
+    ///   - consent: The user's answer about these faults.
+    /// - Throws: One sentence if the experiment cannot run there.
+    package init(
+        _ options: RunPlan.Options,
+        _ given: EndpointSettings?,
+        units: ResolvedCluster?,
+        consent: Consent
+    ) async throws {
         var experiment = try options.experiment()
-        var notes = try experiment.adaptToExistingCluster()
+        var notes = try experiment.adaptToExistingCluster(hasUnits: units != nil)
+        guard let settings = try given ?? units.map(EndpointSettings.init) else {
+            preconditionFailure("a run needs endpoints or units")
+        }
         let cluster = try await ExistingCluster(settings)
         let reachable = cluster.routes.map(\.name)
         if let unknown = experiment.pinning?.first(where: { !reachable.contains($0) }) {
@@ -29,32 +49,48 @@ package struct ExistingClusterRun: Sendable {
             notes.append("no endpoint tells its status, so leaders are not observed")
         }
         let seed = options.seed(for: experiment)
+        let script = RunScript(
+            experiment,
+            members: cluster.names,
+            faulted: units?.members.map(\.name),
+            seed: seed
+        )
+        self.faults = try units.map {
+            try InstalledFaults(
+                script.schedule,
+                of: experiment,
+                in: $0,
+                seenAs: cluster,
+                consent: consent
+            )
+        }
         // Their parsed form has no user or password.
         let endpoints = cluster.entries.map { "\($0.endpoint)" }.joined(separator: ",")
         let isSecure = settings.tls == nil && cluster.entries.allSatisfy(\.endpoint.isSecure)
         let security = (isSecure ? ["TLS"] : []) + settings.security
         let facts = RunSession.Facts(
             seed: seed,
-            cluster: endpoints,
+            cluster: units?.name ?? endpoints,
             store: versions.isEmpty ? "" : "etcd API \(versions.joined(separator: ", "))",
             security: security.isEmpty ? "none" : security.joined(separator: ", "),
             command: options.command(
                 seed: seed,
-                adding: ["--endpoints", endpoints] + settings.arguments
+                adding: given == nil ? [] : ["--endpoints", endpoints] + settings.arguments
             ),
             prefix: cluster.prefix
         )
         self.cluster = cluster
         self.session = try RunSession(
             experiment,
-            RunScript(experiment, members: cluster.names, seed: seed),
+            script,
             in: RunDirectory.create(told: options.directory, name: experiment.name),
             facts: facts
         )
         self.session.announce(
             on: reachable.joined(separator: ", "),
             seed: seed,
-            ["keys under \(cluster.prefix), deleted afterwards"] + notes.map { "note: \($0)" }
+            ["keys under \(cluster.prefix), deleted afterwards"]
+                + script.schedule.steps.map { "  \($0)" } + notes.map { "note: \($0)" }
         )
     }
 
@@ -62,24 +98,39 @@ package struct ExistingClusterRun: Sendable {
     package func run() async throws -> RunReport {
         try await self.session.record {
             self.session.enter("setup")
-            let observer = EndpointObserver(self.cluster, session: self.session)
-            let observing = Task { await observer.run() }
-            let load = LoadGenerator(
-                self.session.experiment,
-                target: self.cluster,
-                recorder: self.session.recorder
-            )
-            try await RunSession.doing {
-                let start = self.session.recorder.clock.now
-                try await self.session.work(load)
-                try await self.readEverything()
-                self.session.recordDelays(since: start)
-            } cleanUp: { _ in
-                await observer.stop()
-                await observing.value
-                await load.shutdown()
-                await self.cleanUp()
+            if let faults = self.faults {
+                try await faults.supervising(self.session) { try await self.load($0) }
+            } else {
+                let observer = EndpointObserver(self.cluster, session: self.session)
+                let observing = Task { await observer.run() }
+                try await RunSession.doing {
+                    try await self.load(nil)
+                } cleanUp: { _ in
+                    await observer.stop()
+                    await observing.value
+                }
             }
+        }
+    }
+
+    private func load(_ nemesis: NemesisDriver?) async throws {
+        let load = LoadGenerator(
+            self.session.experiment,
+            target: self.cluster,
+            recorder: self.session.recorder
+        )
+        try await RunSession.doing {
+            let start = self.session.recorder.clock.now
+            try await self.session.work(load, nemesis)
+            self.session.enter("recovery")
+            await nemesis?.healAll()
+            try await self.readEverything()
+            self.session.recordDelays(since: start)
+        } cleanUp: { succeeded in
+            // The keys can be deleted only with a quorum.
+            if !succeeded { await nemesis?.healAll() }
+            await load.shutdown()
+            await self.cleanUp()
         }
     }
 
@@ -87,7 +138,11 @@ package struct ExistingClusterRun: Sendable {
     private func readEverything() async throws {
         let finale = RunFinale(target: self.cluster, recorder: self.session.recorder)
         defer { Task { await finale.shutdown() } }
-        self.session.enter("recovery")
+        if self.faults != nil, let silent = try await finale.awaitRecovery().first {
+            self.session.recorder.doubt(
+                "No linearizable read succeeded through \(silent) after all faults were healed."
+            )
+        }
         try await finale.awaitAnyMember()
         self.session.enter("final")
         let unread = await finale.readEverything(attempts: 2)

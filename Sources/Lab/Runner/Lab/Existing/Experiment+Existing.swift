@@ -3,12 +3,15 @@ import Verdicts
 import Workloads
 
 extension Experiment {
-    /// Adapts the experiment to a cluster that has other clients and unknown faults.
+    /// Adapts the experiment to a cluster that has other clients, and without `hasUnits` unknown faults.
     ///
     /// - Returns: A sentence for each change that the user might not expect.
     /// - Throws: `UnfitExperiment` if it cannot run there.
-    mutating func adaptToExistingCluster() throws(UnfitExperiment) -> [String] {
-        guard self.disturbance == .none || self.disturbance == .schedule(FaultSchedule([])) else {
+    mutating func adaptToExistingCluster(hasUnits: Bool) throws(UnfitExperiment) -> [String] {
+        guard
+            hasUnits || self.disturbance == .none
+                || self.disturbance == .schedule(FaultSchedule([]))
+        else {
             throw UnfitExperiment(
                 description:
                     "\(self.name) has faults, which cannot be injected through --endpoints:"
@@ -26,9 +29,11 @@ extension Experiment {
         if let reason = self.workload.obstacle {
             throw UnfitExperiment(
                 description:
-                    "the workload \"\(self.workload.kind.rawValue)\" cannot run with --endpoints: \(reason)"
+                    "the workload \"\(self.workload.kind.rawValue)\" cannot run \(hasUnits ? "on an installed cluster" : "with --endpoints"): \(reason)"
             )
         }
+        self.expectations.agreement = false
+        guard !hasUnits else { return notes }
         if self.expectations.newLeaderWithin != nil || self.expectations.writeOutage != nil {
             notes.append(
                 "elections and outages are measured but have no limit, because the faults are unknown"
@@ -36,7 +41,6 @@ extension Experiment {
         }
         self.expectations.newLeaderWithin = nil
         self.expectations.writeOutage = nil
-        self.expectations.agreement = false
         return notes
     }
 }

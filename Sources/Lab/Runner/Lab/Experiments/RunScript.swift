@@ -12,11 +12,18 @@ package struct RunScript: Hashable, Sendable {
     package let members: [String]
 
     /// Each use of the seed has a stream of its own, so that a change to one shifts no other.
-    package init(_ experiment: Experiment, members: [String], seed: UInt64) {
+    ///
+    /// `faulted` are the members that faults may choose, if these are not all.
+    package init(
+        _ experiment: Experiment,
+        members: [String],
+        faulted: [String]? = nil,
+        seed: UInt64
+    ) {
         var random = SeededRandom(seed: seed)
-        let schedule = experiment.schedule(members: members, seed: random.next())
+        let schedule = experiment.schedule(members: faulted ?? members, seed: random.next())
         self.workloadSeed = random.next()
-        self.schedule = schedule.resolved(members: members, random: &random)
+        self.schedule = schedule.resolved(members: faulted ?? members, random: &random)
         self.members = self.schedule.roster(from: members).names
     }
 

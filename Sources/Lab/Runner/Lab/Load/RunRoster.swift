@@ -37,6 +37,8 @@ final class RunRoster: LoadTarget {
 
     var routes: [LoadRoute] {
         let access = self.access
+        // Other hosts could not answer a loopback address.
+        let bindsLoopback = !access.cluster.filtersPackets
         return self.voters.map { member, index in
             LoadRoute(name: member.name, index: index, address: "\(member.advertiseClientURL)") {
                 number,
@@ -45,7 +47,7 @@ final class RunRoster: LoadTarget {
                     of: member,
                     as: user.map { .named($0) } ?? .root,
                     group: .singletonMultiThreadedEventLoopGroup
-                ) { $0.localAddress = number.map(LoadPace.address(of:)) }
+                ) { $0.localAddress = bindsLoopback ? number.map(LoadPace.address(of:)) : nil }
                 return LoadConnection(client, namespace: nil)
             }
         }

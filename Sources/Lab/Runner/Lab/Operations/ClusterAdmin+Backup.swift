@@ -49,21 +49,34 @@ extension ClusterAdmin {
             + (bump > 0 ? ["--bump-revision", "\(bump)", "--mark-compacted"] : [])
         try await self.discardStaged()
         do {
-            for member in cluster.members {
-                let wal = cluster.walDirectory(of: member).map(ResolvedCluster.staged)
-                let own =
-                    [
-                        "--name", member.name, "--data-dir",
-                        ResolvedCluster.staged(member.dataDirectory),
-                    ]
-                    + ["--initial-advertise-peer-urls", "\(member.advertisePeerURL)"]
-                    + (wal.map { ["--wal-dir", $0] } ?? [])
-                _ = try await self.host.run(Ternctl.path(), shared + own)
-            }
+            for member in cluster.members { try await self.stage(member, of: cluster, shared) }
         } catch {
             try await self.discardStaged()
             let reason = (error as? ClustersError)?.reason ?? "\(error)"
             throw ControlError("cannot restore \(file), and no member was stopped: \(reason)")
+        }
+    }
+
+    /// Restores one member's directories on this machine, and sends them to its host if that is another.
+    private func stage(
+        _ member: ResolvedMember,
+        of cluster: ResolvedCluster,
+        _ shared: [String]
+    ) async throws {
+        let scratch = "\(self.roster.directory.runtimePath)/restore"
+        defer { try? Files.remove(scratch) }
+        let staged = cluster.storage(of: member).map(ResolvedCluster.staged)
+        let local = member.isLocal ? staged : staged.indices.map { "\(scratch)/\($0)" }
+        let own =
+            ["--name", member.name, "--initial-advertise-peer-urls", "\(member.advertisePeerURL)"]
+            + zip(["--data-dir", "--wal-dir"], local).flatMap { [$0, $1] }
+        _ = try await LocalFiles().run(Ternctl.path(), shared + own)
+        for (directory, path) in zip(local, staged) {
+            try await self.host.files(of: member).receive(
+                directory,
+                at: path,
+                owner: cluster.systemd.owner
+            )
         }
     }
 
@@ -73,7 +86,7 @@ extension ClusterAdmin {
             var revision: Int64
         }
         let arguments = ["snapshot", "status", self.path(ofBackup: file), "--write-out", "json"]
-        let output = try await self.host.run(Ternctl.path(), arguments)
+        let output = try await LocalFiles().run(Ternctl.path(), arguments)
         // The status gives the newest revision of a key. An empty store has none, and a compaction may have
         // discarded a deletion at the store's revision.
         let floor = await self.roster.revisionsAtBackup[file] ?? 1
@@ -85,11 +98,13 @@ extension ClusterAdmin {
         for name in pending.members { await self.injector.claim(name, for: self.faultID) }
         for name in pending.members { try await self.destroy(name) }
         // All directories are replaced before any member starts, so a second pass loses nothing.
-        for path in await self.roster.cluster.localStorage {
+        var asides: [String: String] = [:]
+        for (path, member, files) in try await self.directories() {
             let staged = ResolvedCluster.staged(path)
-            guard await self.host.exists(staged) else { continue }
-            try await self.host.remove(path)
-            try await self.host.move(staged, to: path)
+            guard try await files.exists(staged) else { continue }
+            let aside = try await self.discard(path, of: member)
+            if path == member.dataDirectory { asides[member.name] = aside }
+            try await files.move(staged, to: path)
         }
         try await self.roster.update { cluster in
             for name in pending.members { cluster.change(name) { $0.isLearner = nil } }
@@ -109,7 +124,9 @@ extension ClusterAdmin {
         var results: [ProbeResult] = []
         for member in await self.roster.cluster.members {
             let current = try await self.startAndCatchUp(member).header?.revision ?? 0
-            let detail = "serves the restored data, at revision \(current)"
+            let detail =
+                "serves the restored data, at revision \(current)"
+                + (asides[member.name].map { "; its old data is in \($0)" } ?? "")
             results.append(.result(member.name, detail, passed: current >= revision + bump))
         }
         return results
@@ -117,14 +134,15 @@ extension ClusterAdmin {
 
     func hasStagedDirectories(for pending: PendingOperation) async -> Bool {
         guard pending.fault.kind == .restore else { return false }
-        for path in await self.roster.cluster.localStorage
-        where await self.host.exists(ResolvedCluster.staged(path)) { return true }
+        for (path, _, files) in (try? await self.directories()) ?? []
+        // A host that does not answer may have one.
+        where (try? await files.exists(ResolvedCluster.staged(path))) ?? true { return true }
         return false
     }
 
     private func discardStaged() async throws {
-        for path in await self.roster.cluster.localStorage {
-            try await self.host.remove(ResolvedCluster.staged(path))
+        for (path, _, files) in try await self.directories() {
+            try await files.remove(ResolvedCluster.staged(path))
         }
     }
 }

@@ -46,11 +46,14 @@ extension ClusterAdmin {
 
     func remove(_ member: ResolvedMember) async throws -> ProbeResult {
         try await self.unregister(member)
-        try await self.wipe(member)
+        let aside = try await self.wipe(member)
         try await self.roster.update {
             $0.changeMembers { $0.removeAll { $0.name == member.name } }
         }
-        return .result(member.name, "is no longer listed, and its data is deleted")
+        return .result(
+            member.name,
+            "is no longer listed, and its data is " + (aside.map { "in \($0)" } ?? "deleted")
+        )
     }
 
     /// Replaces a member; an ID other than `formerID` shows that only its start is left to do.
@@ -59,16 +62,18 @@ extension ClusterAdmin {
             _ = try await self.startAndCatchUp(member)
         }
         let current = try await self.listedID(of: member)
+        var aside: String?
         if current == nil || current == formerID {
             try await self.unregister(member)
             try await self.roster.update { $0.change(member.name) { $0.joins = true } }
-            try await self.wipe(member)
+            aside = try await self.wipe(member)
         }
         let id = try await self.register(member)
         let status = try await self.startAndCatchUp(member)
         return .result(
             member.name,
-            "has the new ID \(String(id, radix: 16)) and caught up to index \(status.raftAppliedIndex)",
+            "has the new ID \(String(id, radix: 16)) and caught up to index \(status.raftAppliedIndex)"
+                + (aside.map { "; its old data is in \($0)" } ?? ""),
             passed: id != formerID && status.header?.memberID == id
         )
     }
@@ -134,11 +139,5 @@ extension ClusterAdmin {
         // It may have exited by itself.
         try? await self.host.kill(name, signal: 9, hold: true)
         try await self.host.stop(name)
-    }
-
-    private func wipe(_ member: ResolvedMember) async throws {
-        for path in await self.roster.cluster.storage(of: member) {
-            try await self.host.remove(path)
-        }
     }
 }

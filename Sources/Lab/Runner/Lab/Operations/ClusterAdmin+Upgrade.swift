@@ -21,7 +21,7 @@ extension ClusterAdmin {
                 ControlError("cannot upgrade \(member.name): \(reason)", exitCode: 64)
             }
             let changed = Self.member(member, of: cluster, running: store, clusterVersion: current)
-            if let objection = try store.objection(to: changed) {
+            if let objection = try await self.objection(of: store, to: changed) {
                 throw refusal("\(store.binary) rejects its flags: \(objection)")
             }
             guard store.kind == .etcd, let version = MinorVersion(store.version) else { continue }
@@ -37,8 +37,43 @@ extension ClusterAdmin {
                     "a cluster at version \(current) can go up only one minor version, not to \(version)"
                 )
             }
-            if cluster.store(of: member).kind == .tern { _ = try Ternctl.path() }
+            guard cluster.store(of: member).kind == .tern else { continue }
+            let ternctl = member.isLocal ? try Ternctl.path() : "ternctl"
+            do { _ = try await self.host.files(of: member).run(ternctl, ["version"]) } catch {
+                throw refusal("converting its data needs ternctl on \(member.host)")
+            }
         }
+    }
+
+    /// A store's complaint about a member's flags, from the machine that has the binary.
+    private func objection(of store: MemberStore, to member: ResolvedMember) async throws -> String?
+    {
+        guard !member.isLocal, await self.roster.cluster.copiesBinary != true else {
+            return try store.objection(to: member)
+        }
+        do {
+            _ = try await self.host.files(of: member).run(
+                store.binary,
+                member.extraFlags.map(\.argument) + ["--version"]
+            )
+            return nil
+        } catch {
+            return "\(error)"
+        }
+    }
+
+    /// Finds the store of an upgrade: on this machine, or on a member's host if binaries are not copied.
+    func findStore(
+        kind: StoreKind?,
+        binary: String?,
+        for member: ResolvedMember
+    ) async throws -> MemberStore {
+        guard !member.isLocal, await self.roster.cluster.copiesBinary != true else {
+            return try MemberStore.find(kind: kind, binary: binary)
+        }
+        let path = binary ?? "/usr/bin/\(kind == .tern ? "ternd" : "etcd")"
+        let output = try await self.host.files(of: member).run(path, ["--version"])
+        return try MemberStore(binary: path, kind: kind, versionOutput: output)
     }
 
     /// Stops a member gracefully, converts its data if necessary, and starts it on the new store.
@@ -80,7 +115,11 @@ extension ClusterAdmin {
             + (cluster.walDirectory(of: member).map { ["--wal-dir", $0] } ?? [])
             + (version.map { ["--target-version", "\($0)"] } ?? [])
         do {
-            _ = try await self.host.run(Ternctl.path(), arguments)
+            let files = try await self.host.files(of: member)
+            _ = try await files.run(member.isLocal ? Ternctl.path() : "ternctl", arguments)
+            if let owner = cluster.systemd.owner, cluster.usesSystemd {
+                _ = try await files.run("chown", ["-R", owner] + cluster.storage(of: member))
+            }
         } catch {
             _ = try await self.startAndCatchUp(member)
             throw ControlError("\(member.name) stays on ternd: \(error)")
@@ -121,7 +160,7 @@ extension ClusterAdmin {
         return try await self.retry("get the cluster version", within: .seconds(5)) {
             let leader = try await self.leader().member
             let response = try? await HTTPClient.get(
-                leader.listenClientURL,
+                leader.directClientURL,
                 path: "/version",
                 tls: self.clients.access.tls(of: leader, at: .client),
                 timeout: .seconds(2),

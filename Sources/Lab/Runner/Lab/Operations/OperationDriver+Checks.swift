@@ -31,16 +31,23 @@ extension OperationDriver {
     /// The reason why the operation makes no sense for this cluster; nil if it does.
     private func problem(with names: [String], in cluster: ResolvedCluster) async throws -> String?
     {
-        if let remote = cluster.members.first(where: { !$0.isLocal }) {
+        if let remote = cluster.members.first(where: { !$0.isLocal }), !cluster.usesSystemd {
             return
-                "\(remote.name) runs on \(remote.host), but operations need all members on this machine"
+                "\(remote.name) runs on \(remote.host), which only the launcher systemd reaches"
+        }
+        switch self.operation {
+        case .add, .remove, .replace, .upgrade, .restore:
+            if cluster.hasOwnUnits {
+                return "it changes units or data, and the lab did not render this cluster's units"
+            }
+        case .promote, .moveLeader, .compact, .defrag, .backup: break
         }
         let learner = names.first { cluster[$0]?.isLearner == true }
         switch self.operation {
         case .add:
-            let data = "\(cluster.stateDirectory)/data/\(names[0])"
+            let data = cluster.dataDirectory(ofNew: names[0], isLocal: cluster.model.isLocal)
             if cluster[names[0]] != nil { return "\(names[0]) is already a member" }
-            return await self.admin.host.exists(data)
+            return try await self.admin.host.files(of: cluster.model).exists(data)
                 ? "\(data) already exists; delete it or choose another name" : nil
         case .promote: return learner == nil ? "\(names[0]) is not a learner" : nil
         case .remove, .replace:
@@ -60,9 +67,12 @@ extension OperationDriver {
             if let nested { return "the wal-dir of \(nested.name) is inside its data directory" }
             return Files.isFile(self.admin.path(ofBackup: file)) ? nil : "there is no such file"
         case .upgrade(_, let kind, let binary):
-            self.store =
-                try self.store
-                ?? MemberStore.find(kind: kind.flatMap(StoreKind.init), binary: binary)
+            guard self.store == nil, let member = cluster[names[0]] else { return nil }
+            self.store = try await self.admin.findStore(
+                kind: kind.flatMap(StoreKind.init),
+                binary: binary,
+                for: member
+            )
             return nil
         case .compact: return nil
         }

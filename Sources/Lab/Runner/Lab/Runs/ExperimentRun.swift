@@ -52,6 +52,11 @@ package struct ExperimentRun: Sendable {
 
     private func tidyData(keeps: Bool) throws {
         let directory = ClusterDirectory(path: self.plan.directory.path)
+        if keeps, self.plan.cluster.filtersPackets {
+            self.printer.say(
+                "note: the data on other hosts is never kept; the members' logs are in logs/"
+            )
+        }
         if !keeps, let use = try DirectoryUse.first(among: [directory.dataPath]) {
             self.printer.say("note: the data of this run is kept: \(use)")
         } else if !keeps {
@@ -108,13 +113,11 @@ package struct ExperimentRun: Sendable {
             try await self.awaitReady(client)
             try await users.add(to: roster.access)
             let nemesis = NemesisDriver(
-                plan: self.plan,
+                self.plan.schedule,
                 client: client,
                 events: events,
                 roster: roster,
-                recorder: self.recorder,
-                board: self.board,
-                printer: self.printer
+                session: self.session
             )
             let start = self.recorder.clock.now
             try await self.session.work(load, nemesis)

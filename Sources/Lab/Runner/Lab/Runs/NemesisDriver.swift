@@ -9,7 +9,9 @@ import Histories
 /// violation no further fault begins; those that are being done are done to their end, so that what is
 /// healed afterwards is known.
 final class NemesisDriver: Sendable {
-    private let plan: RunPlan
+    private let schedule: FaultSchedule
+    /// The duration of the load, in nanoseconds.
+    private let duration: Int64
     private let client: ControlClient
     private let events: RunEvents
     private let roster: RunRoster
@@ -25,28 +27,27 @@ final class NemesisDriver: Sendable {
     private static let napMax: Int64 = 100_000_000
 
     init(
-        plan: RunPlan,
+        _ schedule: FaultSchedule,
         client: ControlClient,
         events: RunEvents,
         roster: RunRoster,
-        recorder: RunRecorder,
-        board: RunBoard,
-        printer: ProgressPrinter
+        session: RunSession
     ) {
-        self.board = board
-        self.printer = printer
-        self.plan = plan
-        self.queue = FaultQueue(plan.schedule)
+        self.board = session.board
+        self.printer = session.printer
+        self.schedule = schedule
+        self.duration = session.experiment.duration
+        self.queue = FaultQueue(schedule)
         self.client = client
         self.events = events
         self.roster = roster
-        self.recorder = recorder
+        self.recorder = session.recorder
     }
 
     /// Does every fault of the schedule, `start` being its time zero on the run's clock.
     func run(from start: Int64) async {
         await withDiscardingTaskGroup { group in
-            for (index, step) in self.plan.schedule.steps.enumerated() {
+            for (index, step) in self.schedule.steps.enumerated() {
                 guard await self.waits(until: start + step.at) else { return }
                 let mayBeLeftOut =
                     step.isOptional && step.fault.needsLeader && !step.fault.runsToCompletion
@@ -89,10 +90,10 @@ final class NemesisDriver: Sendable {
 
     /// Waits for the faults that are to end before this one; false when the load ends first.
     private func awaitTurn(of index: Int, start: Int64) async -> Bool {
-        let end = start + self.plan.experiment.duration
+        let end = start + self.duration
         if await self.waits(until: end, for: { self.queue.isClear(index) }) { return true }
         guard !self.board.isViolated, !Task.isCancelled else { return false }
-        let step = self.plan.schedule.steps[index]
+        let step = self.schedule.steps[index]
         guard !step.isOptional else {
             self.recorder.event(
                 "note",
@@ -112,7 +113,7 @@ final class NemesisDriver: Sendable {
     ///
     /// It holds up no other fault meanwhile.
     private func awaitLeader(for index: Int) async -> Bool {
-        let step = self.plan.schedule.steps[index]
+        let step = self.schedule.steps[index]
         let limit = max(Self.leaderWaitMin, step.duration ?? 0)
         let begin = self.recorder.clock.now
         var isLed = false
@@ -135,7 +136,7 @@ final class NemesisDriver: Sendable {
 
     /// Waits until the supervisor has undone a fault, at most to the end of the load.
     private func awaitEnd(of record: FaultRecord, after duration: Int64, start: Int64) async {
-        let end = start + self.plan.experiment.duration
+        let end = start + self.duration
         let begun = record.start - self.recorder.clock.origin
         guard await self.waits(until: begun + min(duration, end - begun)) else { return }
         _ = await self.waits(until: end) {
@@ -146,7 +147,7 @@ final class NemesisDriver: Sendable {
 
     /// Does a fault; nil when it could not be done.
     private func inject(_ index: Int) async -> FaultRecord? {
-        let step = self.plan.schedule.steps[index]
+        let step = self.schedule.steps[index]
         do {
             var fault = step.fault
             if case .compact(let revision) = fault.operation {

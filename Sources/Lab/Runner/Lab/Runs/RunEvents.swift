@@ -10,6 +10,8 @@ actor RunEvents {
     private let roster: RunRoster
     /// When each backup file was last completed, on the run's clock.
     private var backupTimes: [String: Int64] = [:]
+    /// The lost connections to hosts, which several members may share.
+    private var losses: Set<String> = []
     private var recorded: [Int: FaultRecord] = [:]
 
     init(recorder: RunRecorder, board: RunBoard, roster: RunRoster) {
@@ -93,6 +95,11 @@ actor RunEvents {
     private func take(_ event: MemberEvent) {
         // What a member says about itself is in its log; here it would drown the rest.
         guard event.kind != .status else { return }
+        if event.kind == .unreachable, let detail = event.detail,
+            self.losses.insert(detail).inserted
+        {
+            self.recorder.doubt("The lab \(detail.hasSuffix(".") ? detail : detail + ".")")
+        }
         var fields: [LabEvent.Field] = [
             .init("member", event.member), .init("state", event.kind.rawValue),
         ]

@@ -1,4 +1,5 @@
 import Basics
+import Chaos
 package import Clusters
 package import Faults
 import Platform
@@ -25,6 +26,10 @@ package struct RunPlan: Sendable {
         package var executable: String?
         /// Whether the experiment's schedule or nemesis is ignored.
         package var dropsFaults = false
+        /// The launcher that wins over the cluster file's.
+        package var launcher: Launcher?
+        /// The version of the store on other hosts, as a survey found it.
+        var storeVersion: String?
 
         package init(
             argument: String,
@@ -59,40 +64,35 @@ package struct RunPlan: Sendable {
 
     /// Reads and resolves everything, and makes the run's directory.
     package init(_ options: Options) throws {
-        var experiment = try options.experiment()
-        experiment.clusterFile = try options.cluster.map(Self.clusterFile) ?? experiment.clusterFile
-        let written = try ClusterSpec.load(experiment.clusterFile)
         var options = options
-        // As if it had been told, so that the run is repeated on this store where etcd is, too.
-        let atHand = written.onStoreAtHand().store.kind
-        if options.store == nil, experiment.store == nil, atHand != written.store.kind {
-            options.store = atHand
-        }
-        experiment.store = options.store ?? experiment.store
+        let (experiment, written) = try options.experimentAndCluster()
         // A history begins with an empty store, and what lies where the file says is somebody's data.
-        let spec = (experiment.store.map { written.running($0) } ?? written).withoutData()
+        let spec = written.withoutData()
         let seed = options.seed(for: experiment)
         self.experiment = experiment
         self.options = options
         self.seed = seed
         self.script = RunScript(experiment, members: spec.members.map(\.name), seed: seed)
         var resolution = ResolutionOptions()
+        resolution.runID = String(UInt32.random(in: 0x10_0000...0xFF_FFFF), radix: 16)
         resolution.reservation = try spec.reservePorts(resolution)
         // Whatever is wrong shows here, before a directory is made for a run that cannot be.
         let draft = try spec.resolve(resolution)
-        try experiment.check(against: draft)
+        try experiment.check(against: draft, self.script.schedule)
         try draft.checkIsLaunchable()
         try draft.checkPortsAreFree()
         let directory = try RunDirectory.create(told: options.directory, name: experiment.name)
         resolution.stateDirectory = directory.path
         self.reservation = resolution.reservation
         self.directory = directory
-        self.cluster = try spec.resolve(resolution)
+        var cluster = try spec.resolve(resolution)
+        cluster.version = cluster.version ?? options.storeVersion
+        self.cluster = cluster
     }
 
     package var schedule: FaultSchedule { self.script.schedule }
 
-    private static func clusterFile(_ word: String) throws -> String {
+    fileprivate static func clusterFile(_ word: String) throws -> String {
         if Files.isFile(word) { return word }
         guard !ShippedFiles.isPath(word) else {
             throw UnfitExperiment(description: "there is no file \(word)")
@@ -135,6 +135,20 @@ extension RunPlan.Options {
         )
     }
 
+    /// The experiment and its cluster, with the command line applied to both.
+    mutating func experimentAndCluster() throws -> (Experiment, ClusterSpec) {
+        var experiment = try self.experiment()
+        experiment.clusterFile = try self.cluster.map(RunPlan.clusterFile) ?? experiment.clusterFile
+        let written = try ClusterSpec.load(experiment.clusterFile).launched(by: self.launcher)
+        // As if it had been told, so that the run is repeated on this store where etcd is, too.
+        let atHand = written.onStoreAtHand().store.kind
+        if self.store == nil, experiment.store == nil, atHand != written.store.kind {
+            self.store = atHand
+        }
+        experiment.store = self.store ?? experiment.store
+        return (experiment, experiment.store.map { written.running($0) } ?? written)
+    }
+
     /// A random seed is below 2^53, so that every JSON reader keeps it exactly.
     func seed(for experiment: Experiment) -> UInt64 {
         self.seed ?? experiment.seed ?? UInt64.random(in: 0..<(1 << 53))
@@ -146,6 +160,7 @@ extension RunPlan.Options {
         if let duration = self.duration { words += ["--duration", SpanText.print(duration)] }
         if let cluster = self.cluster { words += ["--cluster", cluster] }
         if let store = self.store { words += ["--store", store.rawValue] }
+        if let launcher = self.launcher { words += ["--launcher", launcher.rawValue] }
         if self.dropsFaults { words.append("--no-faults") }
         return (words + more).map(ShellWord.quoted).joined(separator: " ")
     }
@@ -157,14 +172,20 @@ package struct UnfitExperiment: ExitCoded {
 }
 
 extension Experiment {
-    /// Refuses what needs members or users that the cluster does not have, and clusters not all here.
-    fileprivate func check(against cluster: ResolvedCluster) throws {
+    /// Refuses what needs members, users or faults that the cluster does not have.
+    func check(against cluster: ResolvedCluster, _ schedule: FaultSchedule) throws {
         let unknown = self.unknownMembers(cluster.name, cluster.members.map(\.name))
         guard unknown.isEmpty else { throw YAMLError(unknown) }
-        if let far = cluster.members.first(where: { !$0.isLocal }) {
+        if let far = cluster.members.first(where: { !$0.isLocal }), !cluster.usesSystemd {
             throw UnfitExperiment(
                 description: "\(self.clusterFile): member \(far.name) runs on \(far.host); a run"
-                    + " requires all members on this machine"
+                    + " reaches other hosts only with --launcher systemd"
+            )
+        }
+        for step in schedule.steps where cluster.filtersPackets {
+            guard let obstacle = PacketFaultDriver.obstacle(to: step.fault) else { continue }
+            throw UnfitExperiment(
+                description: "\(self.name) has the fault \"\(step.fault)\", but \(obstacle)"
             )
         }
         if !self.workload.users.isEmpty, cluster.users == nil {

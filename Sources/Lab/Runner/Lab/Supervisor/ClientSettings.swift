@@ -20,7 +20,7 @@ package struct ClientSettings {
         var (flags, members) = ([(name: String, value: String)](), status.members)
         members.removeAll { $0.isLearner == true }
         if let cluster = try? ClusterDirectory(path: status.directory).cluster(),
-            let first = cluster.localMembers.first
+            let first = cluster.launchedMembers.first
         {
             // One command has one set of files.
             let files = cluster.clientFiles(for: first)

@@ -82,6 +82,7 @@ package struct ClusterCatalog: Sendable {
         for name in known {
             switch self.directory(of: name).supervision() {
             case .running: running.append(name)
+            case _ where self.directory(of: name).isInstalled: running.append(name)
             case .stale: crashed.append(name)
             case .none: break
             }

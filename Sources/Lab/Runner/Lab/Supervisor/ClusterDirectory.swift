@@ -29,7 +29,8 @@ package enum Supervision: Hashable, Sendable {
 ///     supervisor.lock         held by the supervisor while it lives
 ///     control.sock            where it answers
 ///     supervisor.log          what it said
-///     notify/                 where the members say that they are ready
+///     notify/                 where the members say that they are ready, and ssh's sockets
+///     faults-allowed          the user's consent to faults on an installed cluster
 ///     logs/                   the members' output
 ///     tern-secrets/           certificates, keys and root's password, where the lab makes them
 ///     data/                   the members' data, unless the cluster file puts it elsewhere
@@ -51,6 +52,8 @@ package struct ClusterDirectory: Hashable, Sendable {
     var secretsPath: String { "\(self.path)/\(ClusterSecrets.name)" }
     var recordPath: String { "\(self.path)/supervisor.json" }
     var lockPath: String { "\(self.path)/supervisor.lock" }
+    /// Exists once the user has allowed faults on an installed cluster.
+    var consentPath: String { "\(self.path)/faults-allowed" }
     var runtimePath: String { "\(self.path)/notify" }
 
     /// Where it can be read why a cluster did not come up.
@@ -60,7 +63,7 @@ package struct ClusterDirectory: Hashable, Sendable {
     var parts: [String] {
         [
             self.clusterPath, self.unitsPath, self.recordPath, self.lockPath, self.controlPath,
-            self.runtimePath, self.dataPath, self.secretsPath,
+            self.runtimePath, self.dataPath, self.secretsPath, self.consentPath,
         ] + self.logs
     }
 
@@ -100,7 +103,7 @@ package struct ClusterDirectory: Hashable, Sendable {
         if cluster.tls != nil { try secrets.makeCertificates() }
         try self.writeUnits(of: cluster, source: ResolvedCluster.recordName)
         for member in before.members where cluster[member.name] == nil {
-            let unit = UnitRenderer.serviceName(cluster: cluster.name, member: member.name)
+            let unit = cluster.unitName(of: member)
             try Files.remove("\(self.unitsPath)/\(unit)")
             try secrets.removeCertificate(of: member)
         }
@@ -117,18 +120,6 @@ package struct ClusterDirectory: Hashable, Sendable {
     /// What is running here, or ran last; nil when nothing ever did.
     package func cluster() throws -> ResolvedCluster? {
         try self.read(ResolvedCluster.self, from: self.clusterPath)
-    }
-
-    /// What the members' units tell the launcher.
-    func services(of cluster: ResolvedCluster) throws -> [MemberService] {
-        try cluster.localMembers.map { member in
-            let unit = UnitRenderer.serviceName(cluster: cluster.name, member: member.name)
-            let text = try Files.readText(
-                "\(self.unitsPath)/\(unit)",
-                bytesMax: Files.smallFileBytesMax
-            )
-            return try MemberService(member: member.name, unitName: unit, text: text)
-        }
     }
 
     package func supervision() -> Supervision {

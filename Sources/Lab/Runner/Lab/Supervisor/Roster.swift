@@ -31,9 +31,7 @@ actor Roster {
         self.listener = listener
         self.clients = MemberClients(access)
         self.observer = Observer.etcd(self.clients)
-        for service in try directory.services(of: access.cluster) {
-            try await host.install(service)
-        }
+        try await host.install(access.cluster, from: directory.unitsPath)
         self.fabric = try await LinkFabric.start(members: access.fabricMembers, seed: 0)
     }
 
@@ -48,6 +46,9 @@ actor Roster {
 
     /// A member that is not in the roster yet, with its ports reserved.
     func newMember(_ name: String, isLearner: Bool) throws -> ResolvedMember {
+        guard self.cluster.model.isLocal else {
+            return self.cluster.newMember(name, isLearner: isLearner, ports: nil)
+        }
         let ports = try PortReservation(count: 4, for: "\(self.cluster.name)/\(name)")
         self.reservations.append(ports)
         return self.cluster.newMember(name, isLearner: isLearner, ports: ports)
@@ -72,9 +73,7 @@ actor Roster {
         guard cluster.members != before.members else { return }
         try self.directory.follow(cluster, after: before)
         let access = try ClusterAccess(cluster)
-        for service in try self.directory.services(of: cluster) {
-            try await self.host.install(service)
-        }
+        try await self.host.install(cluster, from: self.directory.unitsPath)
         try await self.fabric.follow(access.fabricMembers)
         await self.injector?.follow(access.fabricMembers)
         // The observer's first request needs the new member's TLS settings.
@@ -98,5 +97,7 @@ actor Roster {
 }
 
 extension ClusterAccess {
-    var fabricMembers: [FabricMember] { self.cluster.localMembers.map { FabricMember($0, self) } }
+    var fabricMembers: [FabricMember] {
+        self.cluster.launchedMembers.map { FabricMember($0, self) }
+    }
 }

@@ -24,6 +24,7 @@ enum SupervisedFaults {
         @Sendable func admin(_ injector: FaultInjector) -> ClusterAdmin {
             ClusterAdmin(roster: roster, injector: injector, isOwnedByRun: isOwnedByRun)
         }
+        let filtersPackets = await roster.cluster.filtersPackets
         let injector = FaultInjector(
             members: roster.clients.access.fabricMembers,
             fabric: roster.fabric,
@@ -31,6 +32,12 @@ enum SupervisedFaults {
             observation: roster.observer,
             drivers: [
                 { OperationDriver($0, admin: admin($1)) },
+                { fault, injector in
+                    guard filtersPackets else { return nil }
+                    return (roster.host as? SystemdHost).flatMap {
+                        PacketFaultDriver(fault, host: $0, injector: injector)
+                    }
+                },
                 { SnapshotIsolationDriver($0, admin: admin($1)) },
             ],
             sabotaged: try FaultInjector.sabotage(parsing: Environment.get("TERN_SABOTAGE"))

@@ -87,7 +87,10 @@ extension Supervisor {
             guardian: self.guardian.process.identity,
             isOwnedByRun: self.isOwnedByRun,
             time: MonotonicClock.now(),
-            conflicts: census.conflicts + members.compactMap(Self.rejection),
+            conflicts: census.conflicts + members.compactMap(Self.rejection)
+                + snapshots.compactMap { member in
+                    member.hostProblem.map { "\(member.member): \($0)" }
+                },
             clusterID: census.clusterID,
             leader: leader,
             term: term,

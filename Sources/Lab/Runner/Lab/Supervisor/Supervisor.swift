@@ -8,7 +8,7 @@ import Platform
 /// One cluster's keeper: parent of its members, owner of its proxies and faults.
 ///
 /// Everything it owns ends with its process: members by the parent-death signal and the guardian,
-/// proxies because they are sockets of this process.
+/// proxies because they are sockets of this process. Under systemd, each host's lease ends the faults.
 actor Supervisor {
     nonisolated let directory: ClusterDirectory
     nonisolated let events = Broadcast<SupervisorEvent>()
@@ -23,6 +23,8 @@ actor Supervisor {
     /// The completion of an operation that an earlier supervisor left unfinished.
     private var resumption: Task<Void, any Error>?
     private var isEnding = false
+    /// The time of the last request, and the number of those in progress.
+    private var activity = (time: ContinuousClock.now, requests: 0)
     private let startedAt = MonotonicClock.wallSeconds()
 
     nonisolated var host: any Host { self.roster.host }
@@ -36,21 +38,41 @@ actor Supervisor {
         self.journal = SupervisorJournal(cluster: cluster.name)
         let access = try ClusterAccess(cluster)
         self.guardian = try await Guardian.start()
-        let host = try ProcessLauncher(
-            logDirectory: directory.logsPath,
-            runtimeDirectory: directory.runtimePath,
-            guardian: self.guardian,
-            masksTokens: access.hasUsers
-        )
         let (events, journal) = (self.events, self.journal)
-        self.roster = try await Roster(access, in: directory, on: host) { event in
-            journal.write(event)
-            events.send(event)
+        let host = try Self.host(for: access, in: directory, guardian: self.guardian)
+        do {
+            self.roster = try await Roster(access, in: directory, on: host) { event in
+                journal.write(event)
+                events.send(event)
+            }
+        } catch {
+            await host.end(isOrderly: false, leader: nil)
+            throw error
         }
         self.faults = try await SupervisedFaults.make(for: self.roster, isOwnedByRun: isOwnedByRun)
     }
 
-    /// Starts every member of this machine; throws when one cannot be executed.
+    private static func host(
+        for access: ClusterAccess,
+        in directory: ClusterDirectory,
+        guardian: Guardian
+    ) throws -> any Host {
+        guard access.cluster.usesSystemd else {
+            return try ProcessLauncher(
+                logDirectory: directory.logsPath,
+                runtimeDirectory: directory.runtimePath,
+                guardian: guardian,
+                masksTokens: access.hasUsers
+            )
+        }
+        return try SystemdHost(
+            access.cluster,
+            logDirectory: directory.logsPath,
+            runtimeDirectory: directory.runtimePath
+        )
+    }
+
+    /// Starts the members, unless they are installed; throws when one cannot be executed.
     ///
     /// An unfinished operation continues in the background, and starts its own members.
     func start() async throws {
@@ -62,8 +84,13 @@ actor Supervisor {
         self.observer.start()
         let cluster = await self.roster.cluster
         let reserved = cluster.pendingOperation?.reservedMembers ?? []
-        for member in cluster.localMembers where !reserved.contains(member.name) {
-            try await self.host.start(member.name)
+        for member in cluster.launchedMembers where !reserved.contains(member.name) {
+            // Under systemd, a member may have outlived an earlier supervisor.
+            if let invocation = try await self.host.invocation(of: member.name) {
+                await self.roster.fabric.memberStarted(member.name, as: invocation)
+            } else if cluster.isInstalled != true {
+                try await self.host.start(member.name)
+            }
         }
         guard let pending = cluster.pendingOperation else { return }
         self.journal.write("resuming \(pending.fault)")
@@ -81,6 +108,17 @@ actor Supervisor {
         for follower in self.followers { await follower.value }
         try? self.directory.removeTraces()
         self.events.finish()
+    }
+
+    /// Returns when an installed cluster has had no request and no fault for a minute; never for others.
+    func awaitIdleness() async throws {
+        let isAttached = await self.roster.cluster.isInstalled == true && !self.isOwnedByRun
+        while true {
+            try await Task.sleep(for: .seconds(isAttached ? 5 : 3_600))
+            if await !self.faults.activeRecords.isEmpty { self.activity.time = .now }
+            let isIdle = self.activity.requests == 0 && self.activity.time + .seconds(60) < .now
+            if isAttached, isIdle, await self.roster.cluster.pendingOperation == nil { return }
+        }
     }
 
     private func follow() {
@@ -116,6 +154,8 @@ actor Supervisor {
             await self.roster.fabric.memberStopped(event.member)
             self.processes[event.member] = nil
             try? self.writeRecord()
+        // ternd reports a new status with every revision; `tern status -v` shows the newest.
+        case .status: return
         default:
             break
         }
@@ -139,6 +179,8 @@ actor Supervisor {
 extension Supervisor {
     /// Answers a request other than `events` and `down`, which concern the whole process.
     func answer(_ request: ControlRequest) async -> ControlResponse {
+        self.activity.requests += 1
+        defer { self.activity = (.now, self.activity.requests - 1) }
         do {
             return try await self.perform(request)
         } catch let error as any ExitCoded {

@@ -14,8 +14,6 @@ struct SupervisorJournal: Sendable {
     }
 
     func write(_ event: SupervisorEvent) {
-        // A busy ternd reports a new revision every second.
-        if case .member(let change) = event, change.kind == .status { return }
         let (member, sentence) = Self.describe(event)
         self.write(sentence, about: member)
     }
@@ -44,8 +42,8 @@ struct SupervisorJournal: Sendable {
             let detail = event.detail.map { ": \($0)" } ?? ""
             return (event.member, "\(event.member) \(event.kind.rawValue)\(pid)\(detail)")
         case .leader(let change):
-            let leader = change.member.isEmpty ? "nobody" : change.member
-            return (change.member, "\(leader) is the leader in term \(change.term)")
+            let leader = change.member.isEmpty ? "no leader" : "\(change.member) is the leader"
+            return (change.member, "\(leader) in term \(change.term)")
         case .caughtUp(let catchUp): return (catchUp.member, "\(catchUp.member) caught up")
         case .roster(let cluster, _):
             return ("", "members: \(cluster.members.map(\.name).joined(separator: ", "))")

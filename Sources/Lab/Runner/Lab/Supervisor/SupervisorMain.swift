@@ -81,6 +81,11 @@ package struct SupervisorMain: Sendable {
             throw error
         }
         let serving = Task { await server.run() }
+        let idleness = Task {
+            try await supervisor.awaitIdleness()
+            end.yield(.asked(isOrderly: true))
+        }
+        defer { idleness.cancel() }
         self.report("ready")
         for await case .asked(let isOrderly) in ends {
             await supervisor.end(isOrderly: isOrderly)

@@ -111,7 +111,9 @@ extension TimelineDrawing {
             case .paused: "paused"
             case .starting, .running, .unobserved: "starting"
             }
-        let length = Figures.duration(span.time.upperBound - span.time.lowerBound)
+        let length =
+            Figures.duration(span.time.upperBound - span.time.lowerBound)
+            + (span.note.map { ", \($0)" } ?? "")
         self.canvas.box(
             self.span(span.time),
             y: top + 1,

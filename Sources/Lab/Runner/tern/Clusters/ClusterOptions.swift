@@ -1,5 +1,6 @@
 import ArgumentParser
 import Basics
+import Clusters
 import Lab
 
 /// Which cluster a command that names members acts on.
@@ -28,3 +29,19 @@ struct Interrupted: ExitCoded {
     let description = "interrupted"
     let exitCode: Int32 = 130
 }
+
+/// The answer to the questions about installed clusters and other hosts.
+struct ConsentOption: ParsableArguments {
+    @Flag(name: .shortAndLong, help: "Do not ask before acting on an installed or remote cluster.")
+    var yes = false
+
+    var value: Consent { Consent(isGiven: self.yes) }
+}
+
+/// The launcher of a cluster that a command starts.
+struct LauncherOption: ParsableArguments {
+    @Option(help: "Program that runs the members. Overrides the cluster file.")
+    var launcher: Launcher?
+}
+
+extension Launcher: ExpressibleByArgument {}

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Clusters
 import Lab
 
 struct DownCommand: AsyncParsableCommand {
@@ -7,7 +8,8 @@ struct DownCommand: AsyncParsableCommand {
         abstract: "Stop a cluster, or clean up after a crash.",
         discussion: """
             Data and logs are kept for the next tern up, unless --volumes is given. Nothing is \
-            deleted while any process uses a member's data.
+            deleted while any process uses a member's data. On an installed or remote cluster, \
+            --volumes asks first.
             """,
         example: "tern down five --volumes"
     )
@@ -20,9 +22,10 @@ struct DownCommand: AsyncParsableCommand {
     )
     var volumes = false
 
-    @Flag(help: "Stop all clusters.")
+    @Flag(help: "Stop all clusters except installed ones.")
     var all = false
 
+    @OptionGroup var consent: ConsentOption
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
@@ -38,6 +41,11 @@ struct DownCommand: AsyncParsableCommand {
         for directory in directories {
             let down = ClusterDown(directory, catalog: catalog)
             do {
+                if let cluster = try? directory.cluster(), self.volumes, cluster.protectsData,
+                    !cluster.hasOwnUnits
+                {
+                    try self.consent.value.require("Delete these units and their data", on: cluster)
+                }
                 results.append(try await down.run(deletesData: self.volumes))
             } catch {
                 failures.append(error)

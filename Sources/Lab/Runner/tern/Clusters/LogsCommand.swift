@@ -34,13 +34,13 @@ struct LogsCommand: AsyncParsableCommand {
         let logs = try ClusterLogs(directory, members: names)
         let style = LogStyle.chosen(json: self.options.output == .json)
         guard self.follow else {
-            for line in try logs.tail(self.tail) { print(style.show(line)) }
+            for line in try await logs.tail(self.tail, warn: note) { print(style.show(line)) }
             return
         }
-        _ = try directory.runningClient()
+        _ = try await directory.runningClient()
         // Ctrl-C is how one stops following, and no mishap.
         try await Interruption.whileWatching(isQuiet: true) {
-            for line in try logs.tail(self.tail) { print(style.show(line)) }
+            for line in try await logs.tail(self.tail, warn: note) { print(style.show(line)) }
             for await line in logs.follow() { print(style.show(line)) }
         }
     }

@@ -16,7 +16,7 @@ struct RestartCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
-        let client = try self.cluster.directory().runningClient()
+        let client = try await self.cluster.directory().runningClient()
         let names = try await client.members(meantBy: self.members)
         try await StartedMembers(names, of: client).restart().forEach(note)
         let status = try await client.status()

@@ -15,7 +15,7 @@ struct StartCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
-        let client = try self.cluster.directory().runningClient()
+        let client = try await self.cluster.directory().runningClient()
         let names = try await client.status().members(meantBy: self.members, whoAre: .down)
         try await StartedMembers(names, of: client).start().forEach(note)
         let status = try await client.status()

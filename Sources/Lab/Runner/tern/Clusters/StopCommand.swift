@@ -19,7 +19,7 @@ struct StopCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
-        let client = try self.cluster.directory().runningClient()
+        let client = try await self.cluster.directory().runningClient()
         let names = try await client.members(meantBy: self.members)
         try await client.send(.stop(members: names))
         let status = try await client.status()

@@ -6,9 +6,9 @@ import Lab
 struct UnitsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "units",
-        abstract: "Render systemd units from a cluster file.",
+        abstract: "Render, install, compare or remove systemd units.",
         example: "tern units render three",
-        subcommands: [Render.self]
+        subcommands: [Render.self, Install.self, Diff.self, Uninstall.self]
     )
 
     struct Render: ParsableCommand {
@@ -35,13 +35,16 @@ struct UnitsCommand: ParsableCommand {
         @Option(help: "Link mode. Overrides the cluster file.")
         var links: LinkMode?
 
+        @OptionGroup var launcher: LauncherOption
+
         @OptionGroup var options: OutputOptions
 
         func run() throws {
             let preview = try ClusterPreview(
                 file: self.file,
                 shipped: ShippedFiles.file(self.file),
-                links: self.links
+                links: self.links,
+                launcher: self.launcher.launcher
             )
             preview.notes.forEach(note)
             let units = try preview.units(ofMember: self.member)

@@ -35,6 +35,8 @@ struct UpCommand: AsyncParsableCommand {
     @Option(help: "Store to run; tern selects ternd. Overrides the cluster file.")
     var store: StoreKind?
 
+    @OptionGroup var launcher: LauncherOption
+
     @Option(
         help: ArgumentHelp(
             "Time to wait for the cluster to serve.",
@@ -54,13 +56,14 @@ struct UpCommand: AsyncParsableCommand {
 
     func run() async throws {
         let catalog = ClusterCatalog()
-        let request = try UpRequest(
+        var request = try UpRequest(
             word: self.file,
             nodes: self.nodes,
             name: self.name,
             store: self.store,
             catalog: catalog
         )
+        try request.choose(self.launcher.launcher, in: catalog)
         let up = ClusterUp(
             request,
             timeout: .seconds(self.timeout),

@@ -14,6 +14,7 @@ struct FaultOptions: ParsableArguments {
     )
     var seed: UInt64?
 
+    @OptionGroup var consent: ConsentOption
     @OptionGroup var cluster: ClusterOption
     @OptionGroup var output: OutputOptions
 
@@ -22,7 +23,8 @@ struct FaultOptions: ParsableArguments {
     /// Ends with status 2 when a probe says that it did not bite.
     func inject(_ fault: Fault, for duration: Int64? = nil) async throws {
         let directory = try self.cluster.directory()
-        let client = try directory.runningClient()
+        try self.consent.value.require(for: fault, in: directory)
+        let client = try await directory.runningClient()
         let request = ControlRequest.inject(
             fault: fault,
             forMilliseconds: duration.map { Int(max(1, $0 / 1_000_000)) },

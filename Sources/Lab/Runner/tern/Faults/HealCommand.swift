@@ -26,7 +26,7 @@ struct HealCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let client = try self.cluster.directory().runningClient()
+        let client = try await self.cluster.directory().runningClient()
         let active = try await client.status().activeFaults
         if self.ids.isEmpty, !self.all {
             // What is ending already is waited for with the rest.

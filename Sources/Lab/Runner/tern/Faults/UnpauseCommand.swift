@@ -18,7 +18,7 @@ struct UnpauseCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
-        let client = try self.cluster.directory().runningClient()
+        let client = try await self.cluster.directory().runningClient()
         let status = try await client.status()
         let pauses = try ActivePauses(
             holding: status.members(meantBy: self.members, whoAre: .paused),

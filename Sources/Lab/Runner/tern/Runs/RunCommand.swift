@@ -14,7 +14,8 @@ struct RunCommand: AsyncParsableCommand {
         discussion: """
             Starts the experiment's cluster, injects faults under load, and checks the history \
             against the expectations. With --endpoints, it loads and checks a cluster that already \
-            runs, under a fresh key prefix that it deletes afterwards.
+            runs, under a fresh key prefix that it deletes afterwards. It does the same, with faults, \
+            on a cluster whose units are installed.
 
             Exits with 0 for Holds, 1 for Violated, 2 for Inconclusive, 3 if the lab failed, and \
             130 if interrupted.
@@ -52,6 +53,9 @@ struct RunCommand: AsyncParsableCommand {
     @Option(help: "Store to run; tern selects ternd. Overrides the cluster file.")
     var store: StoreKind?
 
+    @OptionGroup var launcher: LauncherOption
+    @OptionGroup var consent: ConsentOption
+
     @Option(help: "Run directory. By default, a new directory in .tern/runs.")
     var out: String?
 
@@ -67,7 +71,7 @@ struct RunCommand: AsyncParsableCommand {
 
     func validate() throws {
         let given: KeyValuePairs = [
-            "--cluster": self.cluster != nil, "--store": self.store != nil, "--keep": self.keep,
+            "--store": self.store != nil, "--keep": self.keep,
         ]
         if !self.existing.endpoints.isEmpty, let option = given.first(where: \.value) {
             throw ValidationError("\(option.key) cannot be combined with --endpoints")
@@ -85,9 +89,22 @@ struct RunCommand: AsyncParsableCommand {
             store: self.store
         )
         options.dropsFaults = self.noFaults
-        if let settings = try self.existing.settings() {
+        options.launcher = self.launcher.launcher
+        let settings = try self.existing.settings()
+        let units = settings == nil || self.cluster != nil ? try await options.surveyHosts() : nil
+        if settings != nil, units == nil, self.cluster != nil || options.launcher != nil {
+            throw ValidationError(
+                "with --endpoints, --cluster must describe installed units; name them with the member key unit"
+            )
+        }
+        if settings != nil || units != nil {
             // This run outlives a closed pipe, because it has keys to delete.
-            let run = try await ExistingClusterRun(options, settings)
+            let run = try await ExistingClusterRun(
+                options,
+                settings,
+                units: units,
+                consent: self.consent.value
+            )
             try self.finish(await Interruption.whileWatching { try await run.run() }, run.directory)
         }
         let plan = try RunPlan(options)

@@ -3,6 +3,7 @@ import EtcdAPI
 import GRPCTransport
 import HTTP
 import NIOCore
+import StoreBasics
 
 /// A stream that came as JSON: requests are objects that follow each other, answers are lines.
 ///

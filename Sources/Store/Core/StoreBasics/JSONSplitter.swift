@@ -1,3 +1,5 @@
+package import Basics
+
 /// Cuts JSON objects that follow each other out of bytes that come in pieces; each is looked at once.
 ///
 /// It only finds where an object ends. What is wrong within is for its reader to say.

@@ -1,4 +1,4 @@
-import Lab
+import Clusters
 import Testing
 
 @Suite struct ShellWordTests {

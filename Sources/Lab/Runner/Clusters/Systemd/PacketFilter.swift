@@ -1,0 +1,119 @@
+package import Basics
+
+/// The TCP packets that one rule matches at one host.
+package struct PacketMatch: Hashable, Sendable {
+    /// Whether the packets arrive at the host, or leave it.
+    package var isInbound: Bool
+    /// The addresses; nil for any.
+    package var source: String?
+    package var destination: String?
+    package var port: Int
+    /// Whether `port` is the packets' source port, as in a server's responses.
+    package var isSourcePort: Bool
+    /// Whether packets without data pass, so that the other direction of a connection keeps working.
+    package var sparesAcknowledgements = false
+
+    package init(
+        isInbound: Bool,
+        source: String?,
+        destination: String?,
+        port: Int,
+        isSourcePort: Bool
+    ) {
+        self.isInbound = isInbound
+        self.source = source
+        self.destination = destination
+        self.port = port
+        self.isSourcePort = isSourcePort
+    }
+
+    fileprivate var expression: String {
+        let addresses = [("saddr", self.source), ("daddr", self.destination)].compactMap {
+            key,
+            address in
+            address.map {
+                "\($0.contains(":") ? "ip6" : "ip") \(key) \($0.contains(":") ? $0 : "\"\($0)\"")"
+            }
+        }
+        let flags = self.sparesAcknowledgements ? ["tcp flags & psh == psh"] : []
+        return (addresses + ["tcp \(self.isSourcePort ? "sport" : "dport") \(self.port)"] + flags)
+            .joined(separator: " ")
+    }
+}
+
+/// The nftables rules of one host: a table for each fault, which the host's lease deletes at the latest.
+package struct PacketFilter: Sendable {
+    package enum Reply: Sendable {
+        case answered
+        case refused
+        case silent
+    }
+
+    package let shell: HostShell
+    let token: String
+
+    static func prefix(_ token: String) -> String { "tern_\(token)_" }
+
+    private func table(_ fault: Int) -> String { "table inet \(Self.prefix(self.token))\(fault)" }
+
+    /// Throws unless the host has the programs that rules and probes need.
+    package func check() async throws {
+        try await self.shell.run(
+            """
+            command -v nft >/dev/null || { echo 'nft is missing; install nftables' >&2; exit 1; }
+            command -v bash >/dev/null || { echo 'bash is missing' >&2; exit 1; }
+            """,
+            for: "filtering packets"
+        )
+    }
+
+    /// Drops the matching packets, or answers them with a TCP reset.
+    package func add(_ matches: [PacketMatch], resets: Bool, for fault: Int) async throws {
+        let verdict = resets ? "reject with tcp reset" : "drop"
+        let chains = [("input", true), ("output", false)].map { hook, isInbound in
+            let rules = matches.filter { $0.isInbound == isInbound }
+                .map { "\($0.expression) counter \(verdict)\n" }
+            return "chain \(hook) {\ntype filter hook \(hook) priority -10\n\(rules.joined())}\n"
+        }
+        let text = ShellWord.quoted("\(self.table(fault)) {\n\(chains.joined())}")
+        try await self.shell.run("printf '%s\\n' \(text) | nft -f -", for: "adding nftables rules")
+    }
+
+    package func remove(for fault: Int) async throws {
+        let table = self.table(fault)
+        try await self.shell.run(
+            "nft 'add \(table); delete \(table)'",
+            for: "deleting nftables rules"
+        )
+    }
+
+    /// The number of packets that a fault's rules have matched; nil when the rules are not there.
+    package func matchedPackets(for fault: Int) async -> Int? {
+        let listing = try? await self.shell.run(
+            "nft -n list \(self.table(fault))",
+            for: "listing rules"
+        )
+        guard let words = listing?.split(whereSeparator: \.isWhitespace) else { return nil }
+        return zip(words, words.dropFirst()).compactMap { $0 == "packets" ? Int($1) : nil }.reduce(
+            0,
+            +
+        )
+    }
+
+    /// Sends a request from this host, and waits for any byte or the end of the connection.
+    ///
+    /// A port with TLS answers plain text with an error, which is enough to show that the link works.
+    package func request(to url: MemberURL, within limit: Duration) async throws -> Reply {
+        let seconds = max(0.05, limit / .seconds(1))
+        let client =
+            #"exec 3<>"/dev/tcp/$0/$1" || exit 7; printf 'GET /version HTTP/1.0\r\n\r\n' >&3; read -rn1 <&3"#
+        let command = ShellWord.line([
+            "timeout", "\(seconds)", "bash", "-c", client, url.host, "\(url.port)",
+        ])
+        let status = try await self.shell.run(
+            "\(command) && echo 0 || echo $?",
+            for: "probing a link"
+        )
+        return status.hasSuffix("124\n") ? .silent : status == "7\n" ? .refused : .answered
+    }
+}

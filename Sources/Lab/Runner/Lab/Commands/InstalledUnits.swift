@@ -1,0 +1,81 @@
+package import Clusters
+import Platform
+
+/// The unit files of a cluster on all its hosts.
+package struct InstalledUnits: Sendable {
+    package struct Difference: Codable, Sendable {
+        /// The ssh destination; absent for this machine.
+        package var host: String?
+        package var path: String
+        /// A unified diff from the installed file to the rendered one.
+        package var diff: String
+    }
+
+    private let cluster: ResolvedCluster
+
+    package init(_ cluster: ResolvedCluster) {
+        self.cluster = cluster
+    }
+
+    func checkCanBeInstalled() throws {
+        guard self.cluster.usesSystemd, self.cluster.links == .direct else {
+            throw ControlError(
+                "cannot install cluster \(self.cluster.name): it needs the launcher systemd or"
+                    + " systemd-user, and a cluster file instead of a name",
+                exitCode: 64
+            )
+        }
+    }
+
+    /// Writes the units that `directory` holds, with certificates and binaries, and enables them.
+    func install(from directory: ClusterDirectory) async throws {
+        for installer in try self.cluster.installers() {
+            try await installer.install(installer.files(from: directory.unitsPath))
+            try await installer.enable()
+        }
+    }
+
+    /// Stops the members and removes their units on every host that answers, and returns a phrase for each.
+    ///
+    /// - Throws: The first host's failure, after all others are done.
+    func remove(deletesData: Bool) async throws -> [String] {
+        let tasks = try self.cluster.installers().map { installer in
+            Task {
+                try await installer.uninstall()
+                let deletes = deletesData && installer.shell.host != nil
+                if deletes { try await installer.deleteFiles() }
+                return "units\(deletes ? " and data" : "") on \(installer.shell.name)"
+            }
+        }
+        return try await tasks.values()
+    }
+
+    /// A phrase for each thing that stays on the hosts when the cluster is down.
+    var remains: [String] {
+        let units = self.cluster.isInstalled == true ? ["its installed units"] : []
+        return units
+            + self.cluster.members.filter { !$0.isLocal && $0.unit == nil }
+            .map { "data of \($0.name) in \($0.host):\($0.dataDirectory)" }
+    }
+
+    /// Compares the installed files with rendered units.
+    package func differences(to units: [UnitRenderer.Unit]) async throws -> [Difference] {
+        var installed = self.cluster
+        installed.isInstalled = true
+        var differences: [Difference] = []
+        for installer in try installed.installers() {
+            for unit in units where installer.units.contains(unit.name) {
+                let diff = try await installer.diff(to: unit)
+                guard !diff.isEmpty else { continue }
+                differences.append(
+                    Difference(
+                        host: installer.shell.host,
+                        path: installer.path(of: unit.name),
+                        diff: diff
+                    )
+                )
+            }
+        }
+        return differences
+    }
+}

@@ -1,0 +1,41 @@
+import Clusters
+import Platform
+
+/// The members' directories, on whichever host they are.
+extension ClusterAdmin {
+    /// Discards a member's data and WAL, and returns the place of its data if that is kept.
+    func wipe(_ member: ResolvedMember) async throws -> String? {
+        var places: [String?] = []
+        for path in await self.roster.cluster.storage(of: member) {
+            places.append(try await self.discard(path, of: member))
+        }
+        return places.first ?? nil
+    }
+
+    /// Deletes a directory; on an installed or remote cluster, renames it and returns its new path.
+    @discardableResult
+    func discard(_ path: String, of member: ResolvedMember) async throws -> String? {
+        let files = try await self.host.files(of: member)
+        guard await self.roster.cluster.protectsData else {
+            try await files.remove(path)
+            return nil
+        }
+        guard try await files.exists(path) else { return nil }
+        let aside = "\(path).old-\(Int(MonotonicClock.wallSeconds()))"
+        try await files.move(path, to: aside)
+        return aside
+    }
+
+    /// Every data and WAL directory, with its member and the files of its host.
+    func directories() async throws -> [(
+        path: String, member: ResolvedMember, files: any HostFiles
+    )] {
+        let cluster = await self.roster.cluster
+        var directories: [(String, ResolvedMember, any HostFiles)] = []
+        for member in cluster.members {
+            let files = try await self.host.files(of: member)
+            directories += cluster.storage(of: member).map { ($0, member, files) }
+        }
+        return directories
+    }
+}

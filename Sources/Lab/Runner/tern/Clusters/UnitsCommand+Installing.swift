@@ -1,0 +1,105 @@
+import ArgumentParser
+import Clusters
+import Lab
+
+extension UnitsCommand {
+    struct Install: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "install",
+            abstract: "Install a cluster's units on its hosts, and start them.",
+            usage: "tern units install <file> [<options>]",
+            discussion: """
+                The units start at boot and run without tern. Members that already run are not \
+                restarted; use tern restart to apply changed units.
+                """,
+            example: "tern units install my-cluster.yaml"
+        )
+
+        @Argument(
+            help: "Cluster file, or the name of a shipped cluster.",
+            completion: .file(extensions: ["yaml", "yml", "json"])
+        )
+        var file: String
+
+        @Option(help: "Store to run; tern selects ternd. Overrides the cluster file.")
+        var store: StoreKind?
+
+        @OptionGroup var launcher: LauncherOption
+        @OptionGroup var options: OutputOptions
+
+        func run() async throws {
+            let catalog = ClusterCatalog()
+            var request = try UpRequest(
+                word: self.file,
+                nodes: nil,
+                name: nil,
+                store: self.store,
+                catalog: catalog
+            )
+            request.installs = true
+            try request.choose(self.launcher.launcher, in: catalog)
+            let up = ClusterUp(request, catalog: catalog, progress: note)
+            let result = try await Interruption.whileWatching { try await up.run() }
+            print(try self.options.show(result, as: ClusterText.up(result)))
+        }
+    }
+
+    struct Diff: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "diff",
+            abstract: "Compare the installed units with a cluster file.",
+            usage: "tern units diff <file> [<options>]",
+            discussion: "Exits with 1 if a unit is missing or differs, like diff.",
+            example: "tern units diff my-cluster.yaml"
+        )
+
+        @Argument(
+            help: "Cluster file, or the name of an installed cluster.",
+            completion: .file(extensions: ["yaml", "yml", "json"])
+        )
+        var file: String
+
+        @OptionGroup var launcher: LauncherOption
+        @OptionGroup var options: OutputOptions
+
+        func run() async throws {
+            let preview = try ClusterPreview(
+                file: self.file,
+                shipped: ShippedFiles.file(self.file),
+                launcher: self.launcher.launcher
+            )
+            let differences = try await InstalledUnits(preview.cluster).differences(
+                to: preview.units(ofMember: nil)
+            )
+            let text =
+                differences.isEmpty
+                ? "the installed units are up to date"
+                : String(differences.map(\.diff).joined().dropLast())
+            print(
+                self.options.output == .json ? try self.options.show(differences, as: text) : text
+            )
+            if !differences.isEmpty { throw ExitCode(1) }
+        }
+    }
+
+    struct Uninstall: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "uninstall",
+            abstract: "Stop an installed cluster and remove its units.",
+            discussion: """
+                The data stays until tern down --volumes. Units that tern did not render are left \
+                running, and only forgotten.
+                """,
+            example: "tern units uninstall my-cluster"
+        )
+
+        @OptionGroup var cluster: ClusterArgument
+        @OptionGroup var options: OutputOptions
+
+        func run() async throws {
+            let directory = try ClusterCatalog().find(self.cluster.name, among: .any)
+            let result = try await ClusterDown(directory).uninstall()
+            print(try self.options.show(result, as: ClusterText.uninstalled(result)))
+        }
+    }
+}

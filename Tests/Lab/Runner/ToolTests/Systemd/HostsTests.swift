@@ -1,0 +1,135 @@
+import Testing
+
+/// Clusters on three hosts, reached through ssh.
+@Suite(.serialized) struct HostsTests {
+    @Test func `a run that is killed during a partition leaves nothing on its hosts`() async throws
+    {
+        try await TestBed.hosts.run(
+            #"""
+            exits 64 up controllers
+            shows 'example address 192.0.2.10'
+            hosts 'tls: auto' "store: {binary: $TERN_ETCD}" >lab.yaml
+            experiment 10m '{at: 0s, fault: "isolate n1", for: 5m}' >long.yaml
+            tern run long.yaml --cluster lab.yaml --out run >out 2>&1 &
+            run=$!
+            await grep -qs 'isolate n1: effective' run/supervisor.log
+            ssh host1 nft list ruleset | grep 'ip saddr 10.77.0.2 .* dport 2380 .* drop'
+            kill -9 $run
+            wait $run || true
+            await hosts_clean
+            """#
+        )
+    }
+
+    @Test(.enabled(if: TestBed.isThorough), arguments: ["demo", "membership"], ["tern", "etcd"])
+    func `an experiment holds with mutual TLS`(_ name: String, _ store: String) async throws {
+        try await TestBed.hosts.run(
+            """
+            hosts 'tls: auto' 'copyBinary: true' >lab.yaml
+            exits 0 run \(name) --cluster lab.yaml --store \(store)
+            shows 'security: mutual TLS'
+            hosts_clean
+            """
+        )
+    }
+
+    @Test(.enabled(if: TestBed.isThorough))
+    func `faults end with a killed supervisor, and old data is kept`() async throws {
+        try await TestBed.hosts.run(
+            #"""
+            printf 'Host host2\n  User deploy\n' | cat - .ssh/config >config && mv config .ssh/config
+            hosts 'tls: auto' 'users: auto' 'copyBinary: true' 'store: {kind: tern}' >lab.yaml
+            exits 0 doctor lab.yaml
+            exits 0 up lab.yaml
+            sed -i '1,2d' .ssh/config
+            tern exec ternctl put key kept
+            exits 0 backup backup.db
+            tern exec ternctl put key lost
+            exits 64 replace n2
+            exits 0 replace n2 --yes
+            ssh host2 'test -d /var/lib/etcd.old-*/member'
+            exits 0 restore backup.db --yes
+            [ "$(tern exec ternctl get key --print-value-only)" = kept ]
+            for fault in 'cut n1 n2 --one-way' 'blackhole n3' 'split n1/n2,n3'; do
+                exits 0 $fault
+                exits 0 heal
+            done
+            exits 0 reset n1 n2
+            exits 64 slow n1 n2 10ms
+
+            exits 0 isolate n1
+            exits 0 kill n2 --for 10m
+            exits 0 pause n3
+            kill -9 "$(supervisor)"
+            await no_rules
+            serving() { [ "$(on_hosts 'systemctl show -p ActiveState -p FreezerState tern-lab-n*' |
+                grep -cE '=(active|running)$')" = 6 ]; }
+            await serving
+            exits 0 up lab.yaml
+            exits 0 isolate n1
+            exits 64 down -v
+            exits 0 down -v --yes
+            hosts_clean
+            [ -z "$(on_hosts 'ls -d /var/lib/etcd 2>/dev/null')" ]
+            """#
+        )
+    }
+
+    @Test(.enabled(if: TestBed.isThorough))
+    func `a sabotaged partition is noticed, and a lost host is named`() async throws {
+        try await TestBed.hosts.run(
+            #"""
+            hosts "store: {binary: $TERN_ETCD}" >lab.yaml
+            experiment 3s '{at: 0s, fault: "isolate n1", for: 2s}' >short.yaml
+            TERN_SABOTAGE=isolate exits 2 run short.yaml --cluster lab.yaml
+            experiment 20s '{at: 0s, fault: "isolate n3", for: 15s}' >long.yaml
+            tern run long.yaml --cluster lab.yaml --out run >out 2>&1 &
+            run=$!
+            await grep -qs 'isolate n3: effective' run/supervisor.log
+            ip link set host3 down
+            status=0; wait $run || status=$?
+            [ $status = 2 ]
+            shows 'lost (its|the) connection to host3'
+            exits 3 doctor lab.yaml
+            shows '^fail +host3 ssh'
+            ip link set host3 up
+            await hosts_clean
+            """#
+        )
+    }
+
+    @Test(.enabled(if: TestBed.isThorough))
+    func `a run on units that the lab did not render asks first, and leaves their keys`()
+        async throws
+    {
+        try await TestBed.hosts.run(
+            #"""
+            peers=n1=http://10.77.0.1:2380,n2=http://10.77.0.2:2380,n3=http://10.77.0.3:2380
+            for n in 1 2 3; do
+                url=http://10.77.0.$n
+                ssh host$n "cat >/etc/systemd/system/etcd.service
+                    systemctl daemon-reload && systemctl start --no-block etcd" <<UNIT
+            [Service]
+            Type=notify
+            ExecStart=$TERN_ETCD --name n$n --data-dir /var/lib/mine --initial-cluster $peers \
+                --listen-client-urls $url:2379 --advertise-client-urls $url:2379 \
+                --listen-peer-urls $url:2380 --initial-advertise-peer-urls $url:2380
+            UNIT
+            done
+            keys() { ternctl --endpoints 10.77.0.1:2379 "$@"; }
+            await keys put mine precious
+            hosts >plain.yaml
+            exits 3 run quick --cluster plain.yaml
+            more=', unit: etcd' hosts >lab.yaml
+            exits 64 run quick --cluster lab.yaml
+            shows 'n2 +host2 +etcd.service'
+            exits 64 run membership --cluster lab.yaml --yes
+            exits 0 run demo --cluster lab.yaml --yes
+            shows 'kill @leader'
+            [ "$(keys get --prefix '')" = $'mine\nprecious' ]
+            [ "$(on_hosts 'systemctl is-active etcd' | grep -c ^active)" = 3 ]
+            hosts_clean
+            """#
+        )
+    }
+}

@@ -1,0 +1,77 @@
+import Platform
+import TestSupport
+import Testing
+
+/// Real systemd managers, journals and ssh hosts in namespaces of their own, for a shell script.
+enum TestBed: String, CaseIterable {
+    case system = "systemd"
+    case user = "systemd-user"
+    /// host1 to host3, and the machine that controls them.
+    case hosts
+
+    /// Whether the long tests run, as under `scripts/accept systemd`.
+    static let isThorough = Environment.get("TERN_THOROUGH") != nil
+
+    private static let prelude = #"""
+        set -eEu -o pipefail
+        export PATH=$1/bin:$PATH TERN_ETCD=$1/bin/etcd XDG_STATE_HOME=$HOME/state
+        manager=$2
+        cd
+        trap 'echo "failed in line $LINENO: $BASH_COMMAND"; cat out' ERR
+        # exits STATUS ARGUMENT...: runs tern; `shows` then searches its output.
+        exits() { local status=0; tern "${@:2}" >out 2>&1 || status=$?; [ $status = "$1" ]; }
+        shows() { grep -qE -e "$1" out; }
+        await() { local end=$((SECONDS + 90)); while ((SECONDS < end)); do "$@" && return; sleep 0.1; done; echo "never: $*"; false; }
+        supervisor() { tern ps | sed -n 's/.*supervisor pid //p'; }
+        # experiment DURATION STEP...
+        experiment() {
+            printf 'apiVersion: tern/v1\nkind: Experiment\ncluster: three\nrate: 100\nclients: 3\n'
+            printf 'duration: %s\nexpectations: {linearizable: true, lostAcks: 0}\nschedule:\n' "$1"
+            printf '  - %s\n' "${@:2}"
+        }
+        cluster() { printf 'apiVersion: tern/v1\nkind: Cluster\nname: lab\n'; printf '%s\n' "$@"; }
+        hosts() {
+            cluster 'systemd: {user: etcd}' "$@" members:
+            for n in 1 2 3; do echo "  - {name: n$n, host: host$n, address: 10.77.0.$n${more:-}}"; done
+        }
+        # remains: the lab's units, unit files and leases on this machine.
+        remains='systemctl '$manager' list-units --plain --no-legend "tern-*"
+            ls -d {${XDG_RUNTIME_DIR:-/run},/etc}/{tern-*,systemd/*/tern-*} 2>/dev/null; true'
+        clean() { [ -z "$(bash -c "$remains")" ]; }
+        on_hosts() { for n in 1 2 3; do ssh "host$n" "bash -c '$1'" & done; wait; }
+        no_rules() { [ -z "$(on_hosts 'nft list tables')" ]; }
+        hosts_clean() { [ -z "$(on_hosts "nft list tables; ls -d /var/lib/tern 2>/dev/null; $remains")" ]; }
+
+        """#
+
+    /// Expects a script to succeed, with the built programs and etcd in its PATH.
+    func run(_ script: String, sourceLocation: SourceLocation = #_sourceLocation) async throws {
+        let scratch = try TemporaryDirectory()
+        let programs = try ["tern", "ternd", "ternctl"].map(BuiltTool.path) + [ToolLookup.etcd()]
+        // The programs are linked or copied, because an unprivileged user may not reach the originals.
+        let install = """
+            cd "$1" && mkdir -p bin share/tern && cp -r "$2/clusters" share/tern && shift 2 &&
+            for program; do ln -L "$program" bin 2>/dev/null || cp "$program" bin || exit; done &&
+            chmod a+rx . && chmod -R a+rX share
+            """
+        let installed = try await BuiltTool.run(
+            "/bin/sh",
+            ["-c", install, "sh", scratch.path, BuiltTool.repository()] + programs
+        )
+        try #require(installed.status == 0, "\(installed.errors)")
+        let result = try await BuiltTool.run(
+            "\(BuiltTool.repository())/scripts/\(self == .hosts ? "with-hosts" : "with-systemd")",
+            ["--keep", scratch.path] + (self == .user ? ["--user"] : [])
+                + ["bash", "-c", Self.prelude + script, "bash", scratch.path]
+                + [self == .user ? "--user" : "--system"],
+            limit: .seconds(600)
+        )
+        withExtendedLifetime(scratch) {}
+        if result.status == 77 { try Test.cancel("skipped: \(result.errors)") }
+        #expect(
+            result.status == 0,
+            "\(result.output)\(result.errors)",
+            sourceLocation: sourceLocation
+        )
+    }
+}
