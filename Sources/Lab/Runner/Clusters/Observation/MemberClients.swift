@@ -6,7 +6,7 @@ import Synchronization
 
 /// The supervisor's connections to the current members.
 ///
-/// They bypass the proxies, and so all link faults.
+/// They bypass the proxies, and so all link faults on one machine.
 package final class MemberClients: Sendable {
     private struct State {
         /// By URL, because a name may be used again with other ports.

@@ -114,6 +114,14 @@ extension ClusterCatalog {
         }
         if left.isEmpty, !deletesData || known.isEmpty { return [] }
         let candidates = left.isEmpty ? Candidates.any : .supervised
-        return [try self.find(nil, among: candidates, advice: "tern down NAME, or --all")]
+        let directory = try self.find(nil, among: candidates, advice: "tern down NAME, or --all")
+        // Scripts run a bare tern down to clean up, and others may depend on an installed cluster.
+        guard !directory.isInstalled else {
+            throw ControlError(
+                "cluster \(directory.name) is installed; to stop it, name it: tern down \(directory.name)",
+                exitCode: 64
+            )
+        }
+        return [directory]
     }
 }

@@ -54,7 +54,9 @@ import Testing
             exits 0 logs n3
             shows 'Start request repeated too quickly'
 
-            exits 64 down -v
+            exits 64 down
+            exits 64 down lab -v
+            shows 'give --yes'
             is n1 ActiveState active
             exits 0 up --nodes 1 --name lab-b --launcher systemd --store tern
             exits 0 units uninstall lab

@@ -38,7 +38,8 @@ enum TestBed: String, CaseIterable {
         remains='systemctl '$manager' list-units --plain --no-legend "tern-*"
             ls -d {${XDG_RUNTIME_DIR:-/run},/etc}/{tern-*,systemd/*/tern-*} 2>/dev/null; true'
         clean() { [ -z "$(bash -c "$remains")" ]; }
-        on_hosts() { for n in 1 2 3; do ssh "host$n" "bash -c '$1'" & done; wait; }
+        on_host() { ssh "$1" "bash -c '$2'; true" || echo "$1 is unreachable"; }
+        on_hosts() { for n in 1 2 3; do on_host "host$n" "$1" & done; wait; }
         no_rules() { [ -z "$(on_hosts 'nft list tables')" ]; }
         hosts_clean() { [ -z "$(on_hosts "nft list tables; ls -d /var/lib/tern 2>/dev/null; $remains")" ]; }
 
