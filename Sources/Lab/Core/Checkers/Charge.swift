@@ -9,7 +9,7 @@ public struct Charge: Hashable, Sendable {
     /// The operation whose answer broke it, when it is one that a member gave.
     public var answer: OperationID?
     public var deed: String
-    /// What is known about the accused at that time, such as `cut off`; empty when it is nothing.
+    /// What is known about the accused at that time, such as `while partitioned`; empty when it is nothing.
     public var circumstance = ""
 
     public var sentence: String {

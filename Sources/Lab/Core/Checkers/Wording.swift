@@ -36,11 +36,11 @@ struct Wording: Sendable {
         return "operation \(id) (\(self.request(operation)); \(parts.joined(separator: ", ")))"
     }
 
-    /// A process, with its client if the header gives the number of clients.
+    /// The client of a process, or the process if the header does not give the number of clients.
     func process(_ process: Int32) -> String {
         if process >= History.firstFinalReadProcess { return "final read" }
         let client = self.history.client(ofProcess: process)
-        return "process \(process)" + (client.map { " of client c\($0 + 1)" } ?? "")
+        return client.map { "client c\($0 + 1)" } ?? "process \(process)"
     }
 
     func request(_ operation: Operation) -> String {
@@ -73,7 +73,7 @@ struct Wording: Sendable {
     private func transaction(_ operation: Operation, _ branch: Range<Int>) -> String {
         if operation.compares.isEmpty { return self.steps(branch) }
         let keys = operation.compares.prefix(Self.stepsMax).map {
-            self.text(self.history.comparisons[$0].key)
+            self.keys(self.history.comparisons[$0].key, nil)
         }
         let took = operation.succeeded || operation.outcome != .ok ? "then" : "else"
         return "compare \(keys.joined(separator: ", ")), \(took) \(self.steps(branch))"
@@ -89,14 +89,11 @@ struct Wording: Sendable {
         }
     }
 
-    /// A key or value, shortened.
+    /// A key or value, shortened and in quotes.
     func text(_ symbol: Symbol) -> String {
         let text = self.history.symbols.unpaddedText(of: symbol)
-        let isPlain =
-            !text.isEmpty
-            && text.unicodeScalars.allSatisfy { $0.value > 0x20 && $0 != "\"" && $0 != "," }
         let short = text.count > Self.textMax ? text.prefix(Self.textMax) + "…" : text[...]
-        return isPlain ? String(short) : "\"\(short)\""
+        return "\"\(short)\""
     }
 
     /// A key with what an answer said of it.
@@ -141,13 +138,13 @@ struct Wording: Sendable {
             let at = range.revision > 0 ? " at revision \(range.revision)" : ""
             return "read \(self.keys(range.key, range.rangeEnd))\(at)"
         case .put(let key, let value, _, _):
-            return "write \(self.text(key)) = \(self.text(value))"
+            return "write \(self.keys(key, nil)) = \(self.text(value))"
         case .delete(let key, let end, _): return "delete \(self.keys(key, end))"
         }
     }
 
     func keys(_ key: Symbol, _ end: Symbol?) -> String {
-        guard let end else { return self.text(key) }
-        return "[\(self.text(key)), \(self.text(end)))"
+        guard let end else { return "key \(self.text(key))" }
+        return "keys [\(self.text(key)), \(self.text(end)))"
     }
 }

@@ -75,16 +75,16 @@ extension CheckOutcome {
         }
     }
 
-    /// Too few answers show nothing, whatever they say.
-    mutating func weigh(_ sweep: SweepReport, least: Int) {
+    /// Doubts a run with too few successful operations, unless it shows a violation.
+    mutating func weigh(_ sweep: SweepReport, least: Int, results: [ExpectationResult]) {
         guard sweep.ok < least else { return }
         if sweep.operations == 0 {
             self.doubt("The history contains no operations.")
         } else if sweep.ok == 0 {
             self.doubt("No operation in the history succeeded.")
-        } else {
+        } else if self.findings.isEmpty, !results.contains(where: { $0.status == .violated }) {
             self.doubt(
-                "Only \(Figures.quantity(sweep.ok, "operation")) succeeded. A verdict requires at"
+                "Only \(Figures.quantity(sweep.ok, "operation")) succeeded. Holds requires at"
                     + " least \(Figures.count(least))."
             )
         }

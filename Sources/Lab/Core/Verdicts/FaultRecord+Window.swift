@@ -29,6 +29,12 @@ extension FaultRecord {
         return "\(text) → \(names.joined(separator: ", "))"
     }
 
+    /// The title in a table: a restore, which has its own section, omits its options and members.
+    package var rowTitle: String {
+        guard self.isRestore else { return self.title }
+        return String(self.fault.description.split(separator: " --")[0])
+    }
+
     /// The ends it hit: the members of a process fault; of a link fault the end that all its links
     /// share (the isolated member), or without such a one every end.
     package var hit: [String] {

@@ -56,13 +56,14 @@ extension Judgement {
     private var success: String {
         let count = self.results.count
         let operations = Figures.quantity(self.course.history.operations.count, "operation")
-        let checks =
+        let met =
             count == 0
             ? "no violation was found in \(operations)."
-            : "\(count) of \(Figures.quantity(count, "check")) passed on \(operations)."
+            : "\(count) of \(Figures.quantity(count, "expectation")) met in \(operations)."
         let changes = self.course.faults.count(where: \.isOperation)
         let faults =
             switch self.course.faults.count - changes {
+            case 0 where changes > 0: ""
             case 0: self.course.availability?.summary ?? "No fault was injected."
             case 1: "The fault took effect and was healed."
             case 2: "Both faults took effect and were healed."
@@ -75,7 +76,7 @@ extension Judgement {
             case 2: "Both cluster operations completed."
             default: "All \(Figures.count(changes)) cluster operations completed."
             }
-        return [checks, faults, completed, self.restores.summary].filter { !$0.isEmpty }
+        return [met, faults, completed, self.restores.summary].filter { !$0.isEmpty }
             .joined(separator: " ")
     }
 }

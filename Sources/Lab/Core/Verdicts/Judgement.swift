@@ -41,8 +41,8 @@ package struct Judgement: Sendable {
     ) {
         let course = RunCourse(of: history)
         var (checks, restores) = Self.check(course, held: expectations, effort: effort)
-        checks.sweep.verdict = checks.sweep.verdict.told(in: course)
-        checks.order = checks.order.told(in: course)
+        checks.sweep.verdict = checks.sweep.verdict.explained(in: course, held: expectations)
+        checks.order = checks.order.explained(in: course, held: expectations)
         var outcome = known
         if let complaint = course.delay?.complaint { outcome.doubt(complaint) }
         outcome.addRecorded(in: history)
@@ -55,11 +55,12 @@ package struct Judgement: Sendable {
             outcome.compare(earlier, isWanted: false)
         }
         outcome.compare(course.agreement, isWanted: expectations.agreement)
-        outcome.weigh(checks.sweep, least: expectations.operationsMin)
+        let results = expectations.results(of: checks, course: course)
+        outcome.weigh(checks.sweep, least: expectations.operationsMin, results: results)
         self.init(
             course: course,
             outcome: outcome,
-            results: expectations.results(of: checks, course: course),
+            results: results,
             sweep: checks.sweep,
             guarantees: Guarantees(checks.reports),
             restores: restores
@@ -107,8 +108,8 @@ package struct Judgement: Sendable {
 }
 
 extension Verdict {
-    /// The same, saying so when the member that answered wrongly heard nobody who could lead.
-    fileprivate func told(in course: RunCourse) -> Verdict {
+    /// Adds whether the member at fault was partitioned, and whether etcd allows its response.
+    fileprivate func explained(in course: RunCourse, held expectations: Expectations) -> Verdict {
         guard case .invalid(var violation) = self, let id = violation.charge.answer else {
             return self
         }
@@ -125,7 +126,14 @@ extension Verdict {
             return Reachability(members: voters, under: faults, at: time)
                 .isCutOff(course.history.members[Int(answer.member)])
         }
-        if isCutOff { violation.charge.circumstance = "cut off" }
+        if isCutOff { violation.charge.circumstance = "while partitioned" }
+        if violation.kind == .staleRead, !expectations.serializableReadsMayBeStale,
+            course.history.operationClass(answer) == .serializableRead
+        {
+            violation.detail +=
+                " etcd allows stale serializable reads, but they are checked here as if they were"
+                + " linearizable."
+        }
         return .invalid(violation)
     }
 }

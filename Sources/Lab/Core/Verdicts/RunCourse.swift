@@ -32,7 +32,6 @@ package struct RunCourse: Sendable {
             .map(\.element)
         let duration = Self.duration(history)
         let timeline = RunTimeline(of: history, until: duration)
-        let loadEnd = timeline.phases.first { $0.name == "final" }?.time ?? .max
         let planned = PlannedDowntime(
             history: history,
             timeline: timeline,
@@ -46,7 +45,7 @@ package struct RunCourse: Sendable {
             until: duration
         )
         let seen = [OperationClass.write, .read].map {
-            Acknowledgements(of: $0, in: history, before: loadEnd, while: majority)
+            Acknowledgements(of: $0, in: history, before: timeline.loadEnd, while: majority)
         }
         self.history = history
         self.faults = faults
@@ -74,6 +73,20 @@ package struct RunCourse: Sendable {
         self.epochs = Epochs(of: history, faults: faults)
         self.agreement = MemberAgreement(in: history, after: timeline.restores.last ?? .min)
         self.lateness = LabLateness(in: history)
+    }
+
+    package func acknowledgements(of operations: OperationClass) -> Acknowledgements {
+        switch operations {
+        case .write: self.writes
+        case .read: self.reads
+        case .serializableRead, .other:
+            Acknowledgements(
+                of: operations,
+                in: self.history,
+                before: self.timeline.loadEnd,
+                while: self.majority
+            )
+        }
     }
 
     /// The longest time for which the lab itself held somebody up; nil when it was never late.

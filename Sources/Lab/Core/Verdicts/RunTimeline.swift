@@ -73,6 +73,9 @@ package struct RunTimeline: Sendable {
         if self.voters.isEmpty { self.voters = [(0, self.members.map(\.name))] }
     }
 
+    /// When the final reads began; `Int64.max` if there were none.
+    var loadEnd: Int64 { self.phases.first { $0.name == "final" }?.time ?? .max }
+
     func voters(at time: Int64) -> [String] {
         (self.voters.last { $0.time <= time } ?? self.voters.first)?.members ?? []
     }

@@ -5,9 +5,16 @@ enum ErrorName {
     /// A history has that name where the server sent no message. Messages are not changed.
     static func text(_ recorded: String) -> String {
         if recorded == "unknown" || recorded == "internal" { return "\(recorded) error" }
-        guard recorded.first?.isLowercase == true, recorded.allSatisfy(\.isLetter) else {
-            return recorded
-        }
+        guard Self.isStatusCode(recorded) else { return recorded }
         return recorded.map { $0.isUppercase ? " \($0.lowercased())" : "\($0)" }.joined()
+    }
+
+    /// The name, and its source unless it is a message of the store.
+    static func textWithSource(_ recorded: String) -> String {
+        Self.text(recorded) + (Self.isStatusCode(recorded) ? " (reported by the client)" : "")
+    }
+
+    private static func isStatusCode(_ recorded: String) -> Bool {
+        recorded.first?.isLowercase == true && recorded.allSatisfy(\.isLetter)
     }
 }

@@ -3,7 +3,7 @@ import Verdicts
 
 struct OperationText {
     let history: History
-    /// Whether values keep their padding and errors their recorded names, as in `verdict.json`.
+    /// Whether keys, values and errors are as recorded, with padding and without quotes.
     var isVerbatim = false
 
     /// How many characters of a key or value are shown.
@@ -20,11 +20,9 @@ struct OperationText {
         operation.member >= 0 ? self.history.members[Int(operation.member)] : "?"
     }
 
-    /// The sender and the member: `client c3 (process 14) → n1`.
+    /// The sender and the member: `client c3 → n1`.
     func route(_ operation: Operation) -> String {
-        let isClient = self.history.client(ofProcess: operation.process) != nil
-        let process = isClient ? " (process \(operation.process))" : ""
-        return "\(self.sender(operation))\(process) → \(self.member(operation))"
+        "\(self.sender(operation)) → \(self.member(operation))"
     }
 
     /// What was asked for: `write x = 17`, `read x`, `if mod(x) = 12: write x = 18`.
@@ -59,7 +57,7 @@ struct OperationText {
         }
     }
 
-    /// What came back, as short as a picture needs it: `17@1042`, `r1042`, `?`.
+    /// What came back, as short as a picture needs it: `17@1042`, `rev 1042`, `?`.
     func shortAnswer(_ operation: Operation) -> String {
         switch operation.outcome {
         case .ok where operation.kind == .access: return "done"
@@ -70,10 +68,10 @@ struct OperationText {
                 return answer.ttl == 0 ? "done" : "\(answer.ttl) s"
             }
             if !operation.compares.isEmpty, !operation.succeeded {
-                return "compare failed · r\(operation.revision)"
+                return "compare failed · rev \(operation.revision)"
             }
-            guard self.isRead(operation) else { return "r\(operation.revision)" }
-            return "\(self.keyValues(operation, short: true)) · r\(operation.revision)"
+            guard self.isRead(operation) else { return "rev \(operation.revision)" }
+            return "\(self.keyValues(operation, short: true)) · rev \(operation.revision)"
         case .fail: return "failed"
         case .info: return "unknown"
         }
@@ -232,8 +230,7 @@ struct OperationText {
     private func symbol(_ symbol: Symbol) -> String {
         let symbols = self.history.symbols
         let text = self.isVerbatim ? symbols.text(of: symbol) : symbols.unpaddedText(of: symbol)
-        if text.isEmpty { return "\"\"" }
-        if text.count <= Self.symbolLimit { return text }
-        return "\(text.prefix(Self.symbolLimit - 1))…"
+        let short = text.count <= Self.symbolLimit ? text : "\(text.prefix(Self.symbolLimit - 1))…"
+        return self.isVerbatim && !text.isEmpty ? short : "\"\(short)\""
     }
 }

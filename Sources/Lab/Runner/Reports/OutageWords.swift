@@ -37,7 +37,9 @@ struct OutageWords {
     /// Whether the run has any time to catch up to show.
     var hasCatchUps: Bool { self.report.outages.contains { $0.catchUp != nil } }
 
-    func catchUp(_ outage: FaultOutage) -> String { Self.time(outage.catchUp) }
+    func catchUp(_ outage: FaultOutage) -> String {
+        outage.catchUp == nil && !outage.needsCatchUp ? "-" : Self.time(outage.catchUp)
+    }
 
     /// The interval in which a fault was in effect, or an operation in progress.
     func effective(_ fault: FaultRecord) -> String {
@@ -45,8 +47,11 @@ struct OutageWords {
         return self.report.clock.window(start, fault.effectiveEnd)
     }
 
-    func gap(_ gap: Silence?, of outage: FaultOutage) -> String {
-        outage.areOutagesCutShort ? FaultOutage.notMeasurable : Self.gap(gap)
+    /// An outage; for a restore, its downtime and the outage after it.
+    func gap(_ gap: Silence?, downtime: Silence?, of outage: FaultOutage) -> [String] {
+        if outage.areOutagesCutShort { return [FaultOutage.notMeasurable] }
+        guard let downtime else { return [Self.gap(gap)] }
+        return [Self.gap(downtime)] + (gap == nil ? [] : ["\(Self.gap(gap)) after it"])
     }
 
     static func gap(_ gap: Silence?) -> String {
@@ -61,8 +66,8 @@ struct OutageWords {
     }
 
     /// The errors, most frequent first.
-    func errors(_ outage: FaultOutage) -> String {
-        if outage.errors.isEmpty { return "none" }
+    func errors(_ outage: FaultOutage) -> [String] {
+        if outage.errors.isEmpty { return ["none"] }
         var parts = outage.errors.prefix(3).map { error in
             let meaning = error.outcome == .info ? "unknown" : "failed"
             return "\(Figures.count(error.count)) \(meaning): \(ErrorName.text(error.error))"
@@ -70,15 +75,35 @@ struct OutageWords {
         if outage.errors.count > 3 {
             parts.append(Figures.quantity(outage.errors.count - 3, "more error type"))
         }
-        return parts.joined(separator: "; ")
+        return parts
     }
 }
 
 extension RunReport {
-    /// Explains the figures that are not measurable; empty if there are none.
-    package var cutShortNote: String {
-        guard self.outages.contains(where: { $0.isElectionCutShort || $0.areOutagesCutShort })
-        else { return "" }
-        return "A figure is \(FaultOutage.notMeasurable) if a restore overlaps it."
+    /// The heading of the outage table's first column.
+    package var outageSubject: String {
+        switch self.faults.count(where: \.isOperation) {
+        case 0: "Fault"
+        case self.faults.count: "Operation"
+        default: "Fault or operation"
+        }
+    }
+
+    var outageTitle: String {
+        self.faults.allSatisfy(\.isOperation) ? "Operations and outages" : "Faults and outages"
+    }
+
+    /// Explains the figures of the outage table that a restore affects.
+    package var outageNotes: [String] {
+        var notes: [String] = []
+        if self.faults.contains(where: \.isRestore) {
+            notes.append(
+                "A restore's own downtime counts against no limit, but an outage after it does."
+            )
+        }
+        if self.outages.contains(where: { $0.isElectionCutShort || $0.areOutagesCutShort }) {
+            notes.append("A figure is \(FaultOutage.notMeasurable) if a restore overlaps it.")
+        }
+        return notes
     }
 }

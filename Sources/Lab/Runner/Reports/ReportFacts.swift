@@ -32,20 +32,9 @@ enum ReportFacts {
                 name: "operations",
                 value: Figures.count(counts.total),
                 note: "\(Figures.count(counts.ok)) ok, \(Figures.count(counts.fail)) failed, "
-                    + "\(Figures.count(counts.info)) unknown"
+                    + "\(Figures.count(counts.info)) unknown; \(Self.kinds(counts))"
             ),
-            Fact(
-                name: "throughput",
-                value: "\(Figures.count(Int(rate.rounded())))/s",
-                note: "\(Figures.quantity(counts.writes, "write")), "
-                    + Figures.quantity(
-                        counts.reads,
-                        counts.serializableReads > 0 ? "linearizable read" : "read"
-                    )
-                    + (counts.serializableReads > 0
-                        ? ", \(Figures.quantity(counts.serializableReads, "serializable read"))"
-                        : "")
-            ),
+            Fact(name: "throughput", value: "\(Figures.count(Int(rate.rounded()))) ok/s"),
             Fact(
                 name: "latency",
                 value: Figures.duration(report.latency.median),
@@ -66,6 +55,15 @@ enum ReportFacts {
             Fact(name: "lab", value: details.lab),
         ]
         return facts.filter { !$0.value.isEmpty }
+    }
+
+    private static func kinds(_ counts: RunReport.Counts) -> String {
+        let writes = Figures.quantity(counts.writes, "write")
+        guard counts.serializableReads > 0 else {
+            return "\(writes), \(Figures.quantity(counts.reads, "read"))"
+        }
+        return "\(writes), \(Figures.quantity(counts.reads, "linearizable read")), "
+            + Figures.quantity(counts.serializableReads, "serializable read")
     }
 
     private static func answer(_ agreement: MemberAgreement) -> String {

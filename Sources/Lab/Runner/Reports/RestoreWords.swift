@@ -23,6 +23,9 @@ struct RestoreWords {
             restore.compacted ? "marked compacted" : "",
         ]
         let resumed = self.outcome.timeToResume
+        let start = self.outcome.requestTime.map {
+            "the request at \(Figures.moment($0 - self.report.clock.origin))"
+        }
         return [
             .init(
                 name: "backup revision",
@@ -37,7 +40,7 @@ struct RestoreWords {
             .init(
                 name: "service resumed",
                 value: resumed.map { "after \(Figures.duration($0))" } ?? "not observed",
-                note: "first acknowledged write"
+                note: "from \(start ?? "the restore") to the first acknowledged write"
             ),
             .init(
                 name: "watchers not notified",

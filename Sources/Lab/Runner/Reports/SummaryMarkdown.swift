@@ -99,21 +99,25 @@ struct SummaryMarkdown {
                 "\(fault.id)", OutageWords.title(fault),
                 self.report.clock.window(fault.requestedStart, fault.requestedEnd),
                 self.words.effective(fault),
-                self.words.newLeader(outage), self.words.gap(outage.writeOutage, of: outage),
-                self.words.gap(outage.readOutage, of: outage), self.words.recovery(outage),
-                "\(outage.termsBurnt)", self.words.errors(outage),
+                self.words.newLeader(outage),
+                self.words.gap(outage.writeOutage, downtime: outage.writeDowntime, of: outage)
+                    .joined(separator: "; "),
+                self.words.gap(outage.readOutage, downtime: outage.readDowntime, of: outage)
+                    .joined(separator: "; "),
+                self.words.recovery(outage), "\(outage.termsBurnt)",
+                self.words.errors(outage).joined(separator: "; "),
             ]
             if hasCatchUps { row.insert(self.words.catchUp(outage), at: 5) }
             return row
         }
         if rows.isEmpty { return "" }
         var heads = [
-            "#", "fault", "requested", "effective", "new leader", "write outage", "read outage",
-            "recovery", "new terms", "errors",
+            "#", self.report.outageSubject.lowercased(), "requested", "effective", "new leader",
+            "write outage", "read outage", "recovery", "new terms", "errors",
         ]
         if hasCatchUps { heads.insert("catch-up", at: 5) }
-        return ["### Faults and outages", Self.table(heads, rows), self.report.cutShortNote]
-            .filter { !$0.isEmpty }.joined(separator: "\n\n")
+        let parts = ["### \(self.report.outageTitle)", Self.table(heads, rows)]
+        return (parts + self.report.outageNotes).joined(separator: "\n\n")
     }
 
     private func elections() -> String {
@@ -146,7 +150,7 @@ struct SummaryMarkdown {
     private func errors() -> String {
         let rows = self.report.errors.prefix(10).map {
             [
-                ErrorName.text($0.error), $0.outcome == .info ? "unknown" : "failed",
+                ErrorName.textWithSource($0.error), $0.outcome == .info ? "unknown" : "failed",
                 Figures.count($0.count),
             ]
         }

@@ -49,7 +49,7 @@ import Testing
                     messages: [0],
                     in: Self.history
                 )
-                violation.charge.circumstance = "cut off"
+                violation.charge.circumstance = "while partitioned"
                 Self.expectPlain(violation.sentence)
             }
         }
@@ -70,7 +70,7 @@ import Testing
 
     @Test(
         arguments: [
-            (22, "process 22 of client c5 "), (1_000_001, "process 1000001 "),
+            (22, "client c5 "), (1_000_001, "process 1000001 "),
             (1_000_000_002, "final read "),
         ] as [(Int32, String)]
     )
@@ -88,7 +88,7 @@ import Testing
             at: 0
         )
         let text = VerdictText(history: history, report: SweepReport(verdict: .valid))
-        #expect(text.witnesses([id])[0].contains("(write k~ = 4.17; \(name)through n1,"))
+        #expect(text.witnesses([id])[0].contains(#"(write key "k~" = "4.17"; \#(name)through n1,"#))
     }
 
     /// At most 25 words, the first one capital or a member, and no number but a member's.

@@ -109,7 +109,9 @@ private struct Story {
         #expect(story.right() == .lacks)
         let answer = try #require(story.judge({ $0.write("b") }, isAnswered: true))
         #expect(answer.sentence == "n1 served a write although its user had lost the permission.")
-        #expect(answer.detail.contains("ann had lost permission to write b through operation 3"))
+        #expect(
+            answer.detail.contains(#"ann had lost permission to write key "b" through operation 3"#)
+        )
         #expect(answer.witness == [3, 4])
         #expect(story.judge({ $0.read("b") }, isAnswered: true, isSerializable: true) == nil)
     }

@@ -31,8 +31,9 @@ import Verdicts
         #expect(try #require(verdict.restores.first).lostWrites == lost)
         #expect(
             verdict.sentence
-                == "Holds: 4 of 4 checks passed on 8 operations. No fault was injected."
-                + " The restore rolled back 2 acknowledged writes. Service resumed after 4.00 ms."
+                == "Holds: 4 of 4 expectations met in 8 operations. No fault was injected."
+                + " The restore rolled back 2 acknowledged writes, which is not a violation."
+                + " Service resumed 4.00 ms after the restore."
         )
         #expect(verdict.sweep.writes == 5 && verdict.sweep.gaps == 0)
         #expect(verdict.sweep.highestRevision == max(5, 4 + bump))

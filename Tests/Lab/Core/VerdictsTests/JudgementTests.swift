@@ -120,7 +120,7 @@ private struct Sketch {
         #expect(verdict.results.map(\.name) == ["linearizable", "lostAcks"])
         #expect(
             verdict.sentence
-                == "Holds: 2 of 2 checks passed on 2 operations. No fault was injected."
+                == "Holds: 2 of 2 expectations met in 2 operations. No fault was injected."
         )
         #expect(verdict.results[0].line == "  ok   linearizable: expected yes, observed yes")
     }

@@ -203,7 +203,12 @@ private struct Kills {
         )
         let fields = record.fields(phase: .bit).map { LabEvent.Field($0.name, $0.value) }
         history.events.append(LabEvent(time: 1, name: "fault", fields: fields))
-        #expect(Self.sentence(history) == "Violated: n1, cut off, \(words)")
+        #expect(Self.sentence(history) == "Violated: n1, while partitioned, \(words)")
+        var expectations = Expectations.unspoken
+        expectations.operationsMin = 100
+        let judgement = Judgement(of: history, held: expectations)
+        #expect(judgement.evidence.contains(". etcd allows stale serializable reads, but "))
+        #expect(judgement.doubts == [], "a violation needs no minimum of operations")
     }
 
     private static func sentence(_ history: History) -> String {

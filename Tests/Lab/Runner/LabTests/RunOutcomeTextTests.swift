@@ -33,6 +33,33 @@ import Verdicts
         return history
     }
 
+    @Test func `a run with only a restore has a table of operations`() {
+        var history = self.history
+        history.events[2].fields = history.events[2].fields.map {
+            let restore = "restore a.db --bump-revision 9 --mark-compacted"
+            return LabEvent.Field($0.name, $0.name == "fault" ? restore : $0.value)
+        }
+        let key = history.symbols.intern("a")
+        let put = Transaction(success: [.put(key: key, value: key, lease: 0, wantsPrevious: false)])
+        for (index, milliseconds) in [900, 1_500, 7_990, 8_030, 8_040].enumerated() {
+            let time = Int64(milliseconds) * 1_000_000
+            let id = history.invoke(process: 0, member: 1, label: 0, transaction: put, at: time)
+            let answer = TransactionAnswer(revision: Int64(index + 2), term: 0, results: [.init()])
+            history.complete(id, with: answer, at: time + 1)
+        }
+        let report = RunReport(Judgement(of: history, held: .unspoken), details: RunDetails())
+        let text = RunOutcomeText.text(report, directory: RunDirectory(existing: "/runs/x"))
+        let lines = text.split(separator: "\n").map {
+            $0.split(separator: " ").joined(separator: " ")
+        }
+        #expect(!text.contains("No fault"), "\(text)")
+        for start in [
+            "OPERATION NEW", "restore a.db new cluster 6.49s ", "after the restore 30ms ",
+        ] {
+            #expect(lines.contains { $0.hasPrefix(start) }, "\(text)")
+        }
+    }
+
     @Test func `the terminal says verdict, outages, report and the command`() {
         var expectations = Expectations.unspoken
         expectations.operationsMin = 0

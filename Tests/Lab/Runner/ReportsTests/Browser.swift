@@ -15,6 +15,8 @@ struct Browser {
         var overlaps: [String]
         var contrasts: [String]
         var lanes: [String]
+        /// Whether the whole timeline is visible without scrolling.
+        var isTimelineWhole: Bool
         /// The letters of the witnesses that are on the screen without scrolling sideways.
         var witnesses: [String]
         var page: String
@@ -181,6 +183,7 @@ struct Browser {
           innerWidth, scrollWidth: document.documentElement.scrollWidth,
           overlaps: overlaps(), contrasts: contrasts(),
           lanes: all("#timeline-chart text.lane").map((e) => e.textContent),
+          isTimelineWhole: all("#timeline-chart").every((e) => e.scrollWidth <= e.clientWidth + 1),
           witnesses: all(".knobtext").filter((e) => {
             const r = e.getBoundingClientRect();
             return r.height >= 9 && r.left >= 0 && r.right <= innerWidth;
@@ -192,7 +195,9 @@ struct Browser {
         result.hidden = hidden();
         result.scrollWidth = Math.max(result.scrollWidth, document.documentElement.scrollWidth);
         const svg = document.querySelector("#timeline-chart > svg"), r = svg.getBoundingClientRect();
-        svg.dispatchEvent(new PointerEvent("pointermove", { clientX: r.left + r.width / 2, clientY: r.top + 40 }));
+        const plot = svg.querySelector(".zoom");
+        const x = (plot.x.baseVal.value + plot.width.baseVal.value * .451) / svg.viewBox.baseVal.width;
+        svg.dispatchEvent(new PointerEvent("pointermove", { clientX: r.left + r.width * x, clientY: r.top + 40 }));
         result.tip = document.querySelector("#tip").textContent;
         document.querySelector("[data-act=in]").click();
         document.querySelector("[data-act=in]").click();

@@ -26,6 +26,7 @@ import Verdicts
         #expect(measure.innerWidth == Double(width))
         #expect(measure.scrollWidth <= measure.innerWidth)
         if width < 960 { #expect(measure.hidden == []) }
+        #expect(measure.isTimelineWhole)
         #expect(measure.edges, "what scrolls has no shadow at its edges")
         #expect(measure.errors == [])
         #expect(measure.requests == 0)

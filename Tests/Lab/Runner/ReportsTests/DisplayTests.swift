@@ -48,8 +48,9 @@ import Verdicts
     func `names and values are displayed for people`(_ form: ReportForm) {
         let text = self.report.text(as: form)
         for shown in [
-            "client c5 (process 22) → n1", "deadline exceeded", "resource exhausted",
-            "ternd 0.1.0 (as etcd 3.6.14)", "write a = 1.2", "; 1 more error type",
+            "client c5 → n1", "deadline exceeded (reported by the client)", "resource exhausted",
+            "ternd 0.1.0 (as etcd 3.6.14)", "1 more error type",
+            form == .html ? "write &quot;a&quot; = &quot;1.2&quot;" : #"write "a" = "1.2""#,
         ] {
             #expect(text.contains(shown), "no \(shown)")
         }
@@ -79,6 +80,38 @@ import Verdicts
         )
         history.complete(id, outcome: .info, error: 0, at: 7_701_000_000)
         #expect(!StaleReadRun.report(history).text(as: .html).contains("no writes for"))
+    }
+
+    /// The read is called 3 ms before a multiple of 100 ms, and is the first of its class.
+    @Test(arguments: [(80, []), (499, []), (640, ["640 ms"])] as [(Int64, [String])])
+    func `without a fault only a long wait is drawn as an outage`(_ wait: Int64, _ drawn: [String])
+    {
+        var history = StaleReadRun.history(isStale: false)
+        history.events.removeLast()
+        let read = history.operations.count - 1
+        history.operations[read].call = 7_497_000_000
+        history.operations[read].ret = 7_497_000_000 + wait * 1_000_000
+        let page = StaleReadRun.report(history).text(as: .html)
+        let titles = page.matches(of: /<title>no serializable reads(?: for )?([^<]*)/)
+        #expect(titles.map { String($0.1) } == drawn)
+    }
+
+    @Test func `a fault's outage is drawn however short it is`() {
+        var history = SmallRun.history()
+        // Every step of 100 ms has an acknowledged write.
+        let write = history.operations[0]
+        history.operations = [(1_990, 1_995), (1_996, 2_060), (2_061, 2_070), (2_071, 2_080)].map {
+            var operation = write
+            (operation.call, operation.ret) = (Int64($0) * 1_000_000, Int64($1) * 1_000_000)
+            return operation
+        }
+        let page = RunReport(
+            history: history,
+            outcome: CheckOutcome(),
+            faults: SmallRun.report().faults,
+            details: RunDetails()
+        ).text(as: .html)
+        #expect(page.matches(of: /no writes for ([^<]*)/).map { String($0.1) } == ["65.0 ms"])
     }
 
     @Test func `serializable reads have a lane when there are any`() throws {

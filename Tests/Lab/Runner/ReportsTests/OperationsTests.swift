@@ -8,9 +8,10 @@ import Verdicts
 
     @Test func `the verdict gives the cost of the restore`() {
         #expect(
-            self.report.sentence == "Holds: 3 of 3 checks passed on 200 operations. "
+            self.report.sentence == "Holds: 3 of 3 expectations met in 200 operations. "
                 + "The fault took effect and was healed. All 6 cluster operations completed. "
-                + "The restore rolled back 20 acknowledged writes. Service resumed after 3.00 s. "
+                + "The restore rolled back 20 acknowledged writes, which is not a violation. "
+                + "Service resumed 3.00 s after the request. "
                 + "1 watcher silently missed the rollback."
         )
     }
@@ -36,9 +37,12 @@ import Verdicts
         let text = self.report.text(as: form)
         let shown = [
             "Restore at 13.000 s", "after 3.00 s", "of 1 that resumed", "client c2", "atch-up",
-            "850 ms", "12.000–15.000 s", "new cluster",
+            "850 ms", "12.000–15.000 s", "new cluster", "from the request at 12.000 s",
+            "3.10 s", "100 ms after it", "ault or operation",
         ]
         for part in shown { #expect(text.contains(part), "no \(part)") }
+        // After a backup, no member has to catch up.
+        #expect(text.contains(form == .html ? "<td>-</td>" : "| -  "))
         #expect(text.contains("&lt;k") && !text.contains("<k>"))
     }
 

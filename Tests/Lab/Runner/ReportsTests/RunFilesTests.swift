@@ -68,7 +68,7 @@ import Verdicts
             try self.write(file, text)
         }
         let report = try RunFiles(path: self.directory.path).report()
-        #expect(report.sentence.hasPrefix("Holds: 4 of 4 checks passed on 94 operations"))
+        #expect(report.sentence.hasPrefix("Holds: 4 of 4 expectations met in 94 operations"))
         // A write in the new term was answered before the poll that found the leader, at 1.466s.
         #expect(report.expectations.map(\.observed) == ["yes", "0", "1.449s", "1.51s"])
         #expect(report.details.rerunCommand == "tern run small.yaml --seed 7")

@@ -8,6 +8,8 @@ package import Histories
 package struct RestoreOutcome: Sendable, Hashable {
     /// When the data was replaced, in nanoseconds since the run's start.
     package var time: Int64
+    /// When the restore was requested; nil if the history does not record that.
+    package var requestTime: Int64?
     package var restore: RestoreEvent
     /// The acknowledged writes that the store had before the restore and that the backup lacks.
     package var lostWrites: [OperationID]
@@ -30,6 +32,7 @@ package struct RestoreOutcome: Sendable, Hashable {
             let writes = run.operations(in: index).map(\.element).filter(run.history.wrote)
             return RestoreOutcome(
                 time: epoch.start,
+                requestTime: request?.requestedStart,
                 restore: origin.restore,
                 lostWrites: Self.lostWrites(at: index, of: run),
                 timeToResume: writes.map(\.ret).min().map {
@@ -65,15 +68,17 @@ extension [RestoreOutcome] {
     package var summary: String {
         guard !self.isEmpty else { return "" }
         let subject = self.count == 1 ? "The restore" : "The \(self.count) restores"
-        let lost = Figures.quantity(
-            self.reduce(0) { $0 + $1.lostWrites.count },
-            "acknowledged write"
-        )
-        var sentences = ["\(subject) rolled back \(lost)."]
+        let count = self.reduce(0) { $0 + $1.lostWrites.count }
+        let lost = Figures.quantity(count, "acknowledged write")
+        let remark = count == 0 ? "" : ", which is not a violation"
+        var sentences = ["\(subject) rolled back \(lost)\(remark)."]
         let times = self.compactMap(\.timeToResume)
         if times.count == self.count, let longest = times.max() {
             let bound = self.count == 1 ? "" : "at most "
-            sentences.append("Service resumed after \(bound)\(Figures.duration(longest)).")
+            let start = self.allSatisfy { $0.requestTime != nil } ? "request" : "restore"
+            sentences.append(
+                "Service resumed \(bound)\(Figures.duration(longest)) after the \(start)."
+            )
         } else {
             let which = self.count == 1 ? "it" : "\(self.count - times.count) of them"
             sentences.append("No write was acknowledged after \(which).")

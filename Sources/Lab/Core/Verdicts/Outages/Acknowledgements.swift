@@ -69,6 +69,19 @@ package struct Acknowledgements: Sendable {
         return longest
     }
 
+    /// Every interval between two acknowledgements, with or without a quorum, ascending.
+    package var gaps: some Sequence<Silence> {
+        (self.load.isEmpty ? 0..<0 : 0..<self.moments.count + 1).lazy.map { self.gap(before: $0) }
+    }
+
+    /// The longest of `gaps` that overlaps a window; nil if there was no load around it.
+    func longestGap(during window: Range<Int64>) -> Silence? {
+        guard self.wereAwaited(around: window) else { return nil }
+        let first = self.countOfMoments(before: window.lowerBound)
+        return (first...self.countOfMoments(before: window.upperBound)).lazy
+            .map { self.gap(before: $0) }.max { $0.length < $1.length }
+    }
+
     /// Every silence, ascending.
     var silences: some Sequence<Silence> {
         (self.load.isEmpty ? 0..<0 : 0..<self.moments.count + 1).lazy
@@ -81,14 +94,19 @@ package struct Acknowledgements: Sendable {
             && window.upperBound >= self.load.lowerBound
     }
 
-    /// The silence that an acknowledgement ended, or after the last one the end of the load: one, or
-    /// the pieces that times without a majority left of it.
-    private func silence(before index: Int) -> [Silence] {
+    /// The interval that an acknowledgement ended, or after the last one the end of the load.
+    private func gap(before index: Int) -> Silence {
         let isClosed = index < self.moments.count
         let start = index == 0 ? self.load.lowerBound : self.moments[index - 1]
         let stop = isClosed ? self.moments[index] : self.load.upperBound
-        return self.majority.pieces(of: start..<max(start, stop)).map {
-            Silence(time: $0, isClosed: isClosed || $0.upperBound < stop)
+        return Silence(time: start..<max(start, stop), isClosed: isClosed)
+    }
+
+    /// The parts of `gap(before:)` in which there was a quorum.
+    private func silence(before index: Int) -> [Silence] {
+        let gap = self.gap(before: index)
+        return self.majority.pieces(of: gap.time).map {
+            Silence(time: $0, isClosed: gap.isClosed || $0.upperBound < gap.time.upperBound)
         }
     }
 

@@ -55,6 +55,12 @@ struct CatchUps {
         return required.contains(nil) ? nil : (required.compactMap(\.self) + optional).max()
     }
 
+    /// See `FaultOutage.needsCatchUp`.
+    func isNeeded(after fault: FaultRecord, window: Range<Int64>) -> Bool {
+        guard fault.fault.isInstant else { return !self.disabled(by: fault).isEmpty }
+        return fault.hit.contains { !self.timeline.starts(of: $0, in: window).isEmpty }
+    }
+
     /// Nil if the member was not seen to catch up, or another failure delayed it.
     private func time(of member: String, seenFrom: Int64, countedFrom start: Int64) -> Int64? {
         let times = self.times[member] ?? []

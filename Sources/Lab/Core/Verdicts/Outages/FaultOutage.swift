@@ -47,6 +47,12 @@ package struct FaultOutage: Sendable, Hashable {
     package var writeOutage: Silence?
     /// The same for linearizable reads.
     package var readOutage: Silence?
+    /// For a restore, the longest time without an acknowledged write that overlaps it.
+    ///
+    /// It counts against no limit. The `writeOutage` of a restore is that after its completion.
+    package var writeDowntime: Silence?
+    /// The same for linearizable reads.
+    package var readDowntime: Silence?
     /// Whether a restore overlaps the election, so that `leadership` gives only a part of its time.
     package var isElectionCutShort = false
     /// Whether a restore overlaps the fault or its outages, so that those are only lower bounds.
@@ -65,6 +71,8 @@ package struct FaultOutage: Sendable, Hashable {
     /// For a restart or a cluster operation it is the longest time from the start of a member's
     /// process. Nil when a member was not seen to catch up before another fault disabled it.
     package var catchUp: Int64?
+    /// Whether it restarted or disabled a member, which then has to catch up.
+    package var needsCatchUp: Bool
     /// How many terms were begun between the fault's start and the end of its reach.
     package var termsBurnt: Int64
     /// The errors of operations called from one second, the lab's request timeout, before the window

@@ -98,8 +98,11 @@ struct OutageTable {
             window: window,
             leadership: leadership,
             vacancy: vacancy,
+            writeDowntime: fault.isRestore ? self.writes.longestGap(during: window) : nil,
+            readDowntime: fault.isRestore ? self.reads.longestGap(during: window) : nil,
             recovery: self.recovery(of: fault, window: window, reach: reach),
             catchUp: self.catchUps.time(after: fault, reach: reach.upperBound),
+            needsCatchUp: self.catchUps.isNeeded(after: fault, window: window),
             termsBurnt: self.termsBurnt(within: reach),
             errors: self.errors(within: window)
         )

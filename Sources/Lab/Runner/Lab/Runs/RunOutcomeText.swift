@@ -8,11 +8,13 @@ package enum RunOutcomeText {
     /// The verdict, what each fault cost, where the report is and how to do it again.
     package static func text(_ report: RunReport, directory: RunDirectory) -> String {
         var lines = report.judgement.lines
-        let rows = report.outages.map { Self.row($0, report) }
+        let rows = report.outages.flatMap { Self.rows($0, report) }
         if !rows.isEmpty {
-            let head = ["FAULT", "NEW LEADER", "WRITE OUTAGE", "READ OUTAGE", "RECOVERY"]
-            let table = TextTable.lines([head] + rows, wrapping: 0, to: TextWrap.standardWidth - 2)
-            lines += [""] + (table + [report.cutShortNote]).filter { !$0.isEmpty }.map { "  " + $0 }
+            let subject = report.outageSubject.uppercased()
+            let head = [subject, "NEW LEADER", "WRITE OUTAGE", "READ OUTAGE", "RECOVERY"]
+            let width = TextWrap.standardWidth - 2
+            let table = TextTable.lines([head] + rows, wrapping: 0, to: width)
+            lines += [""] + (table + report.outageNotes).map { "  " + $0 }
         }
         let elections = ElectionWords.rows(of: report)
         if !elections.isEmpty {
@@ -32,7 +34,8 @@ package enum RunOutcomeText {
         return lines.joined(separator: "\n")
     }
 
-    private static func row(_ outage: FaultOutage, _ report: RunReport) -> [String] {
+    /// One row, and for a restore a second one with the outages after its completion.
+    private static func rows(_ outage: FaultOutage, _ report: RunReport) -> [[String]] {
         let fault = report.faults[outage.fault]
         let leader =
             switch outage.leadership {
@@ -44,20 +47,20 @@ package enum RunOutcomeText {
             case .changed(let after, let member, let term):
                 "\(Self.span(after)) (\(member), term \(term))"
             }
-        // The verdict gives a restore's own downtime; its outages are those after its completion.
         let outages = [outage.writeOutage, outage.readOutage].map {
-            outage.areOutagesCutShort
-                ? FaultOutage.notMeasurable
-                : (fault.isRestore && $0 != nil ? "then " : "") + Self.gap($0)
+            outage.areOutagesCutShort ? FaultOutage.notMeasurable : Self.gap($0)
         }
-        return [Self.title(fault), leader] + outages + [outage.recovery.map(Self.span) ?? "-"]
+        let (start, end) = ([Self.title(fault), leader], [outage.recovery.map(Self.span) ?? "-"])
+        guard fault.isRestore else { return [start + outages + end] }
+        let downtimes = [outage.writeDowntime, outage.readDowntime].map(Self.gap)
+        return [start + downtimes + end, ["after the restore", ""] + outages + [""]]
     }
 
     /// The fault with its resolved targets, and its outcome if it failed.
     ///
     /// A path cannot be wrapped, so only its last component is shown.
     private static func title(_ fault: FaultRecord) -> String {
-        let title = fault.title.split(separator: " ")
+        let title = fault.rowTitle.split(separator: " ")
             .map { $0.first == "/" ? "…/\($0.split(separator: "/").last ?? "")" : String($0) }
             .joined(separator: " ")
         return switch fault.outcome {

@@ -156,7 +156,7 @@ struct RunSession: Sendable {
             self.board.violated(violation.sentence)
             let sentence = "the load stops because of a violation: \(violation.sentence)"
             self.recorder.event("note", [.init("text", sentence)])
-            self.printer.say(sentence)
+            self.printer.say("load stopped at the first violation")
         } catch {
             guard !Task.isCancelled else { return }
             let sentence = "the online check stopped: \(error)"

@@ -1,61 +1,94 @@
 import Histories
 import Verdicts
 
-/// When the cluster answered one class of operation, in steps of a fixed length.
+/// When one class of operation succeeded, and when it did not although clients were waiting.
+///
+/// The gaps are those from which the outage table is computed, so both give the same figures.
 struct AvailabilityLane {
-    enum State: UInt8 {
-        /// Nothing of this class was under way.
-        case idle
-        /// At least one operation was acknowledged.
-        case answering
-        /// Operations were under way, and none was acknowledged.
-        case silent
-    }
+    /// The shortest wait that is drawn without being a fault's outage, in nanoseconds.
+    static let waitMin: Int64 = 500_000_000
 
-    /// Consecutive steps in the same state.
-    struct Run {
-        /// When, in nanoseconds since the run's start.
-        var time: Range<Int64>
-        var state: State
-    }
+    /// The periods with acknowledgements, ascending.
+    private(set) var served: [Range<Int64>] = []
+    /// The gaps between acknowledgements, or their parts, that are outages; ascending.
+    private(set) var outages: [Range<Int64>] = []
+    /// The whole gaps that include a restore or time without a quorum, ascending.
+    private(set) var excused: [Range<Int64>] = []
 
-    /// The length of a step in nanoseconds.
-    let step: Int64
-    /// How many operations were acknowledged in each step.
-    let acknowledged: [Int]
-    let runs: [Run]
-
-    /// The lane of a class over a run of this duration.
-    ///
-    /// An operation counts as under way from its call to its return, and for one second, the lab's
-    /// request timeout, when its outcome is unknown.
-    init(of wanted: OperationClass, in history: History, duration: Int64, step: Int64) {
-        let count = Int((duration + step - 1) / step)
-        var changes = [Int](repeating: 0, count: count + 1)
-        var acknowledged = [Int](repeating: 0, count: count)
-        for operation in history.operations where history.operationClass(operation) == wanted {
-            let end = operation.ret == .max ? operation.call + 1_000_000_000 : operation.ret
-            let first = min(count - 1, max(0, Int(operation.call / step)))
-            let last = min(count - 1, max(first, Int(end / step)))
-            changes[first] += 1
-            changes[last + 1] -= 1
-            if operation.outcome == .ok { acknowledged[last] += 1 }
+    init(of wanted: OperationClass, in course: RunCourse) {
+        let history = course.history
+        let operations = history.operations.filter { history.operationClass($0) == wanted }
+        // A break narrower than a third of a pixel would be invisible.
+        let breakMin = max(Self.waitMin, course.duration / 3_000)
+        for time in operations.filter({ $0.outcome == .ok }).map(\.ret).sorted() {
+            let continues = self.served.last.map { time - $0.upperBound < breakMin } ?? false
+            let start = continues ? self.served.removeLast().lowerBound : time
+            self.served.append(start..<time)
         }
-        self.step = step
-        self.acknowledged = acknowledged
-        var open = 0
-        var runs: [Run] = []
-        for index in 0..<count {
-            open += changes[index]
-            let state: State = acknowledged[index] > 0 ? .answering : open > 0 ? .silent : .idle
-            let start = Int64(index) * step
-            let stop = min(duration, start + step)
-            if let last = runs.last, last.state == state {
-                runs[runs.count - 1].time = last.time.lowerBound..<stop
-            } else {
-                runs.append(Run(time: start..<stop, state: state))
+        self.findOutages(of: wanted, operations, course)
+    }
+
+    private mutating func findOutages(
+        of wanted: OperationClass,
+        _ operations: [Operation],
+        _ course: RunCourse
+    ) {
+        let listed = Self.listedStarts(of: wanted, in: course)
+        var starts = listed.sorted()[...]
+        // During a fault, clients that wait for another class cannot send requests of this one.
+        var (own, all) = (Waits(operations[...]), Waits(course.history.operations[...]))
+        for gap in course.acknowledgements(of: wanted).gaps {
+            let time = gap.time
+            starts = starts.drop { $0 < time.lowerBound }
+            let isListed = starts.first.map(time.contains) ?? false
+            let isAwaited =
+                isListed
+                ? all.include(time, lead: min(Self.waitMin, gap.length / 2))
+                : own.include(time, lead: Self.waitMin)
+            guard isAwaited else { continue }
+            // A serializable read needs no quorum.
+            let pieces = wanted == .serializableRead ? [time] : course.majority.pieces(of: time)
+            if pieces != [time] { self.excused.append(time) }
+            self.outages += pieces.filter {
+                $0.count >= Self.waitMin || listed.contains($0.lowerBound)
             }
         }
-        self.runs = runs
+    }
+
+    /// The starts of the faults' outages in the outage table.
+    private static func listedStarts(of wanted: OperationClass, in course: RunCourse) -> Set<Int64>
+    {
+        guard wanted != .serializableRead else { return [] }
+        let rows = course.outages.filter {
+            !$0.areOutagesCutShort && !course.faults[$0.fault].isRestore
+        }
+        return Set(
+            rows.compactMap { (wanted == .write ? $0.writeOutage : $0.readOutage)?.time.lowerBound }
+        )
+    }
+}
+
+/// Tells gaps in which a client was waiting from idle time.
+private struct Waits {
+    /// How long a request without a response counts as waiting: the lab's request timeout.
+    private static let timeout: Int64 = 1_000_000_000
+
+    /// The operations that have not been looked at, in order of their calls.
+    private var rest: ArraySlice<Operation>
+    private var latestEnd = Int64.min
+
+    init(_ operations: ArraySlice<Operation>) { self.rest = operations }
+
+    /// Whether a request was open in a gap, at least `lead` before its end.
+    ///
+    /// The gaps must be given in ascending order.
+    mutating func include(_ gap: Range<Int64>, lead: Int64) -> Bool {
+        guard gap.count >= lead else { return false }
+        while let next = self.rest.first, next.call <= gap.upperBound - lead {
+            let end = next.ret == .max ? next.call + Self.timeout : next.ret
+            self.latestEnd = max(self.latestEnd, end)
+            self.rest.removeFirst()
+        }
+        return self.latestEnd > gap.lowerBound
     }
 }

@@ -28,7 +28,8 @@ struct SVGCanvas {
         case inside = "in"
         /// Inside, centred.
         case middle = "mid"
-        /// Inside when there is room, else after its end, or before its start at the right edge.
+        /// As `inside`, but without room the short form goes after the end, or before the start at
+        /// the right edge.
         case beside
         /// Centred at its middle, whatever the room.
         case centre
@@ -67,11 +68,14 @@ struct SVGCanvas {
         switch placement {
         case .inside, .middle:
             if room < need { shown = short }
-            if room < Double(short.count) * Self.letter + 6 { shown = "" }
+            if !Self.fits(short, in: span) { shown = "" }
             if placement == .middle { (x, anchor) = (span.from + room / 2, "middle") }
-        case .beside:
-            if room < need { x = span.to + 5 }
-            if x + need > Self.plot, room < need { (x, anchor) = (span.from - 5, "end") }
+        case .beside where room < need:
+            if !short.isEmpty { shown = short }
+            if !short.isEmpty, Self.fits(short, in: span) { break }
+            x = span.to + 5
+            if x + Self.need(shown) > Self.plot { (x, anchor) = (span.from - 5, "end") }
+        case .beside: break
         case .centre: (x, anchor) = ((span.from + span.to) / 2, "middle")
         }
         self.texts += "<text class=\"\(style)\" x=\"\(Figures.coordinate(x))\""
@@ -79,7 +83,7 @@ struct SVGCanvas {
         if !anchor.isEmpty { self.texts += " text-anchor=\"\(anchor)\"" }
         self.texts +=
             " data-m=\"\(placement.rawValue)\" data-a=\"\(Figures.coordinate(span.from))\""
-        self.texts += " data-b=\"\(Figures.coordinate(span.to))\" data-n=\"\(Int(need))\""
+        self.texts += " data-b=\"\(Figures.coordinate(span.to))\""
         self.texts += " data-l=\"\(Markup.escape(long))\""
         if !short.isEmpty { self.texts += " data-s=\"\(Markup.escape(short))\"" }
         self.texts += ">\(Markup.escape(shown))</text>"
@@ -88,13 +92,18 @@ struct SVGCanvas {
     /// The room a text takes, with a margin.
     static func need(_ text: String) -> Double { Double(text.count) * Self.letter + 10 }
 
+    /// Whether the short form of a text fits inside a span.
+    static func fits(_ short: String, in span: (from: Double, to: Double)) -> Bool {
+        min(span.to, Self.plot) - span.from >= Double(short.count) * Self.letter + 6
+    }
+
     /// What a span takes with the text placed `beside` it.
     static func extent(
         _ span: (from: Double, to: Double),
         beside text: String
     ) -> (from: Double, to: Double) {
         let need = Self.need(text)
-        if span.to - span.from >= need { return span }
+        if Self.fits(text, in: span) { return span }
         if span.to + 5 + need > Self.plot { return (span.from - 5 - need, span.to) }
         return (span.from, span.to + 5 + need)
     }

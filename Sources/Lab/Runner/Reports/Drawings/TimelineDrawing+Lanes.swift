@@ -21,7 +21,7 @@ extension TimelineDrawing {
                 phase.name,
                 over: span,
                 y: self.canvas.y + 12,
-                style: "",
+                style: "halo",
                 placement: .inside
             )
         }
@@ -83,9 +83,11 @@ extension TimelineDrawing {
                     style: self.colour(of: name)
                 )
             }
-            for span in spans.prefix(Self.spanLimit)
-            where span.state != .running && span.state != .unobserved {
-                self.interruption(span, top)
+            let interruptions = spans.prefix(Self.spanLimit)
+                .filter { $0.state != .running && $0.state != .unobserved }
+            for (index, span) in interruptions.enumerated() {
+                let next = interruptions[(index + 1)...].first?.time.lowerBound
+                self.interruption(span, top, next: next ?? self.report.duration)
             }
             if hasRosterChanges { self.roster(of: name, top: top) }
             self.canvas.y += hasRosterChanges ? 34 : 18
@@ -104,7 +106,8 @@ extension TimelineDrawing {
         )
     }
 
-    private mutating func interruption(_ span: MemberSpan, _ top: Double) {
+    /// Draws a time in which a member did not run; its following one begins at `next`.
+    private mutating func interruption(_ span: MemberSpan, _ top: Double, next: Int64) {
         let style =
             switch span.state {
             case .down, .unreachable: "none"
@@ -121,13 +124,19 @@ extension TimelineDrawing {
             style: style,
             title: "\(span.state.rawValue) for \(length)"
         )
+        // A short start needs no label, because it follows every time down.
+        let room = self.x(next) - self.x(span.time.upperBound)
+        let mayOverhang = span.state != .starting && room > SVGCanvas.need(span.state.rawValue) + 5
+        let overhangs =
+            mayOverhang
+            && !SVGCanvas.fits(span.state.rawValue, in: self.span(span.time))
         self.canvas.text(
             "\(span.state.rawValue) \(length)",
             short: span.state.rawValue,
             over: self.span(span.time),
             y: top + 11.5,
-            style: "dark",
-            placement: .inside
+            style: overhangs ? "ink halo" : "dark",
+            placement: overhangs ? .beside : .inside
         )
     }
 
@@ -150,12 +159,11 @@ extension TimelineDrawing {
                     )
             )
             let span = self.span(fault.window(until: self.report.duration))
-            let label = Self.label(of: fault)
-            let extent = SVGCanvas.extent(span, beside: label)
+            let extent = SVGCanvas.extent(span, beside: Self.labels(of: fault).short)
             let end = max(extent.to, asked.to)
             let row = rowEnds.firstIndex { $0 + 6 <= min(asked.from, extent.from) } ?? rowEnds.count
             if row == rowEnds.count { rowEnds.append(end) } else { rowEnds[row] = end }
-            self.fault(fault, label, asked: asked, span: span, y: top + Double(row) * 22)
+            self.fault(fault, asked: asked, span: span, y: top + Double(row) * 22)
         }
         self.noteOmission(all.count, Self.faultLimit, name, "verdict.json")
         self.canvas.y += Double(rowEnds.count) * 22 + 8
@@ -163,12 +171,12 @@ extension TimelineDrawing {
 
     private mutating func fault(
         _ fault: FaultRecord,
-        _ label: String,
         asked: (from: Double, to: Double),
         span: (from: Double, to: Double),
         y: Double
     ) {
         let clock = self.report.clock
+        let (label, short) = Self.labels(of: fault)
         let title =
             "\(label); requested \(clock.window(fault.requestedStart, fault.requestedEnd)), "
             + "effective \(OutageWords(report: self.report).effective(fault))"
@@ -186,14 +194,25 @@ extension TimelineDrawing {
         let low = Figures.coordinate(y + 5)
         let high = Figures.coordinate(y + 1)
         self.canvas.path("M\(from) \(low)V\(high)H\(to)V\(low)", style: "request")
-        self.canvas.text(label, over: span, y: y + 15, style: "ink", placement: .beside)
+        self.canvas.text(
+            label,
+            short: short,
+            over: span,
+            y: y + 15,
+            style: "ink",
+            placement: .beside
+        )
     }
 
-    private static func label(of fault: FaultRecord) -> String {
+    /// `#1 kill @leader → n2`, and `#1 kill n2` for a narrow bar.
+    private static func labels(of fault: FaultRecord) -> (long: String, short: String) {
         let problem =
             OutageWords.problem(fault)
             ?? (fault.effectiveStart == nil ? "did not take effect" : nil)
-        return "#\(fault.id) \(fault.title)" + (problem.map { " (\($0))" } ?? "")
+        let suffix = problem.map { " (\($0))" } ?? ""
+        let target = fault.hit.count == 1 && !fault.isOperation ? " \(fault.hit[0])" : ""
+        let brief = fault.fault.kind.rawValue + target
+        return ("#\(fault.id) \(fault.title)\(suffix)", "#\(fault.id) \(brief)\(suffix)")
     }
 
     /// When links between clients and a member were touched, a lane for each such member.
@@ -235,99 +254,52 @@ extension TimelineDrawing {
 
     /// Whether writes, linearizable reads and serializable reads succeeded.
     mutating func availability() {
-        let course = self.report.judgement.course
-        self.availability("writes", .write, course.writes)
+        self.availability("writes", .write)
         if self.report.counts.serializableReads > 0 {
-            self.availability("linearizable reads", .read, course.reads)
-            self.availability("serializable reads", .serializableRead, nil)
+            self.availability("linearizable reads", .read)
+            self.availability("serializable reads", .serializableRead)
         } else {
-            self.availability("reads", .read, course.reads)
+            self.availability("reads", .read)
         }
         self.canvas.y += 4
     }
 
-    /// Draws one lane.
-    ///
-    /// `acknowledgements` is nil for operations that need no quorum.
-    private mutating func availability(
-        _ name: String,
-        _ operations: OperationClass,
-        _ acknowledgements: Acknowledgements?
-    ) {
-        let lane = AvailabilityLane(
-            of: operations,
-            in: self.report.history,
-            duration: self.report.duration,
-            // 100 ms, or longer where that would be narrower than a third of a pixel.
-            step: max(100_000_000, self.report.duration / 3_000)
-        )
+    private mutating func availability(_ name: String, _ operations: OperationClass) {
+        let lane = AvailabilityLane(of: operations, in: self.report.judgement.course)
         let top = self.canvas.y + 11
-        var labelled = -Double.infinity
         self.canvas.name(name, y: top + 12)
-        for run in lane.runs.prefix(2 * Self.spanLimit) {
-            let span = self.span(run.time)
-            switch run.state {
-            case .idle: continue
-            case .answering:
-                self.canvas.box(span, y: top + 4, height: 8, style: "up")
-            case .silent:
-                guard let acknowledgements else {
-                    self.canvas.box(
-                        span,
-                        y: top + 1,
-                        height: 14,
-                        style: "none",
-                        title: "no \(name)"
-                    )
-                    continue
-                }
-                let pieces = self.report.judgement.course.majority.pieces(of: run.time)
-                if pieces != [run.time] {
-                    let isRestore = self.report.timeline.restores.contains(where: run.time.contains)
-                    let title = "no \(name): \(isRestore ? "restore" : "no quorum")"
-                    self.canvas.box(span, y: top + 4, height: 8, style: "starting", title: title)
-                }
-                for piece in pieces {
-                    // The step shows where it was silent; how long is told to the nanosecond.
-                    let gap = acknowledgements.longestSilence(during: piece)
-                    // Requests that time out after the load has ended are no outage.
-                    if gap == nil, acknowledgements.moments.last ?? .min < piece.lowerBound {
-                        continue
-                    }
-                    self.silence(name, piece, of: gap?.length ?? Int64(piece.count), top, &labelled)
-                }
-            }
+        for time in lane.served {
+            self.canvas.box(self.span(time), y: top + 4, height: 8, style: "up", minWidth: 2)
         }
-        let limit = 2 * Self.spanLimit
-        self.noteOmission(
-            lane.runs.count,
-            limit,
-            "availability changes of \(name)",
-            "history.jsonl"
-        )
+        var labels: [(time: Range<Int64>, style: String)] = []
+        for time in lane.excused.prefix(Self.spanLimit) {
+            let isRestore = self.report.timeline.restores.contains(where: time.contains)
+            let title = "no \(name): \(isRestore ? "restore" : "no quorum")"
+            self.canvas.box(self.span(time), y: top + 4, height: 8, style: "starting", title: title)
+            if isRestore { labels.append((time, "halo")) }
+        }
+        for time in lane.outages.prefix(Self.spanLimit) {
+            let title = "no \(name) for \(Figures.duration(Int64(time.count)))"
+            self.canvas.box(self.span(time), y: top + 1, height: 14, style: "none", title: title)
+            labels.append((time, "gapped halo"))
+        }
+        self.lengths(labels, y: top - 2)
+        let count = max(lane.outages.count, lane.excused.count)
+        self.noteOmission(count, Self.spanLimit, "gaps in \(name)", "history.jsonl")
         self.canvas.y += 30
     }
 
-    private mutating func silence(
-        _ name: String,
-        _ time: Range<Int64>,
-        of length: Int64,
-        _ top: Double,
-        _ labelled: inout Double
-    ) {
-        let span = self.span(time)
-        let text = Figures.duration(length)
-        self.canvas.box(
-            span,
-            y: top + 1,
-            height: 14,
-            style: "none",
-            title: "no \(name) for \(text)"
-        )
-        let middle = (span.from + span.to) / 2
-        guard time.count >= 500_000_000, middle - labelled > SVGCanvas.need(text) else { return }
-        labelled = middle
-        self.canvas.text(text, over: span, y: top - 2, style: "gapped", placement: .centre)
+    /// Writes the lengths of gaps above them, the longest first, where there is room.
+    private mutating func lengths(_ gaps: [(time: Range<Int64>, style: String)], y: Double) {
+        var taken: [Range<Double>] = []
+        for (time, style) in gaps.sorted(by: { $0.time.count > $1.time.count }) {
+            let (span, text) = (self.span(time), Figures.duration(Int64(time.count)))
+            let (middle, half) = ((span.from + span.to) / 2, SVGCanvas.need(text) / 2)
+            let extent = middle - half..<middle + half
+            guard !taken.contains(where: { $0.overlaps(extent) }) else { continue }
+            taken.append(extent)
+            self.canvas.text(text, over: span, y: y, style: style, placement: .centre)
+        }
     }
 
     mutating func noteOmission(_ count: Int, _ limit: Int, _ plural: String, _ file: String) {

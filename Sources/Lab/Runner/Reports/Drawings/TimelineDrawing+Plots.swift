@@ -9,7 +9,7 @@ extension TimelineDrawing {
     mutating func latencies() {
         let height = 150.0
         let lineY = self.canvas.y + 8
-        let top = self.canvas.y + 22
+        let top = self.canvas.y + 30
         let cloud = LatencyCloud(
             self.report.history,
             duration: self.report.duration,
@@ -111,25 +111,22 @@ extension TimelineDrawing {
     static func data(_ report: RunReport) -> String {
         let step = max(100_000_000, report.duration / 3_000)
         let count = Int((report.duration + step - 1) / step)
-        var failed = [Int](repeating: 0, count: count)
-        for operation in report.history.operations where operation.outcome != .ok {
-            let time = operation.ret == .max ? operation.call : operation.ret
-            failed[min(count - 1, max(0, Int(time / step)))] += 1
+        func counts(_ isWanted: (Operation) -> Bool) -> JSONText {
+            var counts = [Int](repeating: 0, count: count)
+            for operation in report.history.operations where isWanted(operation) {
+                let time = operation.ret == .max ? operation.call : operation.ret
+                counts[min(count - 1, max(0, Int(time / step)))] += 1
+            }
+            return .array(counts.map { .integer($0) })
         }
         func lane(_ wanted: OperationClass) -> JSONText {
-            let lane = AvailabilityLane(
-                of: wanted,
-                in: report.history,
-                duration: report.duration,
-                step: step
-            )
-            return .array(lane.acknowledged.map { .integer($0) })
+            counts { $0.outcome == .ok && report.history.operationClass($0) == wanted }
         }
         return JSONText.object([
             ("d", .integer(report.duration)), ("b", .integer(step)),
             ("o", .integer(report.clock.origin)),
             ("s", report.counts.serializableReads > 0 ? lane(.serializableRead) : .null),
-            ("w", lane(.write)), ("r", lane(.read)), ("e", .array(failed.map { .integer($0) })),
+            ("w", lane(.write)), ("r", lane(.read)), ("e", counts { $0.outcome != .ok }),
             (
                 "l",
                 .array(

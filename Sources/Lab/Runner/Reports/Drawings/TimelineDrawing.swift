@@ -20,6 +20,7 @@ struct TimelineDrawing {
     /// The picture, and what was left out of it.
     static func draw(_ report: RunReport) -> (svg: String, notes: [String]) {
         var drawing = TimelineDrawing(report)
+        drawing.violation()
         drawing.phases()
         drawing.leaders()
         drawing.members()
@@ -29,7 +30,6 @@ struct TimelineDrawing {
         drawing.availability()
         drawing.latencies()
         drawing.rates()
-        drawing.violation()
         return (drawing.assembled(), drawing.notes)
     }
 
@@ -62,7 +62,7 @@ struct TimelineDrawing {
             \(self.canvas.frame)
             <svg class="zoom" \(size) viewBox="0 0 \(plot) \(tall)" preserveAspectRatio="none">\
             \(self.shades(height))<g class="gridlines">\(self.gridlines(height))</g>\
-            \(self.canvas.shapes)\(self.restoreMarks(height))\(self.violationMark(height))</svg>
+            \(self.restoreMarks(height))\(self.violationMark(height))\(self.canvas.shapes)</svg>
             <svg class="labels" \(size)><g class="ticks">\(self.tickLabels())</g>\
             \(self.canvas.texts)</svg>
             <rect class="brush" x="0" y="18" width="0" height="\(Figures.coordinate(height - 18))"/>
@@ -120,16 +120,14 @@ struct TimelineDrawing {
 
     private mutating func violation() {
         guard let x = self.violationTime.map(self.x) else { return }
-        let isLate = x > SVGCanvas.plot - 100
-        let text = isLate ? "first violation ▸" : "◂ first violation"
         self.canvas.text(
-            text,
+            "first violation",
             over: (x, x),
             y: self.canvas.y + 10,
             style: "flag",
             placement: .beside
         )
-        self.canvas.y += 14
+        self.canvas.y += 16
     }
 
     private func violationMark(_ height: Double) -> String {

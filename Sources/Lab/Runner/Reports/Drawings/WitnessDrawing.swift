@@ -1,5 +1,6 @@
 import Faults
 import Histories
+import TerminalText
 import Verdicts
 
 /// The picture of a violation: a lane for each process, the witness marked A and B, time to scale
@@ -265,13 +266,32 @@ struct WitnessDrawing {
         let operation = self.report.history.operations[id]
         let span = WitnessScene.shownSpan(operation)
         let start = self.panes.compactMap { self.place(span, in: $0) }.first?.from ?? self.left
-        let words = self.fitted(self.summary(operation), self.width - 36)
-        let x = max(10, min(start + 9, self.width - 14 - SVGCanvas.need(words)))
+        let x = min(start + 9, self.width - 10)
         self.body += "<circle class=\"knob\" cx=\"\(Figures.coordinate(x))\""
         self.body += " cy=\"\(Figures.coordinate(self.y + 8))\" r=\"9\"/>"
         self.label(Self.letter(position), x, self.y + 12, "knobtext")
-        self.label(words, x + 14, self.y + 12, "ink halo")
+        self.caption(self.summary(operation), besideLetterAt: x)
         self.y += 24
+    }
+
+    /// Writes a label on the side of its letter that has more room, on up to four lines.
+    private mutating func caption(_ text: String, besideLetterAt x: Double) {
+        let (before, after) = (x - 14 - self.left, self.width - x - 14)
+        let isAfter = after >= min(before, SVGCanvas.need(text))
+        let room = isAfter ? after : before
+        let lines = TextWrap.wrapped(text, to: Int(room / SVGCanvas.letter))
+            .split(separator: "\n").map { String($0.drop { $0 == " " }) }
+        let shown = Array(lines.prefix(3)) + [lines.dropFirst(3).joined(separator: " ")]
+        for (index, line) in shown.enumerated() where !line.isEmpty {
+            if index > 0 { self.y += 14 }
+            self.label(
+                self.fitted(line, room),
+                isAfter ? x + 14 : x - 14,
+                self.y + 12,
+                "ink halo",
+                anchor: isAfter ? "start" : "end"
+            )
+        }
     }
 
     private func summary(_ operation: Operation) -> String {

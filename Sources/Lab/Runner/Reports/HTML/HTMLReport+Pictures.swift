@@ -14,7 +14,7 @@ extension HTMLReport {
             <button type="button" data-act="left" aria-label="Earlier">←</button>
             <button type="button" data-act="right" aria-label="Later">→</button>
             <button type="button" data-act="reset">Whole run</button>
-            <span id="span" aria-live="polite">whole run</span>
+            <span id="span" aria-live="polite"></span>
             <span class="hint right">Drag to zoom, double-click for the whole run</span></div>
             \(Self.chart("Timeline chart", id: "timeline-chart", drawing.svg + "<div id=\"tip\"></div>"))
             \(self.legend)\(notes)</div>
@@ -29,6 +29,9 @@ extension HTMLReport {
             """
         let hasOperations = self.report.faults.contains(where: \.isOperation)
         return "<div class=\"key\">\(Self.legend)\(hasOperations ? operations : "")</div>"
+            + "<p class=\"note\">A gap in writes or reads is marked if requests were waiting, and "
+            + "it is a fault's outage or the wait lasted "
+            + "\(Figures.duration(AvailabilityLane.waitMin)) or more.</p>"
     }
 
     private static let legend = """
@@ -37,6 +40,8 @@ extension HTMLReport {
         <span><i style="--c:var(--info)"></i>unknown outcome, paused, starting, or no quorum</span>
         <span><i style="--c:var(--bar)"></i>fault in effect; the bracket marks the requested \
         interval</span>
+        <span><i class="thin" style="--c:var(--ok-line)"></i>acknowledged op/s</span>
+        <span><i class="thin" style="--c:var(--info-line)"></i>failed or unknown op/s</span>
         """
 
     func messages() -> String {
@@ -97,8 +102,8 @@ extension HTMLReport {
             \(charts.joined(separator: "\n"))
             <div class="key"><span>Each bar is an operation, from call to return. Outlined bars with a \
             letter are the witness. Pale bars are other operations on the same keys. An unknown \
-            outcome is drawn 20 ms long. “x@12” is value x with mod revision 12, “∅” is a missing \
-            key, and “r15” is the revision in the response header.</span></div>\
+            outcome is drawn 20 ms long. Keys and values are in quotes. “@12” is a value's mod \
+            revision, “∅” is a missing key, and “rev 15” is the revision in the response header.</span></div>\
             \(omitted)
             """
     }

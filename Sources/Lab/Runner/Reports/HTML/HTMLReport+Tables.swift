@@ -43,13 +43,19 @@ extension HTMLReport {
         if self.report.outages.isEmpty { return "" }
         let longest =
             self.report.outages
-            .flatMap { [$0.writeOutage?.length, $0.readOutage?.length, $0.recovery] }
+            .flatMap {
+                [$0.writeOutage, $0.readOutage, $0.writeDowntime, $0.readDowntime].map {
+                    $0?.length
+                }
+                    + [$0.recovery]
+            }
             .compactMap { $0 }.max() ?? 1
         let rows = self.report.outages.prefix(Self.rowLimit).map { outage in
             self.outage(outage, longest: max(1, longest))
         }
         var heads = [
-            ("#", ""), ("Fault", ""), ("Effective", ""), ("New leader", ""), ("Write outage", ""),
+            ("#", ""), (self.report.outageSubject, ""), ("Effective", ""), ("New leader", ""),
+            ("Write outage", ""),
             ("Read outage", ""), ("Recovery", ""), ("New terms", "num"), ("Errors", ""),
         ]
         var catchUp = ""
@@ -59,16 +65,16 @@ extension HTMLReport {
                 " Catch-up is the time from the end of the fault, or from a member's start in a "
                 + "cluster operation, until the member has applied the leader's commit index."
         }
-        let note = self.report.cutShortNote
+        let notes = self.report.outageNotes.map { " \($0)" }.joined()
         return Self.section(
             "outages",
-            "Faults and outages",
+            self.report.outageTitle,
             lead:
                 "An outage is the longest interval without an acknowledged write, or a successful "
                 + "linearizable read, that overlaps the fault or its recovery. Only time with a "
                 + "running, connected quorum counts. Recovery is the time from the end of the fault "
                 + "until throughput is at least half of normal and every targeted member responds."
-                + catchUp + (note.isEmpty ? "" : " \(note)"),
+                + catchUp + notes,
             Self.table("Outage table", heads, rows, of: self.report.outages.count)
         )
     }
@@ -97,17 +103,22 @@ extension HTMLReport {
             } ?? ""
         let catchUp =
             self.words.hasCatchUps ? "<td>\(self.words.catchUp(outage))</td>" : ""
+        let effective = self.words.effective(fault)
+        let requested = self.report.clock.window(fault.requestedStart, fault.requestedEnd)
+        let gaps =
+            self.gap(outage.writeOutage, outage.writeDowntime, of: outage, longest)
+            + self.gap(outage.readOutage, outage.readDowntime, of: outage, longest)
+        let errors = self.words.errors(outage).map { "<div class=\"error\">\(Self.text($0))</div>" }
         return """
             <tr><td class="num">\(fault.id)</td>\
-            <th scope="row"><a href="#timeline" data-zoom="\(zoom)">\(Self.text(fault.title))</a>\
+            <th scope="row"><a href="#timeline" data-zoom="\(zoom)">\(Self.text(fault.rowTitle))</a>\
             \(bad)</th>\
-            <td class="nw">\(self.words.effective(fault))\
-            <small>requested \(self.report.clock.window(fault.requestedStart, fault.requestedEnd))</small>\
-            </td><td class="nw">\(self.newLeader(outage))</td>\(catchUp)\
-            \(self.gap(outage.writeOutage, of: outage, longest))\(self.gap(outage.readOutage, of: outage, longest))\
+            <td class="nw">\(effective)\
+            \(requested == effective ? "" : "<small>requested \(requested)</small>")\
+            </td><td class="nw">\(self.newLeader(outage))</td>\(catchUp)\(gaps)\
             <td class="nw">\(self.words.recovery(outage))</td>\
             <td class="num">\(outage.termsBurnt)</td>\
-            <td class="long soft">\(Self.text(self.words.errors(outage)))</td></tr>
+            <td class="long soft">\(errors.joined())</td></tr>
             """
     }
 
@@ -121,34 +132,48 @@ extension HTMLReport {
     }
 
     /// A length with a bar that compares it with the longest one of the table.
-    private func gap(_ gap: Silence?, of outage: FaultOutage, _ longest: Int64) -> String {
-        let text = self.words.gap(gap, of: outage)
-        guard let gap, !outage.areOutagesCutShort else {
+    private func gap(
+        _ gap: Silence?,
+        _ downtime: Silence?,
+        of outage: FaultOutage,
+        _ longest: Int64
+    ) -> String {
+        let lines = self.words.gap(gap, downtime: downtime, of: outage)
+        let (text, after) = (lines[0], lines.dropFirst().map { "<small>\($0)</small>" }.joined())
+        guard let gap = downtime ?? gap, !outage.areOutagesCutShort else {
             return "<td class=\"nw soft\">\(text)</td>"
         }
         let share = Figures.fixed(Double(gap.length) / Double(longest) * 100, 1)
         // Below a tenth of a second nobody but a benchmark notices.
         let isFelt = gap.length >= 100_000_000
         let meter = isFelt ? "<span class=\"meter\" style=\"width:\(share)%\"></span>" : ""
-        return "<td class=\"nw\">\(text)\(meter)</td>"
+        return "<td class=\"nw\">\(text)\(meter)\(after)</td>"
     }
 
     func probes() -> String {
         let probed = self.report.faults.filter { !$0.probes.isEmpty }
+        // An operation has probes of its result only.
+        let hasFaults = probed.contains { !$0.isOperation }
         let rows = probed.prefix(Self.rowLimit).map { fault in
-            let cells = ProbeResult.Phase.allCases.map { phase in
-                "<td class=\"long\">\(Self.probes(fault.probes.filter { $0.phase == phase }))</td>"
+            let phases = ProbeResult.Phase.allCases.map { phase in
+                fault.probes.filter { $0.phase == phase }
+            }
+            let cells = (hasFaults ? phases : [fault.probes]).map { probes in
+                let text = probes.isEmpty && fault.isOperation ? "-" : Self.probes(probes)
+                return "<td class=\"long\">\(text)</td>"
             }
             return "<tr><td class=\"num\">\(fault.id)</td>"
                 + "<th scope=\"row\">\(Self.text(fault.title))</th>\(cells.joined())</tr>"
         }
         if rows.isEmpty { return "" }
-        let heads = [("#", ""), ("Fault", ""), ("Before", ""), ("During", ""), ("After", "")]
+        let phases = hasFaults ? ["Before", "During", "After"] : ["Result"]
+        let heads = (["#", self.report.outageSubject] + phases).map { ($0, "") }
         return Self.section(
             "probes",
             "Probes",
-            lead:
-                "Probes before, during and after each fault verify that it took effect and was healed.",
+            lead: hasFaults
+                ? "Probes before, during and after each fault verify that it took effect and was healed."
+                : "Probes verify the result of each operation.",
             Self.table("Probes", heads, rows, of: probed.count)
         )
     }
@@ -183,7 +208,7 @@ extension HTMLReport {
             let meaning = error.outcome == .info ? "unknown" : "failed"
             return """
                 <tr><td class="num">\(Figures.count(error.count))</td><td>\(meaning)</td>\
-                <td class="long wide">\(Self.text(ErrorName.text(error.error)))</td></tr>
+                <td class="long wide">\(Self.text(ErrorName.textWithSource(error.error)))</td></tr>
                 """
         }
         if rows.isEmpty { return "" }

@@ -116,11 +116,19 @@ struct HTMLReport {
 
     static func facts(_ facts: [ReportFacts.Fact]) -> String {
         let facts = facts.map { fact in
-            let note = fact.note.isEmpty ? "" : "<dd class=\"n\">\(Self.text(fact.note))</dd>"
+            let note = fact.note.isEmpty ? "" : "<dd class=\"n\">\(Self.note(fact.note))</dd>"
             return "<div><dt>\(Self.text(fact.name))</dt>"
                 + "<dd class=\"v\">\(Self.text(fact.value))</dd>\(note)</div>"
         }
         return "<dl class=\"facts\">\(facts.joined(separator: "\n"))</dl>"
+    }
+
+    /// A fact's note, with a line for each part that breaks at a comma if it can.
+    private static func note(_ note: String) -> String {
+        note.prefix(Self.textLimit).split(separator: "; ").map { line in
+            let clauses = line.split(separator: ", ").map { Self.text(String($0)) }
+            return "<span>\(clauses.joined(separator: ",</span> <span>"))</span>"
+        }.joined(separator: "<br>") + (note.count > Self.textLimit ? "… (truncated)" : "")
     }
 
     private func navigation() -> String {

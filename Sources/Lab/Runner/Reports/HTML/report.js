@@ -1,6 +1,7 @@
 // The script of report.html, embedded at build time. The page is readable without it.
 //
 // It switches the theme, copies the command, and gives the timeline its zoom and its tooltip.
+// On a narrow screen it fits the timeline to the width.
 // TimelineDrawing.data writes the data that it reads.
 (() => {
 "use strict";
@@ -40,14 +41,16 @@ const chart = one("#timeline-chart");
 if (!chart) return;
 const data = JSON.parse(one("#timeline-data").textContent);
 const svg = one("svg", chart), plot = one(".zoom", svg), over = one(".labels", svg);
-const width = +plot.getAttribute("width"), height = +plot.getAttribute("height");
+// The shapes are `drawn` units wide, and are shown `width` wide.
+const drawn = +plot.getAttribute("width"), height = +plot.getAttribute("height");
 const left = +plot.getAttribute("x"), ns = "http://www.w3.org/2000/svg";
 const brush = one(".brush", svg), cross = one(".cross", svg), tip = one("#tip");
 const grid = one(".gridlines", plot), ticks = one(".ticks", over);
-let from = 0, to = data.d;
+const margins = svg.viewBox.baseVal.width - drawn;
+let from = 0, to = data.d, width = drawn;
 const px = (t) => (t - from) / (to - from) * width;
 const step = (span) => {
-  const raw = span / 10, p = Math.pow(10, Math.floor(Math.log10(raw)));
+  const raw = span / Math.min(10, width / 50), p = Math.pow(10, Math.floor(Math.log10(raw)));
   return [1, 2, 5, 10].map((k) => k * p).find((s) => s >= raw);
 };
 // Displayed times count from the start of the load, data.o.
@@ -61,41 +64,74 @@ const node = (tag, attributes) => {
   for (const k in attributes) e.setAttribute(k, attributes[k]);
   return e;
 };
-const place = (e) => {
-  const a = px(+e.dataset.a / width * data.d), b = px(+e.dataset.b / width * data.d);
-  const room = Math.min(b, width) - Math.max(a, 0);
-  const mode = e.dataset.m;
-  let x = Math.max(a, 0) + 5, shown = b > 0 && a < width, anchor = "start";
-  if (mode === "centre") { x = (a + b) / 2; anchor = "middle"; }
-  else if (mode === "in" || mode === "mid") {
-    let text = e.dataset.l;
-    if (room < +e.dataset.n) { text = e.dataset.s || ""; shown = shown && text && room > text.length * 6 + 6; }
-    if (shown && e.textContent !== text) e.textContent = text;
-    if (mode === "mid") { x = Math.max(a, 0) + room / 2; anchor = "middle"; }
-  } else if (mode === "beside" && room < +e.dataset.n) {
-    x = Math.max(b, 0) + 5;
-    if (x + +e.dataset.n > width) { x = a - 5; anchor = "end"; }
+// Each text with its span, by row. The modes are those of SVGCanvas.Placement.
+const rows = new Map();
+for (const e of all("[data-m]", over)) {
+  const y = e.getAttribute("y");
+  if (!rows.has(y)) rows.set(y, []);
+  rows.get(y).push(e);
+}
+const ends = (e) => [e.dataset.a, e.dataset.b].map((x) => px(+x / drawn * data.d));
+const need = (text) => text.length * 6.3;
+// The texts and left edges to try, best first.
+const choices = (e) => {
+  const [a, b] = ends(e), { m: mode, l: long, s: short } = e.dataset;
+  if (b < 0 || a > width) return [];
+  const start = Math.max(a, 0), room = Math.min(b, width) - start;
+  if (mode === "centre") {
+    const x = Math.max(0, Math.min(start + (room - need(long)) / 2, width - need(long)));
+    return [{ text: long, x, outside: true }];
   }
-  e.setAttribute("x", x.toFixed(1));
-  e.setAttribute("text-anchor", anchor);
-  e.style.display = shown ? "" : "none";
+  const text = room >= need(long) + 10 ? long : short && room >= need(short) + 6 ? short : "";
+  if (text) return [{ text, x: start + (mode === "mid" ? (room - need(text)) / 2 : 5) }];
+  if (mode !== "beside") return [];
+  const brief = short || long, number = brief.match(/^#\d+/);
+  const around = (t) => [b + 5, a - 5 - need(t)]
+    .map((x) => ({ text: t, x, outside: true, before: x < a }));
+  if (!number) return around(brief);
+  const inside = room >= need(number[0]) + 6 ? [{ text: number[0], x: start + 3 }] : [];
+  return [...around(brief), ...inside, ...around(number[0])];
+};
+// A text outside its span is shown only where it covers no other text or span of its row.
+const place = (row) => {
+  const taken = row.filter((e) => e.dataset.m !== "centre").map(ends);
+  const isFree = (x, end) => x >= 0 && end <= width && taken.every(([a, b]) => end < a || x > b);
+  for (const e of row) {
+    const choice = choices(e).find((c) => !c.outside || isFree(c.x, c.x + need(c.text)));
+    e.style.display = choice ? "" : "none";
+    if (!choice) continue;
+    const size = need(choice.text);
+    if (choice.outside) taken.push([choice.x - 4, choice.x + size + 4]);
+    const anchor = choice.before ? "end" : ["centre", "mid"].includes(e.dataset.m) ? "middle" : "start";
+    e.textContent = choice.text;
+    e.setAttribute("text-anchor", anchor);
+    e.setAttribute("x", (choice.x + size * { start: 0, middle: .5, end: 1 }[anchor]).toFixed(1));
+  }
 };
 const draw = () => {
-  const x0 = from / data.d * width, w = (to - from) / data.d * width;
+  const x0 = from / data.d * drawn, w = (to - from) / data.d * drawn;
   plot.setAttribute("viewBox", `${x0} 0 ${w} ${height}`);
-  all("[data-m]", over).forEach(place);
+  rows.forEach(place);
   const s = step(to - from);
   grid.textContent = ""; ticks.textContent = "";
   for (let t = data.o + Math.ceil((from - data.o) / s) * s; t <= to; t += s) {
-    const at = t / data.d * width;
+    const at = t / data.d * drawn;
     grid.append(node("path", { class: "grid", d: `M${at} 18V${height}` }));
     const x = px(t), label = node("text", { x, y: 11 });
     label.setAttribute("text-anchor", x < 20 ? "start" : x > width - 24 ? "end" : "middle");
     label.textContent = clock(t, s);
     ticks.append(label);
   }
-  one("#span").textContent = to - from >= data.d ? "whole run"
+  one("#span").textContent = to - from >= data.d ? ""
     : `${seconds(from, 3)} to ${seconds(to, 3)} s`;
+};
+// Below 860 pixels the plot becomes narrower, so that the texts keep their size.
+const fit = () => {
+  const room = svg.getBoundingClientRect().width;
+  width = room < 860 ? Math.max(100, room - margins) : drawn;
+  svg.setAttribute("viewBox", `0 0 ${width + margins} ${height}`);
+  [plot, over].forEach((e) => e.setAttribute("width", width));
+  draw();
 };
 const zoom = (a, b) => {
   const least = Math.min(1e6, data.d);
@@ -169,5 +205,8 @@ chart.addEventListener("keydown", (event) => {
   const act = { "+": "in", "=": "in", "-": "out", "0": "reset", Escape: "reset" }[event.key];
   if (act && !event.ctrlKey && !event.metaKey) { acts[act](); event.preventDefault(); }
 });
-draw();
+chart.classList.add("fitted");
+one(".swipe", chart.parentElement).remove();
+addEventListener("resize", fit);
+fit();
 })();
