@@ -79,7 +79,7 @@ const choices = (e) => {
   if (b < 0 || a > width) return [];
   const start = Math.max(a, 0), room = Math.min(b, width) - start;
   if (mode === "centre") {
-    const x = Math.max(0, Math.min(start + (room - need(long)) / 2, width - need(long)));
+    const x = Math.max(4, Math.min(start + (room - need(long)) / 2, width - need(long) - 4));
     return [{ text: long, x, outside: true }];
   }
   const text = room >= need(long) + 10 ? long : short && room >= need(short) + 6 ? short : "";
