@@ -65,7 +65,13 @@ import Testing
             Error: unknown flag: --quorum; it is available in API v2: set ETCDCTL_API=2
             [1]
             $ ternctl -w json set k v
-            Error: unknown shorthand flag: 'w' in -w; put -- before a key or value that starts with a dash
+            Error: unknown shorthand flag: 'w' in -w; use -o json
+            [1]
+            $ ternctl get a -o json
+            Error: unknown shorthand flag: 'o' in -o; use -w json
+            [1]
+            $ ternctl put a -5
+            Error: unknown shorthand flag: '5' in -5; put -- before a key or value that starts with a dash
             [1]
             $ ETCDCTL_API=4 ternctl get a
             Error: unsupported API version: ETCDCTL_API=4 is neither 2 nor 3

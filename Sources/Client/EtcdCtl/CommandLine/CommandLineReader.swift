@@ -177,13 +177,22 @@ struct CommandLineReader {
     }
 
     private static func unknown(_ name: String, isLong: Bool, among options: [Option]) -> Failure {
+        let problem =
+            isLong
+            ? "unknown flag: --\(name)" : "unknown shorthand flag: '\(name.prefix(1))' in -\(name)"
+        // API v3 selects the output format with -w; API v2 and tern select it with -o.
+        let format = options.first { ["write-out", "output"].contains($0.name) }
+        if let format, ["o", "output", "w", "write-out"].contains(name.prefix { $0 != "=" }) {
+            var failure = Failure(
+                unknown: .option,
+                "\(problem); use -\(format.name.prefix(1)) json"
+            )
+            failure.hasRemedy = true
+            return failure
+        }
         let hint = Suggestion.clause(for: "--\(name)", in: options.map { "--\($0.name)" })
-        if isLong { return Failure(unknown: .option, "unknown flag: --\(name)\(hint)") }
-        return Failure(
-            unknown: .option,
-            "unknown shorthand flag: '\(name.prefix(1))' in -\(name)"
-                + (hint.isEmpty ? "; put -- before a key or value that starts with a dash" : hint)
-        )
+        let dash = isLong ? "" : "; put -- before a key or value that starts with a dash"
+        return Failure(unknown: .option, problem + (hint.isEmpty ? dash : hint))
     }
 
 }

@@ -24,6 +24,8 @@ struct Failure: Error, CustomStringConvertible {
     var label = "Error: "
     /// Set for a word that the table lacks, which another table may have.
     var unknown: Word?
+    /// Whether the sentence already gives the right spelling of that word.
+    var hasRemedy = false
 
     init(_ sentence: String, _ status: Status = .error) {
         (self.description, self.status) = (sentence, status.rawValue)

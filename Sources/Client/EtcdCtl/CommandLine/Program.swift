@@ -30,13 +30,11 @@ enum Program: String, Sendable {
             guard !meant.isEmpty, name != own.path(in: words).map(\.name).joined(separator: " "),
                 meant.last?.run != nil || error.unknown == .command
             else {
-                guard error.unknown == .option, (try? rival.read(words)) != nil else { throw error }
-                let instead =
-                    api == .v3 && words.contains { ["-o", "--output"].contains($0.text) }
-                    ? "use -w, or " : ""
-                throw Failure(
-                    "\(error); it is available in API \(other): \(instead)\(other.setting)"
-                )
+                guard error.unknown == .option, !error.hasRemedy, (try? rival.read(words)) != nil
+                else { throw error }
+                // One hint is enough.
+                let problem = error.description.prefix { $0 != ";" }
+                throw Failure("\(problem); it is available in API \(other): \(other.setting)")
             }
             guard let choice else { return try rival.read(words) }
             throw Failure(
