@@ -214,7 +214,7 @@ let package = Package(
         ),
         edge(
             "Lab/Runner/Chaos",
-            ["Basics", "Clusters", "Faults", "LabPlatform", "Platform", "TerminalText", "TLS"] + nio
+            ["Basics", "Clusters", "Faults", "LabPlatform", "Platform", "TLS"] + nio
         ),
         edge(
             "Store/Server/EtcdServer",

@@ -1,40 +1,88 @@
 import ArgumentParser
 import Basics
-import Clusters
 
 /// What is wrong with a command line, in one sentence.
 enum UsageText {
+    /// The commands for words that other tools use.
+    private static let synonyms = [
+        "partition": "isolate, split or cut", "delay": "slow", "latency": "slow",
+        "resume": "unpause", "snapshot": "backup or restore", "list": "ps or ls",
+    ]
+
     /// The sentence; nil when the error is no error but a wish, such as --help.
     static func sentence(of error: any Error) -> String? {
         guard Tern.exitCode(for: error) == .validationFailure else { return nil }
-        let words = Tern.message(for: error)
+        if let sentence = self.unknownCommand(CommandLine.arguments.dropFirst().first) {
+            return sentence
+        }
+        let message = Tern.message(for: error)
             .split(separator: "\n")
             .map { $0.trimmingPrefix(while: \.isWhitespace) }
             .joined(separator: " ")
-        return self.unknownCommand(CommandLine.arguments.dropFirst().first)
-            ?? self.explained(words, of: error)
+        let lines = Tern.fullMessage(for: error).split(separator: "\n")
+        if let sentence = self.explainedValue(in: message) { return sentence }
+        let sentence = self.reworded(message, help: self.argumentHelp(in: lines))
+        let pointer = lines.last { $0.contains("See '") }?.split(separator: "'").dropFirst().first
+        guard let pointer, !sentence.hasSuffix("?") else { return sentence }
+        return "\(sentence); see \(pointer)"
     }
 
-    /// The words, and what they leave out: what was expected, or where to read of it.
-    private static func explained(_ words: String, of error: any Error) -> String {
-        // A guess, or a list of what may be written, is enough.
-        let isWhole =
-            words.hasSuffix("?") || words.contains("Please provide")
-            || words.contains("' is invalid for '") && !words.hasSuffix("'")
-        let lines = Tern.fullMessage(for: error).split(separator: "\n")
-        guard !isWhole, let pointer = lines.last(where: { $0.contains("See '") }) else {
-            return words
+    static func unknownOption(_ name: String, guess: String?) -> String {
+        // etcdctl and ternctl select the output format with these.
+        let guess = ["-w", "--write-out"].contains(name) ? "-o json" : guess
+        return "unknown option \"\(name)\"" + (guess.map { "; did you mean \"\($0)\"?" } ?? "")
+    }
+
+    /// The sentence for an invalid value if the parser gives a reason or the valid values.
+    private static func explainedValue(in message: String) -> String? {
+        guard let match = message.wholeMatch(of: /The value '(.*?)' is invalid for '([^']*)'(.+)/)
+        else { return nil }
+        let start = self.invalid(match.1, for: match.2)
+        guard let list = match.3.wholeMatch(of: /\. Please provide one of (.*)\./) else {
+            return start + match.3.replacing(". Please provide", with: ": choose")
         }
-        let quoted = pointer.split(separator: "'")
-        let more = quoted.count > 1 ? "; see \(quoted[1])" : ""
-        // Only such errors come with the argument's own help, in the line "Help:  <name>  text.".
-        let isTerse = words.hasPrefix("Missing") || words.hasSuffix("'")
-        guard isTerse, let help = lines.first(where: { $0.hasPrefix("Help:") }),
-            let gap = help.dropFirst("Help:".count).trimmingPrefix(while: \.isWhitespace)
-                .firstRange(of: "  ")
-        else { return words + more }
-        let text = help[gap.upperBound...].trimmingPrefix(while: \.isWhitespace)
-        return "\(words): \(text.hasSuffix(".") ? text.dropLast() : text)\(more)"
+        return "\(start): choose \(list.1.replacing("' and '", with: " or ").filter { $0 != "'" })"
+    }
+
+    /// One of the parser's messages in the style of tern's own; any other message is unchanged.
+    private static func reworded(_ message: String, help: String) -> String {
+        if let match = message.wholeMatch(of: /Unknown option '(.*?)'(?:\. Did you mean '(.*)'\?)?/)
+        {
+            return self.unknownOption(String(match.1), guess: match.2.map(String.init))
+        }
+        if let match = message.wholeMatch(of: /The value '(.*)' is invalid for '([^']*)'/) {
+            return self.invalid(match.1, for: match.2) + help
+        }
+        if let match = message.wholeMatch(of: /Missing expected argument '(.*)'/) {
+            return "missing argument \(match.1)\(help)"
+        }
+        if let match = message.wholeMatch(of: /Missing value for '([^ ']*).*/) {
+            return "missing value for \(match.1)\(help)"
+        }
+        if let match = message.prefixMatch(of: /Unexpected argument '(.*)'/)
+            ?? message.prefixMatch(of: /\d+ unexpected arguments: '(.*?)', '/)
+        {
+            return "unexpected argument \"\(match.1)\""
+        }
+        if let match = message.prefixMatch(of: /The option '(.*?)' does not take any value/) {
+            return "\(match.1) takes no value"
+        }
+        if let match = message.wholeMatch(of: /Invalid option: (.*)/) {
+            return self.unknownOption(String(match.1), guess: nil)
+        }
+        return message
+    }
+
+    private static func invalid(_ value: Substring, for argument: Substring) -> String {
+        "invalid value \"\(value)\" for \(argument.prefix { $0 != " " })"
+    }
+
+    /// The first sentence of the line "Help:  <name>  text" in parentheses; empty without that line.
+    private static func argumentHelp(in lines: [Substring]) -> String {
+        let matches = lines.compactMap { $0.wholeMatch(of: /Help: +\S.*?  +(.*?)(?:\. .*|\.)?/) }
+        guard let text = matches.first?.1 else { return "" }
+        let isAcronym = text.dropFirst().first?.isUppercase == true
+        return " (\(isAcronym ? String(text) : text.prefix(1).lowercased() + text.dropFirst()))"
     }
 
     /// What to say of a first word that is no command, with what was probably meant; nil when it is
@@ -44,8 +92,8 @@ enum UsageText {
         guard let word, !word.hasPrefix("-"), !known.contains(word), word != "help" else {
             return nil
         }
-        let guess = Suggestion.clause(for: word, in: known)
-        return "unknown command \"\(word)\""
-            + (guess.isEmpty ? "; see tern --help" : guess)
+        let guess =
+            self.synonyms[word].map { "; use \($0)" } ?? Suggestion.clause(for: word, in: known)
+        return "unknown command \"\(word)\"" + (guess.isEmpty ? "; see tern --help" : guess)
     }
 }

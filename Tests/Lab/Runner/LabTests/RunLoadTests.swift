@@ -103,22 +103,27 @@ import Workloads
         #expect(runs.map(\.id) == ["20260101-1", "20260102-1"])
         #expect(runs.map(\.verdict) == ["holds", "unfinished"])
         #expect(runs[0].sentence == "Holds: all.")
-        #expect(runs.map(\.line) == ["20260101-1  Holds: all.", "20260102-1  unfinished"])
+        #expect(
+            RunListText.table(runs, width: nil) == """
+                RUN         VERDICT     SUMMARY
+                20260101-1  Holds       all
+                20260102-1  Unfinished
+                """
+        )
     }
 
-    @Test func `a long verdict is listed in one line`() {
-        var run = RunSummary(
+    @Test func `a long verdict wraps only on a terminal`() {
+        let run = RunSummary(
             id: "20260101-000000-quick",
             verdict: "violated",
             sentence: "Violated: " + Array(repeating: "words", count: 100).joined(separator: " "),
             reproduce: "",
             directory: ""
         )
-        #expect(run.line.count <= 80)
-        #expect(run.line.hasPrefix("20260101-000000-quick  Violated: words"))
-        #expect(run.line.hasSuffix(" words…"))
-        run.sentence = String(repeating: "x", count: 200)
-        #expect(run.line == "20260101-000000-quick  " + String(repeating: "x", count: 56) + "…")
+        let lines = RunListText.table([run], width: 80).split(separator: "\n")
+        #expect(lines.allSatisfy { $0.count <= 80 })
+        #expect(lines.joined().ranges(of: "words").count == 100)
+        #expect(RunListText.table([run], width: nil).split(separator: "\n").count == 2)
     }
 
     @Test func `a file where the runs should be is told`() throws {

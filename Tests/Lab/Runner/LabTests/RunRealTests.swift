@@ -48,7 +48,7 @@ import Verdicts
         #expect(history.operations.count > 100)
         try Self.expectTamperingIsCaught(history)
         let listed = try await place.tern(["ls"])
-        #expect(listed.output.contains("quick  Holds: "))
+        #expect(listed.output.contains("quick  Holds  "))
         try await Self.expectChangesAreJudged(place, history)
     }
 

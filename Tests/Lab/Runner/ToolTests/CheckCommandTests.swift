@@ -178,7 +178,7 @@ import Testing
                 #expect(text.contains(sentence), "\(file)")
             }
             let listed = try await BuiltTool.tern(["ls"], directory: place.path)
-            #expect(listed.output.contains(word))
+            #expect(listed.output.contains("  \(word.dropLast(2))  "), "\(listed.output)")
         }
     }
 }

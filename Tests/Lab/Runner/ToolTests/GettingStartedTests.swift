@@ -89,9 +89,8 @@ import Testing
             output += result.output
         }
         let printed = Self.essence(of: output)
-        // What follows the arrow in a fault's row depends on the timing of elections.
-        return step.quoted.map { String($0.prefix { $0 != "→" }) }
-            .first { !$0.isEmpty && !printed.contains(Self.essence(of: $0)) }
+        return step.quoted.map(Self.stablePart)
+            .first { !Self.essence(of: $0).isEmpty && !printed.contains(Self.essence(of: $0)) }
             .map { "\(step.commands) did not print \"\($0)\":\n\(output)" }
     }
 
@@ -117,6 +116,12 @@ import Testing
         }
         let wasBusy = inconclusive.contains { $0.output.contains("The test harness delayed") }
         return wasBusy ? nil : inconclusive.last
+    }
+
+    /// The start of a line that does not depend on timing, as a violation and a resolved target do.
+    private static func stablePart(of line: String) -> String {
+        let start = line.prefixMatch(of: /Violated:| *witness: operation/)?.0
+        return String(start ?? line.prefix { $0 != "→" })
     }
 
     /// The text without what varies between runs: numbers, their units, and the layout.

@@ -10,6 +10,9 @@ import Testing
             // exec prints nothing of its own, and shrink takes the options of sim.
             let isExempt = help.contains("SUBCOMMANDS:") || ["exec", "shrink"].contains(words.last)
             #expect(isExempt || help.contains("-o, --output"), "\(words)")
+            if help.contains("--seed"), words.count == 1, !["run", "sim"].contains(words[0]) {
+                self.expectOwnOptions(of: words[0], in: help)
+            }
             seen.append(words)
             let listed = help.split(separator: "SUBCOMMANDS:").dropFirst().joined()
             waiting += listed.matches(of: /\n  ([a-z-]+)\s/).map { words + [String($0.1)] }
@@ -26,6 +29,21 @@ import Testing
     @Test func `of ternd fits 80 columns and has an example`() async throws {
         let help = try await BuiltTool.run(BuiltTool.path("ternd"), ["--help"]).output
         self.expectFit(help, of: "ternd")
+    }
+
+    /// Expects the help of a fault or an operation to list its own options, and no other kind's.
+    private func expectOwnOptions(of verb: String, in help: String) {
+        let own: [String: Set<Substring>] = [
+            "kill": ["--signal"], "cut": ["--one-way"], "isolate": ["--until"],
+            "add": ["--learner", "--force"], "promote": ["--force"], "remove": ["--force"],
+            "replace": ["--force"], "upgrade": ["--store", "--binary", "--force"],
+            "restore": ["--bump-revision", "--mark-compacted"],
+        ]
+        let common: Set<Substring> = [
+            "--for", "--seed", "--yes", "--cluster", "--output", "--version", "--help",
+        ]
+        let listed = help.matches(of: /\n  (?:-\w, )?(--[a-z-]+)/).map(\.1)
+        #expect(Set(listed).subtracting(common) == own[verb] ?? [], "\(verb)")
     }
 
     private func expectFit(_ help: String, of command: String) {

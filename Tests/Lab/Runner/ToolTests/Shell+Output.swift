@@ -22,6 +22,20 @@ extension Shell {
         }
     }
 
+    /// Expects each ID in a status to have the same value in hex beside it.
+    func expectHexIDs(_ status: [String: Any]) throws {
+        let members = try #require(status["members"] as? [[String: Any]])
+        let observation = try #require(members.first?["observation"] as? [String: Any])
+        let places =
+            [(status, "clusterID")]
+            + ["clusterID", "memberID", "leaderID"].map { (observation, $0) }
+        for (object, key) in places {
+            let hex = try #require(object[key + "Hex"] as? String, "\(key)")
+            let number = try #require(object[key] as? NSNumber, "\(key)")
+            #expect(UInt64(hex, radix: 16) == number.uint64Value, "\(key)")
+        }
+    }
+
     /// Has a shell do what a command has printed after "use it:", as `change` leaves it.
     func paste(
         _ printed: ToolResult,

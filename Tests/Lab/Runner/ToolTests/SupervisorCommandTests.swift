@@ -22,6 +22,8 @@ import Testing
             #expect(!(try await shell.tern("status").output.contains(unsupported)))
             #expect(try await shell.tern("status", "-v").output.contains(unsupported))
             try await shell.expectAddresses(status)
+            try shell.expectHexIDs(status)
+            #expect(up.output.contains("ternctl put greeting hello\n"), "\(up.output)")
             let pasted = try await shell.paste(up)
             #expect(pasted.output == "OK\n", "\(up.output)\n\(pasted.errors)")
             let log = try Files.readText("\(shell.root)/three/supervisor.log")
@@ -53,7 +55,7 @@ import Testing
             #expect(logs.output.contains("received terminated signal"))
 
             let down = try await shell.tern("down")
-            #expect(down.status == 0 && down.output.contains("removed member n3"))
+            #expect(down.status == 0 && down.output.contains("stopped member n3"))
             #expect(down.output.contains("tern down three -v"))
             let follow = try await shell.tern("logs", "--follow", "--cluster", "three")
             #expect(follow.status == 64 && follow.errors.contains("cluster three is down"))
@@ -108,7 +110,21 @@ import Testing
     @Test func `Several clusters stand side by side, and must then be named`() async throws {
         try await Shell.use { shell in
             #expect(try await shell.tern("up", "--nodes", "1").status == 0)
-            #expect(try await shell.tern("up", "--nodes", "1", "--name", "other").status == 0)
+            let other = try await shell.succeed(
+                "up",
+                "--nodes",
+                "1",
+                "--name",
+                "other",
+                "--store",
+                "ternd",
+                "--timeout",
+                "1m"
+            )
+            #expect(other.output.contains("ternctl --endpoints="), "\(other.output)")
+            #expect(
+                try await shell.tern("status", "-c", "other").output.hasPrefix("cluster other:")
+            )
             let status = try await shell.tern("status")
             #expect(status.status == 64)
             let which = "tern: several clusters exist (one, other); select one with"
@@ -450,6 +466,11 @@ import Testing
         try await Shell.use { shell in
             #expect(try await shell.tern("up", "--nodes", "3").status == 0)
             #expect(try await shell.tern("kill", "n1").status == 0)
+            let killed = try await shell.tern("status").output
+            #expect(
+                killed.contains("n1      down ") && killed.contains("fault 1: kill n1\n"),
+                "\(killed)"
+            )
             // It is started, and does not answer yet.
             #expect(try await shell.tern("start", "n1").status == 0)
             #expect(try await shell.tern("heal", "--all").status == 0)

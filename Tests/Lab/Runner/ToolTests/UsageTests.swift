@@ -9,20 +9,30 @@ import Testing
         (["up", "--timeout", "0"], "--timeout must be at least 1 second"),
         (["logs", "--tail=-1"], "--tail must not be negative"),
         (["check", "nowhere.jsonl"], "tern: there is no file nowhere.jsonl"),
-        (["run", "demo", "--sede", "1"], "Did you mean '--seed'?"),
+        (["partition", "n1"], "unknown command \"partition\"; use isolate, split or cut"),
+        (["up", "--timeout", "900ms"], "--timeout must be at least 1 second"),
+        (["up", "3"], "did you mean \"--nodes 3\"?"),
+        (["up", "--store", "x"], "invalid value \"x\" for --store: choose etcd or tern\n"),
+        (["run", "demo", "--sede", "1"], "unknown option \"--sede\"; did you mean \"--seed\"?"),
         (
             ["run"],
-            "Missing expected argument '<experiment>': Experiment file, or the name of a"
-                + " shipped experiment such as demo; see tern run --help"
+            "missing argument <experiment> (experiment file, or the name of a"
+                + " shipped experiment such as demo); see tern run --help"
         ),
         (
             ["run", "demo", "--seed", "x"],
-            "The value 'x' is invalid for '--seed <number>': Seed for all random choices."
+            "invalid value \"x\" for --seed (seed for all random choices); see tern run --help"
         ),
-        (["run", "demo", "--seed", "x"], "; see tern run --help"),
-        (["status", "--frobnicate"], "Unknown option '--frobnicate'; see tern status --help"),
+        (["status", "--frobnicate"], "unknown option \"--frobnicate\"; see tern status --help"),
+        (["status", "-w", "json"], "unknown option \"-w\"; did you mean \"-o json\"?"),
+        (["status", "a", "b"], "unexpected argument \"b\"; see tern status --help"),
+        (["down", "a", "-c", "b"], "give one cluster, not both a and b"),
+        (["pause", "n1", "--force"], "unknown option \"--force\"; "),
         (["kill"], "kill: a target is missing; write it as \"kill TARGET... [--signal NAME]\""),
-        (["kill", "n1", "--singal", "9"], "Unknown option '--singal'; did you mean \"--signal\"?"),
+        (
+            ["kill", "n1", "--singal", "9"],
+            "unknown option \"--singal\"; did you mean \"--signal\"?"
+        ),
         (
             ["kill", "n1", "-s", "STOP"],
             "kill: \"STOP\" does not terminate a process; use pause instead"

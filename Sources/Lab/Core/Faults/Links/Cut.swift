@@ -9,10 +9,10 @@ extension FaultKind {
         "cut",
         arguments: "A B [--one-way]",
         example: "n1 n2 --one-way --for 10s",
-        summary: "Block all traffic between two endpoints.",
+        summary: "Block all traffic between members or clients.",
         details: """
             Data is buffered and delivered when the cut is healed. Connections whose sender timed out in \
-            the meantime are reset. With --one-way, only traffic from A to B is blocked.
+            the meantime are reset.
             """
     ) { words throws(FaultSyntaxError) in
         let oneWay = words.flag("--one-way")

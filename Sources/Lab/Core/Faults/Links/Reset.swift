@@ -10,7 +10,7 @@ extension FaultKind {
         "reset",
         arguments: "A B",
         example: "n1 n2",
-        summary: "Reset the open connections between two endpoints once."
+        summary: "Reset the open connections between members or clients once."
     ) { words throws(FaultSyntaxError) in
         let (one, other) = try words.pair()
         return Fault(.reset, LinkFault(.reset, .between(one, other, oneWay: false)))

@@ -19,7 +19,7 @@ extension FaultKind {
         "slow",
         arguments: "A B LATENCY[±JITTER]",
         example: "n1 n2 80ms+-20ms --for 30s",
-        summary: "Add latency between two endpoints, in both directions.",
+        summary: "Add latency between members or clients, in both directions.",
         details:
             "The latency applies to each direction and may include jitter: 80ms,"
             + " 80ms±20ms or 80ms+-20ms."

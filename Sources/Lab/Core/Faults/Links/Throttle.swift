@@ -15,7 +15,7 @@ extension FaultKind {
         "throttle",
         arguments: "A B RATE",
         example: "n1 n2 1mbit --for 30s",
-        summary: "Limit the bandwidth between two endpoints, in each direction.",
+        summary: "Limit the bandwidth between members or clients, in each direction.",
         details: "Example rates: 1mbit, 64kB/s."
     ) { words throws(FaultSyntaxError) in
         let (one, other) = try words.pair()

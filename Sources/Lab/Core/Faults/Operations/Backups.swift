@@ -19,8 +19,8 @@ extension FaultKind {
         example: "backup.db --bump-revision 1000000 --mark-compacted",
         summary: "Restore all members from a backup, discarding later writes.",
         details: """
-            The file is verified before any member stops. --bump-revision raises the revision above any that \
-            clients have seen, and --mark-compacted ends their watches. As in etcdutl, each requires the other.
+            The file is verified before any member stops. As in etcdutl, --bump-revision and \
+            --mark-compacted require each other.
             """
     ) { words throws(FaultSyntaxError) in
         let marksCompacted = words.flag("--mark-compacted")

@@ -5,9 +5,9 @@ extension FaultKind {
         example: "@all --store tern",
         summary: "Restart members on another executable or store, one at a time.",
         details: """
-            KIND is etcd or tern. Each member is stopped gracefully and started on its data, the leader last. The \
-            next follows when it has caught up. A version that could not join is refused before any member \
-            stops. \(forceHelp)
+            Give --store, --binary or both. Each member is stopped gracefully and started on its data, the \
+            leader last. The next follows when it has caught up. A version that could not join is refused \
+            before any member stops.
             """
     ) { words throws(FaultSyntaxError) in
         let isForced = words.flag("--force")
@@ -28,8 +28,7 @@ extension FaultKind {
         "move-leader",
         arguments: "TARGET",
         example: "n2",
-        summary: "Transfer leadership to a member.",
-        details: "With @followers, one of the followers is chosen at random."
+        summary: "Transfer leadership to a member."
     ) { words throws(FaultSyntaxError) in
         Fault(.moveLeader, .moveLeader(try words.target()))
     } draw: { drawing in

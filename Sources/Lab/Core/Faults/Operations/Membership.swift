@@ -4,10 +4,8 @@ extension FaultKind {
         arguments: "[NAME] [--learner] [--force]",
         example: "n4 --learner",
         summary: "Add a member and wait until it has caught up.",
-        details: """
-            The member gets a unit, ports, links and a certificate, and the store and flags of the first member. \
-            Without NAME it gets the next free name. A learner does not vote until it is promoted. \(forceHelp)
-            """
+        details:
+            "The member gets a unit, ports, links and a certificate, and the store and flags of the first member."
     ) { words throws(FaultSyntaxError) in
         let (isLearner, isForced) = (words.flag("--learner"), words.flag("--force"))
         let name = words.optionalWord()
@@ -33,8 +31,7 @@ extension FaultKind {
         "promote",
         arguments: "NAME [--force]",
         example: "n4",
-        summary: "Promote a learner to a voting member.",
-        details: forceHelp
+        summary: "Promote a learner to a voting member."
     ) { words throws(FaultSyntaxError) in
         let isForced = words.flag("--force")
         return Fault(.promote, .promote(try words.target()), isForced: isForced)
@@ -46,8 +43,7 @@ extension FaultKind {
         "remove",
         arguments: "TARGET [--force]",
         example: "n4",
-        summary: "Remove a member from the cluster and delete its data.",
-        details: forceHelp
+        summary: "Remove a member from the cluster and delete its data."
     ) { words throws(FaultSyntaxError) in
         let isForced = words.flag("--force")
         return Fault(.remove, .remove(try words.target()), isForced: isForced)
@@ -65,7 +61,7 @@ extension FaultKind {
         summary: "Replace a member with an empty one of the same name.",
         details: """
             The member is removed, its data is deleted, and it is added and started again. The command returns \
-            when it has caught up. The member may be down. \(forceHelp)
+            when it has caught up. The member may be down.
             """
     ) { words throws(FaultSyntaxError) in
         let isForced = words.flag("--force")
@@ -73,8 +69,6 @@ extension FaultKind {
     } draw: { drawing in
         drawing.roster.hasSpareVote ? Fault(.replace, .replace(.member(drawing.members[0]))) : nil
     }
-
-    static let forceHelp = "If the cluster would lose its quorum, the command requires --force."
 }
 
 extension FaultWords {

@@ -13,7 +13,7 @@ extension FaultKind {
         summary: "Send a signal to member processes (default: SIGKILL).",
         details: """
             With --for, the members stay down for that duration. Otherwise they stay down until tern heal or \
-            tern start, unless their units restart them (Restart=). --signal (-s) takes a name or a number.
+            tern start, unless their units restart them (Restart=).
             """
     ) { words throws(FaultSyntaxError) in
         let signal = try words.signal() ?? 9

@@ -29,7 +29,7 @@ actor ProcessFaultDriver: FaultDriver {
             throw ChaosError(
                 .unusable,
                 "\(fault)",
-                "\(member) is \(state) and has no process; \(advice)"
+                "\(member) is \(state == "failed" ? "down" : state) and has no process; \(advice)"
             )
         }
     }

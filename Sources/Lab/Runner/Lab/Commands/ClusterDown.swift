@@ -1,14 +1,36 @@
 import Clusters
+import Faults
 import Platform
 
 /// Takes a cluster down, whatever state it is in.
 package struct ClusterDown: Sendable {
-    package struct Result: Codable, Hashable, Sendable {
+    package struct Result: Encodable, Hashable, Sendable {
+        private enum CodingKeys: CodingKey {
+            case name, removed, kept, unfinishedOperation
+        }
+
+        enum Verb: String {
+            case stopped, deleted, removed
+        }
+
         package var name: String
-        /// What was ended or removed, one phrase each; empty when there was nothing left to do.
-        package var removed: [String]
+        /// What was stopped, deleted or removed, one phrase each; empty when there was nothing left to do.
+        package private(set) var removed: [String] = []
+        /// The same phrases, each after its verb.
+        private(set) var actions: [String] = []
         /// What was kept, one phrase each.
-        package var kept: [String]
+        package var kept: [String] = []
+        /// The operation that the next `tern up` resumes.
+        package var unfinishedOperation: String?
+
+        init(name: String) {
+            self.name = name
+        }
+
+        mutating func add(_ verb: Verb, _ phrases: [String]) {
+            self.removed += phrases
+            self.actions += phrases.map { "\(verb.rawValue) \($0)" }
+        }
     }
 
     private let directory: ClusterDirectory
@@ -30,7 +52,7 @@ package struct ClusterDown: Sendable {
     ) async throws -> Result {
         let cluster = try? self.directory.cluster()
         let name = cluster?.name ?? self.directory.path.split(separator: "/").last.map(String.init)
-        var result = Result(name: name ?? "", removed: [], kept: [])
+        var result = Result(name: name ?? "")
         if deletesData, cluster?.hasOwnUnits == true {
             throw ControlError(
                 "the lab does not delete the data of units that it did not render; forget the cluster"
@@ -45,9 +67,10 @@ package struct ClusterDown: Sendable {
             try await self.end(record, isOrderly, &result)
         case .stale(let record):
             let survivors = try self.directory.cleanUpAfterDeath(of: record)
-            result.removed += survivors.map { "member \($0), left running by its supervisor" }
-            result.removed.append(
-                "stale state of a killed supervisor (pid \(record.supervisor.pid))"
+            result.add(.stopped, survivors.map { "member \($0), left running by its supervisor" })
+            result.add(
+                .removed,
+                ["stale state of a killed supervisor (pid \(record.supervisor.pid))"]
             )
         case .none:
             break
@@ -56,7 +79,10 @@ package struct ClusterDown: Sendable {
             // A supervisor removes its units, unless it was killed or could not reach a host.
             let mayHaveUnits = cluster.isInstalled != true && supervision != .none
             if deletesData || mayHaveUnits {
-                result.removed += try await InstalledUnits(cluster).remove(deletesData: deletesData)
+                result.add(
+                    .removed,
+                    try await InstalledUnits(cluster).remove(deletesData: deletesData)
+                )
             }
             if !deletesData { result.kept += InstalledUnits(cluster).remains }
         }
@@ -68,6 +94,9 @@ package struct ClusterDown: Sendable {
         } else if Files.exists(self.directory.dataPath) {
             result.kept.append("data and logs in \(self.directory.path)")
         }
+        // The record is read again, because the operation may have ended in the meantime.
+        result.unfinishedOperation =
+            (try? self.directory.cluster())?.pendingOperation?.fault.description
         return result
     }
 
@@ -76,7 +105,7 @@ package struct ClusterDown: Sendable {
     /// Its faults end, and the members keep running.
     func detach() async throws {
         guard case .running(let record) = self.directory.supervision() else { return }
-        var result = Result(name: record.cluster, removed: [], kept: [])
+        var result = Result(name: record.cluster)
         try await self.end(record, true, &result)
     }
 
@@ -86,7 +115,7 @@ package struct ClusterDown: Sendable {
         let running = try await client.status().members.filter(\.process.state.hasProcess)
         for member in running.filter({ !$0.isLeader }) + running.filter(\.isLeader) {
             try await client.send(.stop(members: [member.process.member]))
-            result.removed.append("member \(member.process.member)")
+            result.add(.stopped, ["member \(member.process.member)"])
         }
     }
 
@@ -95,7 +124,7 @@ package struct ClusterDown: Sendable {
         guard var cluster = try self.directory.cluster(), cluster.isInstalled == true else {
             throw ControlError("cluster \(self.directory.name) is not installed", exitCode: 64)
         }
-        var result = Result(name: cluster.name, removed: [], kept: [])
+        var result = Result(name: cluster.name)
         try await self.detach()
         guard !cluster.hasOwnUnits else {
             try self.deleteData(nil, keepsLogs: false, &result)
@@ -103,7 +132,7 @@ package struct ClusterDown: Sendable {
             result.kept.append("its units and data, untouched")
             return result
         }
-        result.removed += try await InstalledUnits(cluster).remove(deletesData: false)
+        result.add(.removed, try await InstalledUnits(cluster).remove(deletesData: false))
         cluster.isInstalled = nil
         try self.directory.write(cluster, to: self.directory.clusterPath)
         try Files.remove(self.directory.consentPath)
@@ -128,9 +157,9 @@ package struct ClusterDown: Sendable {
             try self.directory.cleanUpAfterDeath(of: record)
         }
         for (member, process) in record.members.sorted(by: { $0.key < $1.key }) {
-            result.removed.append("member \(member) (pid \(process.pid))")
+            result.add(.stopped, ["member \(member) (pid \(process.pid))"])
         }
-        result.removed.append("supervisor (pid \(record.supervisor.pid))")
+        result.add(.stopped, ["supervisor (pid \(record.supervisor.pid))"])
     }
 
     private func hasEnded(_ process: ProcessIdentity, within limit: Duration) async -> Bool {
@@ -168,7 +197,7 @@ package struct ClusterDown: Sendable {
         for path in cluster?.localStorage ?? [] { try Files.remove(ResolvedCluster.staged(path)) }
         for member in cluster?.localMembers ?? [] where Files.exists(member.dataDirectory) {
             try Files.remove(member.dataDirectory)
-            result.removed.append("data of \(member.name)")
+            result.add(.deleted, ["data of \(member.name)"])
         }
         // Where a cluster's file put its state elsewhere, the catalog has a link.
         let path = self.directory.path
@@ -193,6 +222,6 @@ package struct ClusterDown: Sendable {
         }
         guard try Files.list(directory.path).isEmpty else { return }
         try Files.remove(directory.path)
-        result.removed.append("directory \(directory.path)")
+        result.add(.deleted, ["directory \(directory.path)"])
     }
 }

@@ -4,13 +4,14 @@ import EtcdAPI
 import Faults
 import Platform
 import TerminalText
+import Verdicts
 
 package enum ClusterText {
     /// What `tern up` prints.
     package static func up(_ result: ClusterUp.Result) -> String {
         let status = result.status
-        let seconds = (result.milliseconds / 10).rounded() / 100
-        let state = result.wasUp ? "is already up" : "is up after \(seconds) s"
+        let time = Figures.duration(Int64(result.milliseconds * 1e6))
+        let state = result.wasUp ? "is already up" : "is up after \(time)"
         let rows = status.members.map { member in
             [member.process.member, self.role(member), self.pid(member), member.clientURL]
         }
@@ -70,8 +71,9 @@ package enum ClusterText {
         let done = results.filter { !$0.removed.isEmpty || !$0.kept.isEmpty }
         guard !done.isEmpty else { return "no cluster is running" }
         return done.map { result in
-            let removed = result.removed.map { "  removed \($0)" }
-            let kept = result.kept.map { "  kept    \($0)" }
+            let unfinished = result.unfinishedOperation.map {
+                ["warning: tern up \(result.name) will resume the unfinished operation: \($0)"]
+            }
             let hint =
                 result.kept.isEmpty
                 ? []
@@ -79,15 +81,18 @@ package enum ClusterText {
                     "next:     tern up \(result.name)   or   tern down \(result.name) -v to delete the data"
                 ]
             let heading = result.removed.isEmpty ? "is already down" : "is down"
-            return (["cluster \(result.name) \(heading)"] + removed + kept + hint)
-                .joined(separator: "\n")
+            let lines = self.lines(of: result) + (unfinished ?? []) + hint
+            return (["cluster \(result.name) \(heading)"] + lines).joined(separator: "\n")
         }.joined(separator: "\n")
     }
 
     /// The output of `tern units uninstall`.
     package static func uninstalled(_ result: ClusterDown.Result) -> String {
-        let lines = result.removed.map { "  removed \($0)" } + result.kept.map { "  kept    \($0)" }
-        return (["cluster \(result.name) is uninstalled"] + lines).joined(separator: "\n")
+        (["cluster \(result.name) is uninstalled"] + self.lines(of: result)).joined(separator: "\n")
+    }
+
+    private static func lines(of result: ClusterDown.Result) -> [String] {
+        result.actions.map { "  \($0)" } + result.kept.map { "  kept    \($0)" }
     }
 
     /// What `tern ps` prints.
@@ -96,9 +101,10 @@ package enum ClusterText {
         return listings.map { listing in
             let state = listing.state == .silent ? "not responding" : listing.state.rawValue
             let supervisor = listing.record.map { ", supervisor pid \($0.supervisor.pid)" } ?? ""
+            let faults = listing.status?.activeFaults ?? []
             let rows = (listing.status?.members ?? []).map { member in
                 [
-                    member.process.member, member.process.state.rawValue, self.pid(member),
+                    member.process.member, self.state(member, under: faults), self.pid(member),
                     "\(member.process.restarts)", member.clientURL,
                 ]
             }
@@ -113,8 +119,9 @@ package enum ClusterText {
     /// not in force.
     package static func status(_ status: ClusterStatus, isVerbose: Bool = false) -> String {
         let faults = status.activeFaults.map { fault in
-            "fault \(fault.id): \(fault.fault) on \(fault.resolved.joined(separator: ", "))"
-                + (fault.requestedEnd == nil ? "" : ", healing")
+            fault.fault.operation == nil
+                ? "fault \(fault.id): \(fault.title)\(fault.requestedEnd == nil ? "" : ", healing")"
+                : "in progress: \(fault.fault)"
         }
         let heading =
             self.warnings(status)
@@ -152,7 +159,8 @@ package enum ClusterText {
     }
 
     /// How many faults are in force, and how many were ended and wait for their members to answer.
-    private static func faultCount(_ faults: [FaultRecord]) -> String {
+    private static func faultCount(_ records: [FaultRecord]) -> String {
+        let faults = records.filter { $0.fault.operation == nil }
         let healing = faults.count { $0.requestedEnd != nil }
         let count = faults.count - healing
         let active = "\(count == 0 ? "no" : "\(count)") active fault\(count == 1 ? "" : "s")"
@@ -195,6 +203,15 @@ package enum ClusterText {
         member.process.pid.map { "\($0)" } ?? "-"
     }
 
+    /// A member that a fault has killed is `down`, as in reports; `failed` is for one that ended by itself.
+    private static func state(_ member: MemberStatus, under faults: [FaultRecord]) -> String {
+        let process = member.process
+        let isKilled = faults.contains {
+            $0.fault.keepsDown && $0.resolved.contains(process.member)
+        }
+        return process.state == .failed && isKilled ? "down" : process.state.rawValue
+    }
+
     private static func role(_ member: MemberStatus) -> String {
         guard member.process.state.hasProcess else { return "-" }
         if member.isLeader { return "leader" }
@@ -211,7 +228,7 @@ package enum ClusterText {
         }
         let store = self.store(of: member, in: status)
         return [
-            process.member, process.state.rawValue, self.role(member),
+            process.member, self.state(member, under: status.activeFaults), self.role(member),
             self.store(store.kind, store.version, short: true),
             answer.map { "\($0.term)" } ?? "-", answer.map { "\($0.revision)" } ?? "-",
             member.lag.map { "\($0)" } ?? "-", self.pid(member),

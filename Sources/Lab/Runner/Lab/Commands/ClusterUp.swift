@@ -158,8 +158,7 @@ package struct ClusterUp: Sendable {
         try directory.prepare(cluster, source: self.request.source)
         if self.request.installs { try await InstalledUnits(cluster).install(from: directory) }
         self.progress(
-            "\(cluster.isInstalled == true ? "attaching to" : "starting") \(ClusterText.count(cluster.launchedMembers.count)) of"
-                + " \(ClusterText.stores(cluster.stores))"
+            "\(cluster.isInstalled == true ? "attaching to" : "starting") \(ClusterText.count(cluster.launchedMembers.count))"
         )
         let supervisor = try await SupervisorProcess.start(
             in: directory,

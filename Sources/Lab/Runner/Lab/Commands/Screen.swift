@@ -1,4 +1,5 @@
 import Glibc
+import Platform
 import TerminalText
 
 /// Fits text to standard output or standard error, so that a terminal does not break it inside a word.
@@ -20,6 +21,15 @@ package struct Screen: Sendable {
         return Int(size.ws_col)
     }
 
+    /// The terminal's width; nil for a file or a pipe.
+    package var terminalWidth: Int? { isatty(self.descriptor) == 1 ? self.width : nil }
+
+    /// The path relative to the working directory if it is inside it, and otherwise unchanged.
+    package static func shortened(path: String) -> String {
+        guard let directory = try? Files.workingDirectory() else { return path }
+        return String(path.trimmingPrefix(directory + "/"))
+    }
+
     /// Wraps the last column of a table.
     package func table(_ text: String) -> String {
         TextWrap.wrapped(text, to: self.width)
@@ -27,8 +37,7 @@ package struct Screen: Sendable {
 
     /// Wraps sentences on a terminal; in a file or a pipe each stays on one line, for `grep`.
     package func prose(_ text: String) -> String {
-        guard isatty(self.descriptor) == 1 else { return text }
-        let width = self.width
+        guard let width = self.terminalWidth else { return text }
         return text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
             let isCopyable = Self.copyableLabels.contains { line.hasPrefix($0) }
             return isCopyable ? String(line) : TextWrap.wrapped(String(line), to: width)

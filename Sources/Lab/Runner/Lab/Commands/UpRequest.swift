@@ -132,6 +132,12 @@ package struct UpRequest: Sendable {
                 exitCode: 64
             )
         }
+        if let count = Int(word), count > 0 {
+            return ControlError(
+                "\"\(word)\" is neither a file nor a cluster; did you mean \"--nodes \(count)\"?",
+                exitCode: 64
+            )
+        }
         let choices = Set(known + ShippedFiles.names()).sorted()
         let hint = Suggestion.clause(for: word, in: choices)
         let list = choices.isEmpty ? "" : " (known: \(choices.joined(separator: ", ")))"

@@ -60,14 +60,30 @@ package struct ClientSettings {
             .joined(separator: "\n")
     }
 
-    /// A put into the cluster that can be pasted, whatever else is up.
+    /// A put into the cluster that can be pasted.
+    ///
+    /// It has no options if the cluster needs no credentials and `ternctl` finds it.
     var greeting: String {
         let beside = (try? Executables.current()).map { Files.parent(of: $0) + "/ternctl" }
         let client =
             Executables.find("ternctl") == nil
             ? beside.flatMap { Executables.find($0) }.map(ShellWord.quoted) ?? "etcdctl" : "ternctl"
+        if self.flags.count == 1, self.passwordFile == nil, client != "etcdctl", self.isDefault {
+            return "\(client) put greeting hello"
+        }
         let flags = self.flags.map { ShellWord.quoted("--\($0.name)=\($0.value)") }
         return (self.login + [client] + flags + ["put greeting hello"]).joined(separator: " ")
+    }
+
+    /// Whether `ternctl` selects this cluster when it is given no endpoints.
+    ///
+    /// It needs a running supervisor for that, which an installed cluster has only for a while.
+    private var isDefault: Bool {
+        let variables = ["endpoints", "discovery-srv"].map(LabState.variable(for:))
+        guard variables.allSatisfy({ Environment.get($0) == nil }),
+            let only = try? ClusterCatalog().find(nil)
+        else { return false }
+        return only.name == self.cluster && !only.isInstalled
     }
 
     private var login: [String] {

@@ -20,8 +20,20 @@ struct ClusterOption: ParsableArguments {
 
 /// Which cluster a command that acts on whole clusters means.
 struct ClusterArgument: ParsableArguments {
-    @Argument(help: "Cluster name. Optional if only one cluster is up.")
-    var name: String?
+    @Argument(
+        help: ArgumentHelp("Cluster name. Optional if only one cluster is up.", valueName: "name")
+    )
+    var word: String?
+
+    @Option(name: .shortAndLong, help: "Same as the argument <name>.")
+    var cluster: String?
+
+    var name: String? { self.word ?? self.cluster }
+
+    func validate() throws {
+        guard let word = self.word, let cluster = self.cluster, word != cluster else { return }
+        throw ValidationError("give one cluster, not both \(word) and \(cluster)")
+    }
 }
 
 /// A command was ended by a signal in the middle of its work, and has cleaned up.

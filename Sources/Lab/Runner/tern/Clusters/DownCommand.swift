@@ -6,6 +6,7 @@ struct DownCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "down",
         abstract: "Stop a cluster, or clean up after a crash.",
+        usage: "tern down [<name>] [<options>]",
         discussion: """
             Data and logs are kept for the next tern up, unless --volumes is given. Nothing is \
             deleted while any process uses a member's data. On an installed or remote cluster, \

@@ -4,7 +4,7 @@ import Lab
 struct StartCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "start",
-        abstract: "Start stopped members and wait until they serve.",
+        abstract: "Start stopped members and wait until they serve reads.",
         example: "tern start n2"
     )
 

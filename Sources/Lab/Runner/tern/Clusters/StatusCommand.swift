@@ -5,6 +5,7 @@ struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
         abstract: "Show the leader, the members and the active faults.",
+        usage: "tern status [<name>] [<options>]",
         example: "tern status five --verbose"
     )
 

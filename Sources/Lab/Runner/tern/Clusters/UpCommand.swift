@@ -1,11 +1,12 @@
 import ArgumentParser
 import Clusters
+import Faults
 import Lab
 
 struct UpCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "up",
-        abstract: "Start a cluster and wait until every member serves.",
+        abstract: "Start a cluster and wait until all members serve reads.",
         usage: "tern up [<file>] [<options>]",
         discussion: """
             Without a file, starts clusters/three.yaml, or three members if that file does not \
@@ -39,11 +40,11 @@ struct UpCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "Time to wait for the cluster to serve.",
-            valueName: "seconds"
+            "Time to wait for the members, such as 90s or 2m. A number alone means seconds.",
+            valueName: "time"
         )
     )
-    var timeout = 60
+    var timeout = "60s"
 
     @Flag(name: .shortAndLong, help: "No effect: the cluster always runs in the background.")
     var detach = false
@@ -51,7 +52,18 @@ struct UpCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     func validate() throws {
-        guard self.timeout > 0 else { throw ValidationError("--timeout must be at least 1 second") }
+        guard try self.limit() >= .seconds(1) else {
+            throw ValidationError("--timeout must be at least 1 second")
+        }
+    }
+
+    private func limit() throws -> Duration {
+        if let seconds = Int(self.timeout) { return .seconds(seconds) }
+        do {
+            return .nanoseconds(try SpanText.parse(self.timeout))
+        } catch {
+            throw ValidationError("--timeout: \(error)")
+        }
     }
 
     func run() async throws {
@@ -66,7 +78,7 @@ struct UpCommand: AsyncParsableCommand {
         try request.choose(self.launcher.launcher, in: catalog)
         let up = ClusterUp(
             request,
-            timeout: .seconds(self.timeout),
+            timeout: try self.limit(),
             catalog: catalog,
             progress: note
         )
@@ -75,4 +87,8 @@ struct UpCommand: AsyncParsableCommand {
     }
 }
 
-extension StoreKind: ExpressibleByArgument {}
+extension StoreKind: ExpressibleByArgument {
+    package init?(argument: String) {
+        self.init(rawValue: argument == "ternd" ? "tern" : argument)
+    }
+}

@@ -8,23 +8,13 @@ struct FaultCommand<Verb: FaultVerb>: AsyncParsableCommand {
         CommandConfiguration(
             commandName: Verb.kind.rawValue,
             abstract: Verb.kind.summary,
-            usage: "tern \(Verb.kind.usage) [--for <time>] [<options>]",
+            usage: Verb.kind.synopsis,
             discussion: Verb.kind.details,
             example: "tern \(Verb.kind.example)"
         )
     }
 
-    @Argument(
-        parsing: .allUnrecognized,
-        help: ArgumentHelp(
-            """
-            Member names, or roles of running members: @leader, @followers, @any, @majority, @all. \
-            One end of a link can also be @clients, or a single client of a run, such as c3.
-            """,
-            valueName: "targets"
-        )
-    )
-    var words: [String] = []
+    @OptionGroup var arguments: FaultArguments<Verb>
 
     @Option(
         name: .customLong("for"),
@@ -37,12 +27,8 @@ struct FaultCommand<Verb: FaultVerb>: AsyncParsableCommand {
 
     @OptionGroup var options: FaultOptions
 
-    func validate() throws {
-        try Verb.checkOptions(in: self.words, besides: ["--for"])
-    }
-
     func run() async throws {
-        let fault = try Fault(words: [Verb.kind.rawValue] + self.words)
+        let fault = try self.arguments.fault()
         let duration = try self.duration.map { try SpanText.parse($0) }
         guard duration != 0 else {
             throw ControlError(

@@ -1,5 +1,4 @@
 import ArgumentParser
-import Chaos
 import Faults
 import Lab
 import Platform
@@ -8,7 +7,7 @@ import Platform
 struct FaultOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "Seed for random choices such as @any and @majority. Random by default.",
+            "Seed for random choices of members. Random by default.",
             valueName: "number"
         )
     )
@@ -18,26 +17,29 @@ struct FaultOptions: ParsableArguments {
     @OptionGroup var cluster: ClusterOption
     @OptionGroup var output: OutputOptions
 
-    /// Does a fault, and prints what it hit and what was seen.
+    /// Injects a fault or runs an operation, and prints the result.
     ///
-    /// Ends with status 2 when a probe says that it did not bite.
-    func inject(_ fault: Fault, for duration: Int64? = nil) async throws {
+    /// Exits with 2 if a probe failed.
+    func inject(_ typed: Fault, for duration: Int64? = nil) async throws {
+        // The supervisor has another working directory. Text shows the paths as they were typed.
+        let fault = try typed.mappingPaths(Files.absolute)
         let directory = try self.cluster.directory()
         try self.consent.value.require(for: fault, in: directory)
-        let client = try await directory.runningClient()
-        let request = ControlRequest.inject(
+        let request = FaultRequest(
             fault: fault,
-            forMilliseconds: duration.map { Int(max(1, $0 / 1_000_000)) },
+            typed: typed,
+            duration: duration,
             seed: self.seed ?? .random(in: 0...9_999)
         )
-        if fault.runsToCompletion, Terminal.isErrorOutput { note("\(fault): in progress") }
-        guard case .fault(let record) = try await client.send(request) else { return }
+        guard let record = try await request.send(to: directory) else { return }
+        var shown = record
+        shown.fault = typed
         let text = Screen.output.table(
-            FaultText.done(record, for: duration, cluster: directory.name)
+            FaultText.done(shown, for: duration, cluster: directory.name)
         )
         let scope = try directory.labClientNote(on: fault)
         print(try self.output.show([record], as: text + (scope.map { "\n\($0)" } ?? "")))
         if let scope, self.output.output == .json { note(scope) }
-        if let failure = FaultFailure([record]) { throw failure }
+        if let failure = FaultFailure([shown]) { throw failure }
     }
 }

@@ -1,5 +1,4 @@
 import ArgumentParser
-import Basics
 import Faults
 
 /// A kind of fault as a type, which is how the command line tells its commands apart: the first kind
@@ -25,20 +24,5 @@ extension FaultVerb {
         let rest = VerbAfter<Self>.commands(ofOperations: ofOperations)
         guard FaultKind.operations.contains(self.kind) == ofOperations else { return rest }
         return [ofOperations ? OperationCommand<Self>.self : FaultCommand<Self>.self] + rest
-    }
-
-    /// Refuses an option that is neither in the kind's usage nor one of the command's.
-    static func checkOptions(in words: [String], besides others: [String] = []) throws {
-        let own = self.kind.usage.split { " []".contains($0) }.map(String.init)
-            .filter { $0.hasPrefix("--") }
-        for word in words where word.hasPrefix("--") {
-            let name = String(word.prefix { $0 != "=" })
-            guard !own.contains(name) else { continue }
-            let guess = Suggestion.clause(
-                for: name,
-                in: own + others + ["--seed", "--cluster", "--output"]
-            )
-            throw ValidationError("Unknown option '\(name)'\(guess)")
-        }
     }
 }

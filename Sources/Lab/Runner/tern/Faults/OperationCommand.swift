@@ -1,6 +1,5 @@
 import ArgumentParser
 import Faults
-import Platform
 
 /// The command for one kind of cluster operation, with the same words as in an experiment file.
 struct OperationCommand<Verb: FaultVerb>: AsyncParsableCommand {
@@ -8,32 +7,16 @@ struct OperationCommand<Verb: FaultVerb>: AsyncParsableCommand {
         CommandConfiguration(
             commandName: Verb.kind.rawValue,
             abstract: Verb.kind.summary,
-            usage: "tern \(Verb.kind.usage)",
+            usage: Verb.kind.synopsis,
             discussion: Verb.kind.details,
             example: "tern \(Verb.kind.example)"
         )
     }
 
-    @Argument(
-        parsing: .allUnrecognized,
-        help: ArgumentHelp(
-            Verb.kind.usage.contains("TARGET")
-                ? "A TARGET is a member's name, or a role of running members: @leader, @followers, @any, @all."
-                : "The arguments, as shown under USAGE.",
-            valueName: "arguments"
-        )
-    )
-    var words: [String] = []
-
+    @OptionGroup var arguments: FaultArguments<Verb>
     @OptionGroup var options: FaultOptions
 
-    func validate() throws {
-        try Verb.checkOptions(in: self.words)
-    }
-
     func run() async throws {
-        // The supervisor has another working directory.
-        let fault = try Fault(words: [Verb.kind.rawValue] + self.words).mappingPaths(Files.absolute)
-        try await self.options.inject(fault)
+        try await self.options.inject(self.arguments.fault())
     }
 }

@@ -13,8 +13,7 @@ struct ListCommand: ParsableCommand {
 
     func run() throws {
         let runs = try RunList.runs()
-        let lines = runs.map(\.line)
-        let text = lines.isEmpty ? "no runs yet; try tern run demo" : lines.joined(separator: "\n")
+        let text = RunListText.table(runs, width: Screen.output.terminalWidth)
         print(try self.options.show(runs, as: text))
     }
 }

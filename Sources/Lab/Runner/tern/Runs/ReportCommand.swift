@@ -44,7 +44,9 @@ struct ReportCommand: ParsableCommand {
                 try RunFiles.write(report.text(as: self.format), to: target)
             }
             switch self.options.output {
-            case .text: print(Screen.output.prose("\(report.sentence)\nreport  \(target)"))
+            case .text:
+                let path = Screen.shortened(path: target)
+                print(Screen.output.prose("\(report.sentence)\nreport  \(path)"))
             case .json: print(report.receipt(file: target))
             }
         }

@@ -44,6 +44,7 @@ struct RunCommand: AsyncParsableCommand {
     var duration: Int64?
 
     @Option(
+        name: .shortAndLong,
         help:
             "Cluster file, or the name of one in clusters/. Overrides the experiment file.",
         completion: .file(extensions: ["yaml", "yml"])
@@ -114,6 +115,7 @@ struct RunCommand: AsyncParsableCommand {
     }
 
     private func finish(_ report: RunReport, _ directory: RunDirectory) throws -> Never {
+        let directory = RunDirectory(existing: Screen.shortened(path: directory.path))
         print(
             self.options.output == .json
                 ? report.text(as: .json)

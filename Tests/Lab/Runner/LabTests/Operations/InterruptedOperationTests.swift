@@ -1,5 +1,6 @@
 import Clusters
 import Faults
+import Glibc
 import Lab
 import Platform
 import TestSupport
@@ -14,6 +15,31 @@ import Testing
             try await shell.interrupt("add n2 --force", atStartOf: ["n2"])
             let cluster = try await shell.resume()
             #expect(try await shell.value(at: cluster.members[1]) == "first")
+        }
+    }
+
+    @Test func `Ctrl-C, status and down name the operation that goes on`() async throws {
+        try await Shell.use { shell in
+            try await shell.up(members: "1")
+            try shell.write("", to: "hold-n2")
+            var plan = ProcessPlan(
+                try BuiltTool.path("tern"),
+                ["add", "n2", "--learner"],
+                environment: shell.environment
+            )
+            let errors = try Files.openForAppending(shell.path("errors"))
+            defer { Files.close(errors) }
+            plan.standardError = .descriptor(errors)
+            let command = try await ChildProcess.start(plan)
+            try #require(try await eventually { Files.exists(shell.path("held-n2")) })
+            command.signal(SIGINT)
+            #expect(await command.wait() == .exited(130))
+            let message = try Files.readText(shell.path("errors"))
+            #expect(message.hasSuffix(" in the background; follow it with tern status ops\n"))
+            let status = try await shell.succeed("status").output
+            #expect(status.contains("\nin progress: add n2 --learner\n"), "\(status)")
+            let down = try await shell.succeed("down").output
+            #expect(down.contains("will resume the unfinished operation: add n2"), "\(down)")
         }
     }
 

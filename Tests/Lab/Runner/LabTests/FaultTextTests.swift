@@ -1,5 +1,5 @@
-import Chaos
 import Faults
+import Lab
 import Testing
 
 @Suite struct FaultTextTests {
@@ -29,9 +29,34 @@ import Testing
         let blind = self.probe("link n1>n3", Self.blind)
         let lines = self.done([seen, blind])
         #expect(lines[0] == "fault 9: ring took effect (1 of 2 probes could run)")
-        #expect(lines[2] == "  during  link n1>n2  ok      did not answer within 300 ms")
-        #expect(lines[3] == "  during  link n1>n3  --      \(Self.blind)")
+        #expect(lines[2] == "  during  link n1→n2  ok      did not answer within 300 ms")
+        #expect(lines[3] == "  during  link n1→n3  --      \(Self.blind)")
         #expect(self.done([seen])[0] == "fault 9: ring took effect")
+    }
+
+    @Test func `an isolation until a snapshot shows only the link probes that failed`() throws {
+        let link = self.probe("link n1>n3", "did not answer")
+        let snapshot = self.probe("snapshot n3", "n3 installed a snapshot")
+        var record = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: "isolate n3 --until snapshot"),
+            requestedStart: 0,
+            requestedEnd: 11_751_000_000,
+            effectiveStart: 1_000_000,
+            effectiveEnd: 11_751_500_000,
+            probes: [link, snapshot]
+        )
+        #expect(
+            FaultText.done(record, for: nil, cluster: "lab")
+                == "isolate n3 --until snapshot: done after 11.8 s\n  n3 installed a snapshot"
+        )
+        record.probes[0] = self.probe("link n1>n3", "answered", passed: false)
+        record.outcome = .ineffective
+        #expect(
+            FaultText.done(record, for: nil, cluster: "lab").contains(
+                "FAILED after 11.8 s\n  link n1→n3: answered\n"
+            )
+        )
     }
 
     @Test func `a fault that no probe could ask about is only in force by the rules`() {

@@ -1,6 +1,7 @@
 import Basics
 package import Faults
 import TerminalText
+import Verdicts
 
 package enum FaultText {
     /// What a command prints after doing a fault: what it hit, what the probes saw, how to heal it.
@@ -9,22 +10,30 @@ package enum FaultText {
         for duration: Int64?,
         cluster: String
     ) -> String {
-        if record.fault.operation != nil { return self.completed(record) }
+        if record.fault.runsToCompletion { return self.completed(record) }
         let heading = "fault \(record.id): \(record.fault) \(self.verdict(record))"
-        let lines = [heading, self.row("targets", record.resolved.joined(separator: ", "))]
-        return (lines + self.probes(record) + [self.ending(record, duration, cluster)])
-            .joined(separator: "\n")
+        let targets = self.row("targets", self.arrows(record.resolved.joined(separator: ", ")))
+        let ending = record.requestedEnd == nil ? [self.healing(record, duration, cluster)] : []
+        return ([heading, targets] + self.probes(record) + ending).joined(separator: "\n")
     }
 
-    /// The duration and the observed results of a cluster operation.
+    /// The duration and the observed results of a cluster operation or of `isolate --until snapshot`.
+    ///
+    /// Link probes appear only if they failed.
     private static func completed(_ record: FaultRecord) -> String {
-        let tenths =
-            ((record.effectiveStart ?? 0) - record.requestedStart + 50_000_000) / 100_000_000
+        let end = record.fault.endsAtSnapshot ? record.effectiveEnd : record.effectiveStart
+        let time = Figures.duration(max(0, (end ?? 0) - record.requestedStart))
         let outcome = record.outcome == .effective ? "done" : "FAILED"
-        let results = record.probes.map { "  \($0.name) \($0.detail)" }
-        return (["\(record.fault): \(outcome) after \(tenths / 10).\(tenths % 10) s"] + results)
-            .joined(separator: "\n")
+        let results = record.probes.filter { !$0.passed || !$0.name.hasPrefix("link ") }.map {
+            probe -> String in
+            guard record.fault.endsAtSnapshot else { return "  \(probe.name) \(probe.detail)" }
+            return (probe.passed ? "  " : "  \(self.arrows(probe.name)): ") + probe.detail
+        }
+        return (["\(record.fault): \(outcome) after \(time)"] + results).joined(separator: "\n")
     }
+
+    /// Shows the links that a record writes as `n1>n2` with an arrow.
+    fileprivate static func arrows(_ text: String) -> String { text.replacing(">", with: "→") }
 
     /// What a command prints after healing faults.
     package static func healed(_ records: [FaultRecord]) -> String {
@@ -32,7 +41,7 @@ package enum FaultText {
         return records.map { record in
             let gone = record.outcome != .notHealed
             let lasted = (record.effectiveEnd ?? 0) - (record.effectiveStart ?? 0)
-            let after = "\(Duration.nanoseconds(max(0, lasted)).milliseconds) ms"
+            let after = Figures.duration(max(0, lasted))
             let verdict = gone ? "healed after \(after)" : "DID NOT HEAL"
             let probes = self.probes(record, only: .after)
             return (["fault \(record.id): \(record.fault) \(verdict)"] + probes)
@@ -46,14 +55,19 @@ package enum FaultText {
     ) -> [String] {
         let probes = record.probes.filter { phase == nil || $0.phase == phase }
         let rows = probes.map {
-            [$0.name, !$0.passed ? "FAILED" : $0.wasAsked ? "ok    " : "--    ", $0.detail]
+            [
+                self.arrows($0.name), !$0.passed ? "FAILED" : $0.wasAsked ? "ok    " : "--    ",
+                $0.detail,
+            ]
         }
         return zip(probes, TextTable.lines(rows)).map { self.row($0.phase.rawValue, $1) }
     }
 
     /// What the looks during a fault allow to be said of it: one that could not ask proves nothing.
     private static func verdict(_ record: FaultRecord) -> String {
-        guard record.outcome == .effective else { return "DID NOT TAKE EFFECT" }
+        guard record.outcome == .effective else {
+            return record.outcome == .ineffective ? "DID NOT TAKE EFFECT" : "DID NOT HEAL"
+        }
         let during = record.probes.filter { $0.phase == .during }
         let silent = during.filter { !$0.wasAsked }
         guard let reason = silent.first?.hindrance else { return "took effect" }
@@ -63,14 +77,11 @@ package enum FaultText {
         return "took effect (\(during.count - silent.count) of \(during.count) probes could run)"
     }
 
-    private static func ending(
+    private static func healing(
         _ record: FaultRecord,
         _ duration: Int64?,
         _ cluster: String
     ) -> String {
-        guard record.requestedEnd == nil else {
-            return self.row("over", "there is nothing to heal")
-        }
         let command = "tern heal \(record.id) --cluster \(cluster)"
         guard let duration else { return self.row("heal", command) }
         return self.row(
@@ -97,8 +108,11 @@ package struct FaultFailure: ExitCoded, Hashable {
         let failed = records.filter { $0.outcome != .effective }
         guard !failed.isEmpty else { return nil }
         self.description = failed.map { record in
-            let verdict = record.outcome == .ineffective ? "did not take effect" : "did not heal"
-            let probes = record.probes.filter { !$0.passed }.map { "\($0.name): \($0.detail)" }
+            let failure = record.outcome == .ineffective ? "did not take effect" : "did not heal"
+            let verdict = record.fault.endsAtSnapshot ? "failed" : failure
+            let probes = record.probes.filter { !$0.passed }.map {
+                "\(FaultText.arrows($0.name)): \($0.detail)"
+            }
             return "fault \(record.id) (\(record.fault)) \(verdict): "
                 + probes.joined(separator: "; ")
         }.joined(separator: "\n")

@@ -1,0 +1,28 @@
+import TerminalText
+
+/// The output of `tern ls`.
+package enum RunListText {
+    /// The narrowest that the summaries get beside long run IDs.
+    private static let summaryWidthMin = 24
+
+    /// A row for each run.
+    ///
+    /// With a width, the summaries wrap. Without one, each run is one line.
+    package static func table(_ runs: [RunSummary], width: Int?) -> String {
+        guard !runs.isEmpty else { return "no runs yet; try tern run demo" }
+        let rows = [["RUN", "VERDICT", "SUMMARY"]] + runs.map(self.cells)
+        guard let width else { return TextTable.lines(rows).joined(separator: "\n") }
+        let margin = TextTable.padded(rows)[0].dropLast().reduce(0) { $0 + $1.count + 2 }
+        return TextTable.lines(rows, wrapping: 2, to: max(width, margin + self.summaryWidthMin))
+            .joined(separator: "\n")
+    }
+
+    /// The summary is the first sentence after the verdict.
+    private static func cells(_ run: RunSummary) -> [String] {
+        let verdict = run.verdict.prefix(1).uppercased() + run.verdict.dropFirst()
+        let text = run.sentence.trimmingPrefix("\(verdict): ")
+        let end = text.firstRange(of: ". ")?.lowerBound ?? text.endIndex
+        let summary = text[..<end]
+        return [run.id, verdict, String(summary.last == "." ? summary.dropLast() : summary)]
+    }
+}

@@ -1,0 +1,88 @@
+import Faults
+import Lab
+import Platform
+
+/// Asks a supervisor for a fault or an operation, and waits for the result.
+struct FaultRequest: Sendable {
+    private enum Event: Sendable {
+        /// The supervisor's checks have passed.
+        case accepted
+        case answered(FaultRecord?)
+        case interrupted
+    }
+
+    let fault: Fault
+    /// The same fault with its paths as they were typed.
+    let typed: Fault
+    let duration: Int64?
+    let seed: UInt64
+
+    /// Ctrl-C ends only the wait for an operation, because the supervisor runs it.
+    func send(to directory: ClusterDirectory) async throws -> FaultRecord? {
+        let client = try await directory.runningClient()
+        guard self.fault.runsToCompletion else { return try await self.answer(of: client) }
+        let (events, sink) = AsyncThrowingStream.makeStream(of: Event.self)
+        for number in [Signals.interrupt, Signals.terminate] {
+            try Signals.handle(number) { _ in sink.yield(.interrupted) }
+        }
+        let begun = MonotonicClock.now()
+        let answer = Task {
+            do {
+                sink.yield(.answered(try await self.answer(of: client)))
+            } catch {
+                sink.finish(throwing: error)
+            }
+        }
+        let acceptance = Task {
+            try await self.awaitAcceptance(by: client, since: begun)
+            sink.yield(.accepted)
+        }
+        defer {
+            answer.cancel()
+            acceptance.cancel()
+        }
+        var isAccepted = false
+        for try await event in events {
+            switch event {
+            case .accepted:
+                isAccepted = true
+                if Terminal.isErrorOutput { note("in progress: \(self.typed)") }
+            case .answered(let record): return record
+            case .interrupted:
+                // A terminal shows ^C at the start of the line.
+                if Terminal.isErrorOutput { note("") }
+                throw ControlError(
+                    "interrupted, but \(self.typed) \(isAccepted ? "continues" : "may continue") in"
+                        + " the background; follow it with tern status \(directory.name)",
+                    exitCode: 130
+                )
+            }
+        }
+        return nil
+    }
+
+    private func answer(of client: ControlClient) async throws -> FaultRecord? {
+        let request = ControlRequest.inject(
+            fault: self.fault,
+            forMilliseconds: self.duration.map { Int(max(1, $0 / 1_000_000)) },
+            seed: self.seed
+        )
+        do {
+            guard case .fault(let record) = try await client.send(request) else { return nil }
+            return record
+        } catch let error as ControlError {
+            let sentence = error.description.replacing("\(self.fault)", with: "\(self.typed)")
+            throw ControlError(sentence, exitCode: error.exitCode)
+        }
+    }
+
+    private func awaitAcceptance(by client: ControlClient, since begun: Int64) async throws {
+        while true {
+            try await Task.sleep(for: .milliseconds(100))
+            guard case .faults(let records) = try await client.send(.faults) else { continue }
+            if records.contains(where: { $0.fault == self.fault && $0.requestedStart >= begun }) {
+                return
+            }
+        }
+    }
+}
