@@ -20,8 +20,7 @@ package enum Suggestion {
 
     /// What to say of a member's name that nobody has.
     package static func noMember(_ name: String, among members: [String]) -> String {
-        "there is no member \(name)\(Self.clause(for: name, in: members))"
-            + " (members: \(members.joined(separator: ", ")))"
+        "there is no member \(name) (members: \(members.joined(separator: ", ")))"
     }
 
     /// How many letters must be inserted, deleted, replaced or swapped with their neighbour.

@@ -128,7 +128,7 @@ private func resolve(
     @Test(arguments: [
         (
             Fault.pause(.member("n11")),
-            "there is no member n11; did you mean \"n1\"? (members: n1, n2, n3)"
+            "there is no member n11 (members: n1, n2, n3)"
         ),
         (.pause(.clients), "@clients is not valid here: give a member name"),
         (

@@ -122,7 +122,7 @@ import Testing
         #expect(result.status == 64)
         #expect(
             result.errors.hasSuffix(
-                "there is no member \"n22\"; did you mean \"n2\"? members: n1, n2\n"
+                "there is no member n22 (members: n1, n2)\n"
             )
         )
     }

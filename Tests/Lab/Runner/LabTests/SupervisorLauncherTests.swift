@@ -151,7 +151,7 @@ private struct ScriptedMember {
         await #expect {
             try await member.launcher.start("n2")
         } throws: { error in
-            "\(error)" == "there is no member n2; did you mean \"n1\"? (members: n1)"
+            "\(error)" == "there is no member n2 (members: n1)"
         }
         await #expect {
             try await member.launcher.pause("n1")

@@ -247,7 +247,7 @@ private struct Prepared {
         await #expect {
             try await supervisor.client.send(.stop(members: ["m1"]))
         } throws: { error in
-            "\(error)" == "there is no member m1; did you mean \"n1\"? (members: n1)"
+            "\(error)" == "there is no member m1 (members: n1)"
         }
         await #expect {
             try await supervisor.client.send(.heal(id: 7))

@@ -142,7 +142,7 @@ import Testing
             )
             let member = try await shell.tern("stop", "n7", "--cluster", "other")
             #expect(member.status == 64)
-            #expect(member.errors.hasPrefix("tern: there is no member n7; did you mean \"n1\"?"))
+            #expect(member.errors.hasPrefix("tern: there is no member n7 (members: n1)"))
         }
     }
 

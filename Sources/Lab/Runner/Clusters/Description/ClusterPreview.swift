@@ -93,11 +93,7 @@ package struct ClusterPreview: Sendable {
         let renderer = UnitRenderer(self.cluster, source: self.file)
         guard let name else { return renderer.all() }
         guard let member = self.cluster[name] else {
-            let names = self.cluster.members.map(\.name)
-            let guess = Suggestion.clause(for: name, in: names)
-            let known = "members: \(names.joined(separator: ", "))"
-            let message =
-                "there is no member \"\(name)\"\(guess.isEmpty ? ";" : guess) \(known)"
+            let message = Suggestion.noMember(name, among: self.cluster.members.map(\.name))
             throw YAMLError([
                 YAMLProblem(SourcePosition(file: self.file, line: 1, column: 1), message)
             ])
