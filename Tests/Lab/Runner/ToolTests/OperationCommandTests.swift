@@ -24,6 +24,11 @@ import Testing
                 limit: .seconds(300)
             )
             #expect(result.status == 0, "\(result.output)\(result.errors)")
+            let results = [
+                #"\nn4 +running +(leader|follower)"#, #"\nn3 +running +\w+ +ternd"#,
+                "greeting\nhello",
+            ]
+            #expect(try result.output.contains(Regex(results[number])), "\(result.output)")
         }
     }
 
@@ -34,6 +39,8 @@ import Testing
             let result = try await shell.tern("replace", "n1")
             #expect(result.status == 3 && result.errors.contains("quorum"), "\(result.errors)")
             #expect(Files.exists("\(shell.root)/three/data/n1"))
+            let forced = try await shell.tern("remove", "n1", "--force")
+            #expect(forced.status == 3 && forced.errors.contains("while n3"), "\(forced.errors)")
         }
     }
 }

@@ -84,6 +84,7 @@ package actor FaultInjector {
     ///   - hold: Whether a killed member stays down until the fault is healed; when nil, it does if
     ///     a duration is given, and otherwise returns as its unit says.
     ///   - patience: How long to wait if the cluster is not ready for the fault.
+    ///   - since: The start of the fault, if the caller has already done a part of it.
     /// - Returns: The record, complete for instant faults and those that run to completion, else without its end.
     /// - Throws: `ChaosError` or a launcher's error when the fault makes no sense for this cluster
     ///   or could not be done; then nothing is left of it.
@@ -92,7 +93,8 @@ package actor FaultInjector {
         seed: UInt64,
         for duration: Duration? = nil,
         hold: Bool? = nil,
-        patience: Duration = .zero
+        patience: Duration = .zero,
+        since: Int64? = nil
     ) async throws -> FaultRecord {
         let (driver, action, requested) = try await self.prepare(
             fault,
@@ -104,7 +106,7 @@ package actor FaultInjector {
             id: self.lastID,
             fault: fault,
             resolved: action.resolved,
-            requestedStart: requested
+            requestedStart: since ?? requested
         )
         self.active.append(
             ActiveFault(
@@ -200,6 +202,16 @@ package actor FaultInjector {
     @discardableResult
     package func healAll() async -> [FaultRecord] {
         await self.end(self.active.filter { !$0.isOperation }.map(\.id))
+    }
+
+    /// Ends the faults on these members and on their links.
+    package func healAll(affecting members: [String]) async {
+        let faults = self.active.filter { fault in
+            let ends = fault.action.links.flatMap { ["\($0.source)", "\($0.target)"] }
+            return !fault.isOperation
+                && (fault.action.members + ends).contains(where: members.contains)
+        }
+        _ = await self.end(faults.map(\.id))
     }
 
     func wait(for id: Int, while isBusy: (ActiveFault) -> Bool) async {

@@ -10,8 +10,8 @@ package actor PacketFaultDriver: FaultDriver {
     private let effect: LinkEffect
     private let host: SystemdHost
     private let injector: FaultInjector
-    /// The filters that have rules of this fault, by host.
-    private var filters: [String: PacketFilter] = [:]
+    /// A member of each host that has rules of this fault.
+    private var filtered: [ResolvedMember] = []
     private var resetPackets = 0
 
     package init?(_ fault: Fault, host: SystemdHost, injector: FaultInjector) {
@@ -50,42 +50,50 @@ package actor PacketFaultDriver: FaultDriver {
                 "other hosts cannot tell c\(number) from the other clients; use @clients"
             )
         }
-        try await Self.each(self.matches(for: action.links)) { try await $0.0.check() }
+        try await Self.each(self.matches(for: action.links)) { [host] in
+            try await host.packetFilter(of: $0.0).check()
+        }
     }
 
-    private func matches(for links: [Link]) async throws -> [(PacketFilter, [PacketMatch])] {
+    /// The rules for each host, with one of its members.
+    private func matches(for links: [Link]) async -> [(ResolvedMember, [PacketMatch])] {
         let rules = await self.rules
-        var hosts: [(PacketFilter, [PacketMatch])] = []
+        var hosts: [(ResolvedMember, [PacketMatch])] = []
         for link in links {
             let isOneWay = !links.contains(link.reversed)
             guard let (member, matches) = rules.matches(for: link, isOneWay: isOneWay) else {
                 continue
             }
-            if let index = hosts.firstIndex(where: { $0.0.shell.host == member.remoteHost }) {
+            if let index = hosts.firstIndex(where: { $0.0.remoteHost == member.remoteHost }) {
                 hosts[index].1 += matches.filter { !hosts[index].1.contains($0) }
             } else {
-                hosts.append((try await self.host.packetFilter(of: member), matches))
+                hosts.append((member, matches))
             }
         }
         return hosts
     }
 
     package func apply(_ fault: ActiveFault) async throws {
-        let hosts = try await self.matches(for: fault.action.links)
-        for (filter, _) in hosts { self.filters[filter.shell.name] = filter }
+        let hosts = await self.matches(for: fault.action.links)
+        self.filtered = hosts.map(\.0)
         let resets = self.effect == .reset
-        try await Self.each(hosts) { try await $0.0.add($0.1, resets: resets, for: fault.id) }
+        try await Self.each(hosts) { [host] in
+            try await host.packetFilter(of: $0.0).add($0.1, resets: resets, for: fault.id)
+        }
         guard resets else { return }
         try await Task.sleep(for: Self.resetTime)
-        for (filter, _) in hosts {
-            self.resetPackets += await filter.matchedPackets(for: fault.id) ?? 0
+        for member in self.filtered {
+            self.resetPackets +=
+                try await self.host.packetFilter(of: member).matchedPackets(for: fault.id) ?? 0
         }
     }
 
     package func awaitEnd(of fault: ActiveFault) -> Bool { false }
 
     package func undo(_ fault: ActiveFault) async throws {
-        try await Self.each(Array(self.filters.values)) { try await $0.remove(for: fault.id) }
+        try await Self.each(self.filtered) { [host] in
+            try await host.packetFilter(of: $0).remove(for: fault.id)
+        }
     }
 
     /// Acts on all hosts at once, and lets all finish before it throws the first failure.
@@ -172,7 +180,7 @@ package actor PacketFaultDriver: FaultDriver {
     private func droppedPackets(on link: Link, by fault: ActiveFault) async -> Int? {
         guard let member = await self.rules.matches(for: link, isOneWay: false)?.member else {
             // A member was removed meanwhile.
-            return self.filters.isEmpty ? nil : 0
+            return self.filtered.isEmpty ? nil : 0
         }
         return await (try? self.host.packetFilter(of: member))?.matchedPackets(for: fault.id)
     }

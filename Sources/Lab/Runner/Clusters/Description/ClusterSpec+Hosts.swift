@@ -3,7 +3,7 @@ import Basics
 /// The launcher of a cluster file, and the settings that depend on it.
 extension ClusterSpec {
     /// Whether any member is run by a unit that the lab did not render.
-    package var hasOwnUnits: Bool { self.members.contains { $0.unit != nil } }
+    package var hasForeignUnits: Bool { self.members.contains { $0.unit != nil } }
 
     /// The same cluster under a launcher that the command line names.
     package func launched(by launcher: Launcher?) -> ClusterSpec {
@@ -17,15 +17,15 @@ extension ClusterSpec {
     /// Whether systemd runs the members: on request, or because the lab itself cannot run any of them.
     package func usesSystemd(_ options: ResolutionOptions = ResolutionOptions()) -> Bool {
         self.launcher.map { $0 != .process }
-            ?? (self.hasOwnUnits || !self.members.contains { self.isLocal($0, options) })
+            ?? (self.hasForeignUnits || !self.members.contains { self.isLocal($0, options) })
     }
 
     func place(_ cluster: inout ResolvedCluster, _ options: ResolutionOptions) {
         guard self.usesSystemd(options) else { return }
         cluster.launcher = self.launcher ?? .systemd
         cluster.copiesBinary = self.copiesBinary ? true : nil
-        cluster.isInstalled = self.hasOwnUnits ? true : nil
-        guard let runID = options.runID, !self.hasOwnUnits else { return }
+        cluster.isInstalled = self.hasForeignUnits ? true : nil
+        guard let runID = options.runID, !self.hasForeignUnits else { return }
         cluster.runID = runID
         for (index, member) in cluster.members.enumerated() where !member.isLocal {
             cluster.members[index].dataDirectory = cluster.dataDirectory(
@@ -51,7 +51,7 @@ extension ClusterSpec {
                 ]
             }
         }
-        guard self.hasOwnUnits else { return [] }
+        guard self.hasForeignUnits else { return [] }
         if let index = self.members.firstIndex(where: { $0.unit == nil }) {
             return [self.problem("members.\(index)", "set unit for all members or for none")]
         }

@@ -125,7 +125,7 @@ extension ClusterSpec {
 
     func effectiveLinks(_ options: ResolutionOptions) -> LinkMode {
         let areAllLocal = self.members.allSatisfy { self.isLocal($0, options) }
-        let isProxied = areAllLocal && !self.hasOwnUnits
+        let isProxied = areAllLocal && !self.hasForeignUnits
         return options.links ?? self.links ?? (isProxied ? .proxy : .direct)
     }
 

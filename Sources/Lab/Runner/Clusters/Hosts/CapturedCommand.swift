@@ -1,11 +1,16 @@
+import Glibc
 import Platform
 
 /// Runs a program to its end and collects its output.
 enum CapturedCommand {
     /// The standard output of a program that succeeds.
     ///
-    /// - Throws: `ClustersError` with `operation` and the program's last message if it fails.
-    static func output(of plan: ProcessPlan, for operation: String) async throws -> String {
+    /// - Throws: `ClustersError` with `operation` and the program's last message if it fails, or is killed at `limit`.
+    static func output(
+        of plan: ProcessPlan,
+        for operation: String,
+        within limit: Duration? = nil
+    ) async throws -> String {
         var plan = plan
         let (output, errors) = (try Pipe.open(), try Pipe.open())
         plan.standardOutput = .descriptor(output.write)
@@ -17,7 +22,17 @@ enum CapturedCommand {
             defer { for end in [output.write, errors.write] { Files.close(end) } }
             child = try await ChildProcess.start(plan)
         }
+        let timeout = limit.map { limit in
+            Task {
+                try await Task.sleep(for: limit)
+                return child.signalGroup(SIGKILL)
+            }
+        }
         let exit = await child.wait()
+        timeout?.cancel()
+        if let limit, (try? await timeout?.value) == true {
+            throw ClustersError(operation, "it did not finish within \(limit.components.seconds) s")
+        }
         guard exit != .exited(0) else { return await text }
         throw ClustersError(
             operation,

@@ -47,12 +47,19 @@ package protocol Host: UnitControl {
     /// The location of a member's log, for messages.
     func logPath(of member: String) async throws -> String
     func files(of member: ResolvedMember) async throws -> any HostFiles
+    /// Copies a member's program to its host if the cluster copies binaries, and checks that it runs.
+    ///
+    /// With `isTrial`, the copy is deleted again and the member keeps its program.
+    func copyProgram(of member: ResolvedMember, isTrial: Bool) async throws
 
     /// Stops all members for good, gracefully or by SIGKILL. A graceful end stops the leader last.
     func end(isOrderly: Bool, leader: String?) async
 }
 
 extension Host {
+    /// The programs of this machine need no copy.
+    package func copyProgram(of member: ResolvedMember, isTrial: Bool) async throws {}
+
     package func logLines(of member: String, last count: Int) async throws -> [String] {
         try MemberLog.lastLines(count, of: await self.logPath(of: member)).map { String($0) }
     }

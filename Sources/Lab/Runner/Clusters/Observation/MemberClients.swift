@@ -94,6 +94,15 @@ package final class MemberClients: Sendable {
         }
     }
 
+    /// Closes all connections and forgets their tokens; later requests use new ones.
+    package func reconnect() async {
+        let clients = self.state.withLock { state in
+            defer { (state.clients, state.borrowed) = ([:], [:]) }
+            return Array(state.clients.values) + state.borrowed.values
+        }
+        for client in clients { await client.shutdown() }
+    }
+
     package func shutdown() async {
         let clients = self.state.withLock { Array($0.clients.values) + $0.borrowed.values }
         for client in clients { await client.shutdown() }

@@ -32,7 +32,7 @@ extension ResolvedCluster {
     }
 
     /// Whether the members are run by units that the lab did not render.
-    package var hasOwnUnits: Bool { self.members.contains { $0.unit != nil } }
+    package var hasForeignUnits: Bool { self.members.contains { $0.unit != nil } }
 
     /// Whether the data may matter to others: the cluster is installed, or stays on other hosts.
     package var protectsData: Bool {
@@ -56,7 +56,14 @@ extension ResolvedCluster {
     }
 
     /// The directory on other hosts for certificates, copied binaries, and data that has no other place.
-    var hostDirectory: String { "/var/lib/tern/\(self.instanceName)" }
+    var hostDirectory: String { "/var/lib/tern-lab/\(self.instanceName)" }
+
+    /// The directories that `tern down -v` deletes on a member's host, if that is another machine.
+    package func remotePaths(of member: ResolvedMember) -> [String] {
+        guard !member.isLocal, member.unit == nil else { return [] }
+        let data = self.storage(of: member)
+        return data + data.map(Self.staged) + [self.hostDirectory]
+    }
 
     /// The data directory of a member that the cluster file does not place.
     package func dataDirectory(ofNew name: String, isLocal: Bool) -> String {

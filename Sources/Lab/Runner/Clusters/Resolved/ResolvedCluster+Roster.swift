@@ -27,7 +27,7 @@ package struct PendingOperation: Codable, Hashable, Sendable {
     package var fault: Fault
     /// The members that are not finished yet, in order.
     package var members: [String]
-    /// The ID of a replaced member before its replacement.
+    /// The ID of a replaced member before its replacement, or of the cluster before a restore.
     package var formerID: UInt64?
     /// The store revision of the backup that is restored.
     package var backupRevision: Int64?
@@ -155,5 +155,5 @@ extension ResolvedCluster {
     package var localStorage: [String] { self.localMembers.flatMap(self.storage(of:)) }
 
     /// The place where a restore prepares a directory before it replaces the one at `path`.
-    package static func staged(_ path: String) -> String { "\(path).restored" }
+    package static func staged(_ path: String) -> String { "\(path)+tern-staged" }
 }

@@ -33,6 +33,11 @@ final class HostLease: Sendable {
         "systemctl $manager stop '\(Self.prefix(of: cluster))*'"
     }
 
+    /// The command that lists the active leases on a cluster.
+    static func listAll(of cluster: ResolvedCluster) -> String {
+        "systemctl $manager list-units --plain --no-legend --state=active '\(Self.prefix(of: cluster))*'"
+    }
+
     /// Starts the unit and renews the lease.
     ///
     /// The task ends when the lease does.
@@ -71,7 +76,8 @@ final class HostLease: Sendable {
     func release() async throws {
         try await self.shell.run(
             "systemctl $manager stop \(self.unit)",
-            for: "stopping \(self.unit)"
+            for: "stopping \(self.unit)",
+            within: HostShell.longLimit
         )
     }
 

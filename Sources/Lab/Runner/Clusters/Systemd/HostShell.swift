@@ -3,6 +3,9 @@ import Platform
 
 /// Runs shell scripts with the privileges of a host's systemd manager: here, or as root through ssh.
 package struct HostShell: Sendable {
+    /// The time limit of a script that copies or deletes data, or waits for members to stop.
+    static let longLimit = Duration.seconds(900)
+
     /// The ssh destination; nil for this machine.
     package let host: String?
     /// Whether the manager is the user's own.
@@ -67,13 +70,15 @@ package struct HostShell: Sendable {
     ///   - script: POSIX shell text; it stops at the first command that fails.
     ///   - input: A file of this machine to use as standard input.
     ///   - goal: The activity for an error message, such as `installing units`.
+    ///   - limit: The time after which the script is abandoned.
     /// - Returns: The standard output.
     /// - Throws: `ClustersError` with the host's name and the script's last message.
     @discardableResult
     package func run(
         _ script: String,
         input: String? = nil,
-        for goal: String
+        for goal: String,
+        within limit: Duration = .seconds(30)
     ) async throws -> String {
         var plan = self.plan("set -e\n" + script)
         let file = input.map { open($0, O_RDONLY | O_CLOEXEC) }
@@ -82,7 +87,11 @@ package struct HostShell: Sendable {
             plan.standardInput = .descriptor(file)
         }
         defer { if let file { close(file) } }
-        return try await CapturedCommand.output(of: plan, for: "\(goal) on \(self.name)")
+        return try await CapturedCommand.output(
+            of: plan,
+            for: "\(goal) on \(self.name)",
+            within: limit
+        )
     }
 }
 
@@ -93,25 +102,33 @@ extension HostShell: HostFiles {
     }
 
     package func remove(_ path: String) async throws {
-        try await self.run(ShellWord.line(["rm", "-rf", "--", path]), for: "deleting \(path)")
+        try await self.run(
+            ShellWord.line(["rm", "-rf", "--", path]),
+            for: "deleting \(path)",
+            within: Self.longLimit
+        )
     }
 
     package func move(_ path: String, to destination: String) async throws {
         let script =
             ShellWord.line(["mv", "-T", "--", path, destination]) + "\n"
             + ShellWord.line(["sync", Files.parent(of: destination)])
-        try await self.run(script, for: "renaming \(path)")
+        try await self.run(script, for: "renaming \(path)", within: Self.longLimit)
     }
 
     package func run(_ program: String, _ arguments: [String]) async throws -> String {
-        try await self.run(ShellWord.line([program] + arguments), for: "running \(program)")
+        try await self.run(
+            ShellWord.line([program] + arguments),
+            for: "running \(program)",
+            within: Self.longLimit
+        )
     }
 
     package func receive(_ directory: String, at path: String, owner: String?) async throws {
         let target = ShellWord.quoted(path)
         let own = owner.map { "chown -R \(ShellWord.quoted($0)) \(target)" } ?? ""
         guard self.host != nil else {
-            try await self.run(own, for: "changing the owner of \(path)")
+            try await self.run(own, for: "changing the owner of \(path)", within: Self.longLimit)
             return
         }
         let archive = "\(directory).tar"
@@ -119,7 +136,7 @@ extension HostShell: HostFiles {
         _ = try await LocalFiles().run("tar", ["-cf", archive, "-C", directory, "."])
         let unpack =
             "mkdir -p \(target)\ntar -xf - --no-same-owner -C \(target)\n\(own)\nsync -f \(target)"
-        try await self.run(unpack, input: archive, for: "writing \(path)")
+        try await self.run(unpack, input: archive, for: "writing \(path)", within: Self.longLimit)
     }
 }
 

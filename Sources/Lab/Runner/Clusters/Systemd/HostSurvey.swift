@@ -8,7 +8,8 @@ package struct HostSurvey: Sendable {
         /// The unit's file; empty when the manager does not know the unit.
         package var path: String
         package var isActive: Bool
-        package var hasData: Bool
+        /// The first of the member's directories on another host that is not empty.
+        package var occupiedPath: String?
         /// The output of the store's `--version`.
         var versionText: String
 
@@ -57,7 +58,7 @@ package struct HostSurvey: Sendable {
                 member: member,
                 path: self.facts["path \(member.name)"] ?? "",
                 isActive: self.facts["pid \(member.name)"] ?? "0" != "0",
-                hasData: self.facts["data \(member.name)"] != nil,
+                occupiedPath: self.facts["data \(member.name)"],
                 versionText: (self.facts["version \(member.name)"] ?? "").replacing("|", with: "\n")
             )
         }
@@ -66,6 +67,13 @@ package struct HostSurvey: Sendable {
     private static func script(_ members: [ResolvedMember], of cluster: ResolvedCluster) -> String {
         let general = """
             set +e
+            occupied() {
+                for path; do
+                    [ -e "$path" ] || continue
+                    if ls -A "$path/" 2>&1 | grep -qvx lost+found; then echo "$path"; return; fi
+                done
+            }
+            echo "lease=$(\(HostLease.listAll(of: cluster)) 2>/dev/null | head -n 1)"
             echo "uid=$(id -u)"
             echo "systemd=$(systemctl $manager show --property=Version --value 2>/dev/null)"
             for program in nft bash tar journalctl systemd-run systemd-stdio-bridge; do
@@ -81,12 +89,15 @@ package struct HostSurvey: Sendable {
             return """
                 echo "path \(member.name)=$(\(show) --property=FragmentPath 2>/dev/null)"
                 echo "pid \(member.name)=$(\(show) --property=MainPID 2>/dev/null)"
-                echo "data \(member.name)=$(ls -A \(ShellWord.quoted(member.dataDirectory)) 2>/dev/null | head -n 1)"
+                echo "data \(member.name)=$(occupied \(ShellWord.line(cluster.remotePaths(of: member))))"
                 echo "version \(member.name)=$(\(program) --version 2>&1 </dev/null | head -n 3 | tr '\\n' '|')"
                 """
         }
         return ([general] + own).joined(separator: "\n")
     }
+
+    /// Whether a supervisor of the cluster is connected to the host.
+    package var isLeased: Bool { self.facts["lease"] != nil }
 
     /// The version of a member's store on the host; nil if it does not run there.
     package func version(of unit: Unit) -> String? {

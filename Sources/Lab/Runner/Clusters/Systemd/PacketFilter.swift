@@ -114,6 +114,16 @@ package struct PacketFilter: Sendable {
             "\(command) && echo 0 || echo $?",
             for: "probing a link"
         )
-        return status.hasSuffix("124\n") ? .silent : status == "7\n" ? .refused : .answered
+        switch CapturedCommand.lastLine(of: status) {
+        // A reset after the connection ends the read with 1, or the write with SIGPIPE.
+        case "0", "1", "141": return .answered
+        case "7": return .refused
+        case "124": return .silent
+        case let other:
+            throw ClustersError(
+                "probing a link on \(self.shell.name)",
+                "the probe exited with \(other ?? "no status")"
+            )
+        }
     }
 }

@@ -99,13 +99,15 @@ extension SystemdHost: Host {
         // The lease of a temporary cluster removes all of it.
         guard self.cluster.runID == nil else { return }
         self.change(member) { $0.hasDeadline = true }
+        await managed.clearing?.value
         try await site.lease.note(managed.unit, isDown: staysDown)
     }
 
     func clearDeadline(of member: String) async {
         guard let (managed, site) = try? self.place(of: member), managed.hasDeadline else { return }
-        self.change(member) { $0.hasDeadline = false }
-        try? await site.lease.clear(managed.unit)
+        let clearing = Task { _ = try? await site.lease.clear(managed.unit) }
+        self.change(member) { ($0.hasDeadline, $0.clearing) = (false, clearing) }
+        await clearing.value
     }
 
     package func logPath(of member: String) throws -> String {
@@ -118,8 +120,19 @@ extension SystemdHost: Host {
             ?? HostShell(host: member.remoteHost, isUser: self.cluster.launcher == .systemdUser)
     }
 
-    package func packetFilter(of member: ResolvedMember) throws -> PacketFilter {
-        PacketFilter(shell: try self.site(of: member).manager.shell, token: self.token)
+    package func copyProgram(of member: ResolvedMember, isTrial: Bool) async throws {
+        guard self.cluster.copiesBinary == true, !member.isLocal else { return }
+        try await UnitInstaller(self.cluster, on: self.site(of: member).manager.shell)
+            .copyProgram(of: member, isTrial: isTrial)
+    }
+
+    /// Throws at once if the host is lost, where ssh would wait for its timeout.
+    package func packetFilter(of member: ResolvedMember) async throws -> PacketFilter {
+        let manager = try self.site(of: member).manager
+        guard await manager.isConnected else {
+            throw ClustersError("filtering packets", "\(member.host) cannot be reached")
+        }
+        return PacketFilter(shell: manager.shell, token: self.token)
     }
 
     private func site(of member: ResolvedMember) throws -> Site {

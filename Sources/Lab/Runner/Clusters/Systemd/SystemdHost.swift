@@ -21,12 +21,16 @@ package actor SystemdHost {
         var mirror: ChildProcess?
         /// Whether the lease has a note about it.
         var hasDeadline = false
+        /// The deletion of that note, which must not overtake the next one.
+        var clearing: Task<Void, Never>?
     }
 
     package private(set) var cluster: ResolvedCluster
     var members: [Managed] = []
     private(set) var sites: [String?: Site] = [:]
     nonisolated let broadcast = Broadcast<MemberEvent>()
+    /// The members of each host that is reached again, after its lease has ended its faults.
+    package nonisolated let reconnections = Broadcast<[String]>()
     nonisolated let token = String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16)
     private let logDirectory: String
     private let runtimeDirectory: String
@@ -48,13 +52,18 @@ package actor SystemdHost {
 
     package func install(_ cluster: ResolvedCluster, from unitDirectory: String) async throws {
         // Installed units are changed only by an operation, never by a supervisor that attaches to them.
-        let writes = cluster.isInstalled != true || !self.members.isEmpty
+        let isFirst = self.members.isEmpty
+        let writes = cluster.isInstalled != true || !isFirst
         self.cluster = cluster
         let tasks = try cluster.hosts().map { shell, members in
             Task {
                 let shell = try await self.open(shell)
                 if writes {
-                    try await self.write(UnitInstaller(cluster, on: shell), from: unitDirectory)
+                    try await self.write(
+                        UnitInstaller(cluster, on: shell),
+                        from: unitDirectory,
+                        replacesPrograms: isFirst
+                    )
                 }
                 for member in members { try await self.follow(member) }
             }
@@ -66,11 +75,21 @@ package actor SystemdHost {
         }
     }
 
-    private func write(_ installer: UnitInstaller, from directory: String) async throws {
-        guard let site = self.sites[installer.shell.host] else { return }
+    private func write(
+        _ installer: UnitInstaller,
+        from directory: String,
+        replacesPrograms: Bool
+    ) async throws {
+        // A lost host must not keep the others from changing. It gets its files with a later change.
+        guard let site = self.sites[installer.shell.host], await site.manager.isConnected else {
+            return
+        }
         let files = try installer.files(from: directory)
         guard files != site.files else { return }
-        try await installer.install(files.filter { !site.files.contains($0) })
+        try await installer.install(
+            files.filter { !site.files.contains($0) },
+            replacesPrograms: replacesPrograms
+        )
         try await site.manager.call("Reload")
         self.sites[installer.shell.host]?.files = files
     }
@@ -86,6 +105,7 @@ package actor SystemdHost {
         self.members.append(
             Managed(name: member.name, host: member.remoteHost, unit: unit, log: log)
         )
+        guard await self.sites[member.remoteHost]?.manager.isConnected == true else { return }
         try await self.mirror(member.name)
     }
 
@@ -93,8 +113,10 @@ package actor SystemdHost {
         guard let (managed, site) = try? self.place(of: member) else { return }
         let shell = site.manager.shell
         let script = UnitInstaller(self.cluster, on: shell).script(removing: [managed.unit])
-        try await self.destroy(member)
-        try await shell.run(script, for: "removing \(managed.unit)")
+        if await site.manager.isConnected {
+            try await self.destroy(member)
+            try await shell.run(script, for: "removing \(managed.unit)")
+        }
         managed.mirror?.signalGroup(SIGTERM)
         self.members.removeAll { $0.name == member }
         await site.manager.forget(managed.unit)
@@ -138,7 +160,12 @@ package actor SystemdHost {
             manager: manager,
             lease: HostLease(on: shell, of: self.cluster, token: self.token)
         )
-        let session = try await self.connect(site)
+        var session: Task<String, Never>?
+        do {
+            session = try await self.connect(site)
+        } catch  where self.cluster.isInstalled == true && shell.host != nil {
+            // The other members of an installed cluster can be used without this host.
+        }
         self.sites[shell.host] = site
         self.sites[shell.host]?.keeper = Task { await self.keep(site, session) }
         return shell
@@ -172,8 +199,8 @@ package actor SystemdHost {
         }
     }
 
-    private func keep(_ site: Site, _ first: Task<String, Never>) async {
-        var session: Task<String, Never>? = first
+    private func keep(_ site: Site, _ first: Task<String, Never>?) async {
+        var session = first
         let shell = site.manager.shell
         while !self.isEnded {
             if let reason = await session?.value, !self.isEnded {
@@ -189,9 +216,10 @@ package actor SystemdHost {
                 return
             }
             session = try? await self.connect(site)
-            for managed in self.members where managed.host == shell.host && session != nil {
-                try? await self.mirror(managed.name)
-            }
+            guard session != nil else { continue }
+            let names = self.members.filter { $0.host == shell.host }.map(\.name)
+            for name in names { try? await self.mirror(name) }
+            self.reconnections.send(names)
         }
     }
 
@@ -219,5 +247,6 @@ package actor SystemdHost {
         }
         for managed in self.members { managed.mirror?.signalGroup(SIGTERM) }
         self.broadcast.finish()
+        self.reconnections.finish()
     }
 }

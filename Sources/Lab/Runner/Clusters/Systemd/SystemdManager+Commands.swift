@@ -7,7 +7,10 @@ extension SystemdManager {
     /// The start job ends only with `READY=1`, which needs a quorum, so it is not waited for.
     func start(_ unit: String) async throws {
         try await self.refresh(unit)
-        guard try self.tracker(of: unit).process == nil else { return }
+        guard try self.tracker(of: unit).process == nil else {
+            // The lease or the cluster's owner has started it.
+            return self.update(unit) { ($0.isHeld, $0.isStopRequested) = (false, false) }
+        }
         // A start job would wait for the end of RestartSec=.
         if try self.tracker(of: unit).state == .waiting { try await self.stop(unit) }
         // A start on request begins a new count for the start limit. Unloaded units have none to reset.

@@ -168,7 +168,8 @@ actor SystemdManager {
         guard self.units[unit] == nil else { return }
         self.units[unit] = UnitTracker(member: member)
         self.unseen.insert(unit)
-        try await self.refresh(unit)
+        // Otherwise the next connection queries it.
+        if self.isConnected { try await self.refresh(unit) }
     }
 
     func forget(_ unit: String) { self.units[unit] = nil }

@@ -16,7 +16,7 @@ package struct UnitInstaller: Sendable {
 
     /// The names of the units on this host.
     package var units: [String] {
-        guard !self.cluster.hasOwnUnits else { return [] }
+        guard !self.cluster.hasForeignUnits else { return [] }
         return self.members.map(self.cluster.unitName(of:))
             + [self.cluster.targetName, self.cluster.sliceName]
     }
@@ -49,12 +49,7 @@ package struct UnitInstaller: Sendable {
         let secrets = ClusterSecrets(self.cluster)
         var files: [File] = []
         for member in self.members where !member.isLocal {
-            if self.cluster.copiesBinary == true {
-                let binary = self.cluster.store(of: member).binary
-                files.append(
-                    File(source: binary, path: self.cluster.executable(of: member), mode: "755")
-                )
-            }
+            if self.cluster.copiesBinary == true { files.append(self.program(of: member)) }
             guard self.cluster.tls != nil else { continue }
             let pair = secrets.pair(of: member)
             for file in [secrets.authority, pair.certificate] {
@@ -66,13 +61,32 @@ package struct UnitInstaller: Sendable {
         return try files + self.units.map { try small("\(directory)/\($0)", self.path(of: $0)) }
     }
 
-    /// Copies files to the host.
+    private func program(of member: ResolvedMember) -> File {
+        let binary = self.cluster.store(of: member).binary
+        return File(source: binary, path: self.cluster.executable(of: member), mode: "755")
+    }
+
+    /// Copies files to the host; a program that is already there only with `replacesPrograms`.
     ///
     /// The manager must reload afterwards.
-    package func install(_ files: [File]) async throws {
+    package func install(_ files: [File], replacesPrograms: Bool = true) async throws {
         for file in files {
-            try await file.content.isEmpty ? self.copy(program: file) : self.copy(file)
+            guard file.content.isEmpty else {
+                try await self.copy(file)
+                continue
+            }
+            if !replacesPrograms, try await self.shell.exists(file.path) { continue }
+            try await self.copy(program: file)
         }
+    }
+
+    func copyProgram(of member: ResolvedMember, isTrial: Bool) async throws {
+        var file = self.program(of: member)
+        guard isTrial else { return try await self.copy(program: file) }
+        file.path += ".trial"
+        let result = await Task { [file] in try await self.copy(program: file) }.result
+        try await self.shell.remove(file.path)
+        try result.get()
     }
 
     /// Makes installed units start at boot.
@@ -106,7 +120,8 @@ package struct UnitInstaller: Sendable {
             mv -f \(fresh) \(target)
             """,
             input: file.source,
-            for: "writing \(path)"
+            for: "writing \(path)",
+            within: HostShell.longLimit
         )
     }
 
@@ -163,16 +178,46 @@ package struct UnitInstaller: Sendable {
             "systemctl $manager disable --quiet \(self.cluster.targetName) 2>/dev/null || true"
         let removal = self.units.isEmpty ? [] : [disable, self.script(removing: self.units)]
         let script = ([HostLease.endAll(of: self.cluster)] + removal).joined(separator: "\n")
-        try await self.shell.run(script, for: "removing the units of \(self.cluster.name)")
+        try await self.shell.run(
+            script,
+            for: "removing the units of \(self.cluster.name)",
+            within: HostShell.longLimit
+        )
+    }
+
+    /// Whether the host has no member any more.
+    package var isFormer: Bool {
+        !self.cluster.members.contains { $0.remoteHost == self.shell.host }
+    }
+
+    private var paths: [String] { self.members.flatMap(self.cluster.remotePaths(of:)) }
+
+    /// Throws if a process has a file open in a directory that `deleteFiles` deletes.
+    package func checkFilesAreUnused() async throws {
+        guard !self.paths.isEmpty else { return }
+        let script = """
+            for path in \(ShellWord.line(self.paths)); do
+                if ls -l /proc/[0-9]*/fd 2>/dev/null | grep -qF -- " -> $path/"; then
+                    echo "a process uses $path; nothing was deleted" >&2
+                    exit 1
+                fi
+            done
+            """
+        try await self.shell.run(script, for: "deleting the data of \(self.cluster.name)")
     }
 
     /// Deletes the data, certificates and copied binaries on another host.
     package func deleteFiles() async throws {
-        guard self.shell.host != nil, !self.cluster.hasOwnUnits else { return }
-        let data = self.members.flatMap(self.cluster.storage(of:))
-        let paths = data + data.map(ResolvedCluster.staged)
-        let script = ShellWord.line(["rm", "-rf", "--"] + paths) + "\n" + self.filesRemoval
-        try await self.shell.run(script, for: "deleting the data of \(self.cluster.name)")
+        guard self.shell.host != nil, !self.cluster.hasForeignUnits else { return }
+        // A mount point cannot be deleted, only emptied.
+        let script = """
+            for path in \(ShellWord.line(self.paths)); do
+                rm -rf -- "$path" 2>/dev/null || find "$path" -mindepth 1 -delete
+            done
+            \(self.filesRemoval)
+            """
+        let goal = "deleting the data of \(self.cluster.name)"
+        try await self.shell.run(script, for: goal, within: HostShell.longLimit)
     }
 }
 

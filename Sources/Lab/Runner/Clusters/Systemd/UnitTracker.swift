@@ -150,7 +150,9 @@ struct UnitTracker: Sendable {
                 (.failed, "held down")
             } else if self.isStopRequested {
                 nil
-            } else if self.awaitsRestart || self.text("Result") == "start-limit-hit" {
+            } else if self.awaitsRestart && next == .failed
+                || self.text("Result") == "start-limit-hit"
+            {
                 (
                     .failed,
                     "start limit reached after \(self.restarts) restart\(self.restarts == 1 ? "" : "s")"

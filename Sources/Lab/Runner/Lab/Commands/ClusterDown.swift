@@ -53,7 +53,7 @@ package struct ClusterDown: Sendable {
         let cluster = try? self.directory.cluster()
         let name = cluster?.name ?? self.directory.path.split(separator: "/").last.map(String.init)
         var result = Result(name: name ?? "")
-        if deletesData, cluster?.hasOwnUnits == true {
+        if deletesData, cluster?.hasForeignUnits == true {
             throw ControlError(
                 "the lab does not delete the data of units that it did not render; forget the cluster"
                     + " with tern units uninstall \(result.name)",
@@ -77,12 +77,11 @@ package struct ClusterDown: Sendable {
         }
         if let cluster, cluster.usesSystemd {
             // A supervisor removes its units, unless it was killed or could not reach a host.
-            let mayHaveUnits = cluster.isInstalled != true && supervision != .none
-            if deletesData || mayHaveUnits {
-                result.add(
-                    .removed,
-                    try await InstalledUnits(cluster).remove(deletesData: deletesData)
-                )
+            let mayHaveUnits = supervision != .none || Files.exists(self.directory.cleanupPath)
+            if deletesData || mayHaveUnits && cluster.isInstalled != true {
+                try Files.writeAtomically([], to: self.directory.cleanupPath)
+                result.add(.removed, try await InstalledUnits(cluster).remove())
+                try Files.remove(self.directory.cleanupPath)
             }
             if !deletesData { result.kept += InstalledUnits(cluster).remains }
         }
@@ -90,6 +89,9 @@ package struct ClusterDown: Sendable {
             // Members that were just killed hold their files until they have ended.
             let patience = Duration.seconds(result.removed.isEmpty ? 0 : 2)
             try await self.checkIsUnused(cluster, named: result.name, within: patience)
+            if let cluster, cluster.usesSystemd {
+                result.add(.deleted, try await InstalledUnits(cluster).deleteFiles())
+            }
             try self.deleteData(cluster, keepsLogs: keepsLogs, &result)
         } else if Files.exists(self.directory.dataPath) {
             result.kept.append("data and logs in \(self.directory.path)")
@@ -112,7 +114,12 @@ package struct ClusterDown: Sendable {
     private func stopInstalled(_ result: inout Result) async throws {
         let client = try await self.directory.runningClient()
         try await client.send(.heal(id: nil))
-        let running = try await client.status().members.filter(\.process.state.hasProcess)
+        let members = try await client.status().members
+        let running = members.filter {
+            $0.process.state.hasProcess && $0.process.hostProblem == nil
+        }
+        result.kept += members.filter { $0.process.hostProblem != nil }
+            .map { "\($0.process.member), whose host cannot be reached" }
         for member in running.filter({ !$0.isLeader }) + running.filter(\.isLeader) {
             try await client.send(.stop(members: [member.process.member]))
             result.add(.stopped, ["member \(member.process.member)"])
@@ -126,13 +133,13 @@ package struct ClusterDown: Sendable {
         }
         var result = Result(name: cluster.name)
         try await self.detach()
-        guard !cluster.hasOwnUnits else {
+        guard !cluster.hasForeignUnits else {
             try self.deleteData(nil, keepsLogs: false, &result)
             try self.catalog.unregister(cluster.name)
             result.kept.append("its units and data, untouched")
             return result
         }
-        result.add(.removed, try await InstalledUnits(cluster).remove(deletesData: false))
+        result.add(.removed, try await InstalledUnits(cluster).remove())
         cluster.isInstalled = nil
         try self.directory.write(cluster, to: self.directory.clusterPath)
         try Files.remove(self.directory.consentPath)
@@ -223,5 +230,36 @@ package struct ClusterDown: Sendable {
         guard try Files.list(directory.path).isEmpty else { return }
         try Files.remove(directory.path)
         result.add(.deleted, ["directory \(directory.path)"])
+    }
+}
+
+extension ClusterCatalog {
+    /// What `tern down` means: to end nothing is no error, so that it may be done again.
+    package func meantByDown(
+        _ name: String?,
+        all: Bool = false,
+        deletesData: Bool
+    ) throws -> [ClusterDirectory] {
+        let known = try self.names()
+        let deletable = deletesData ? known + (try self.failures()) : known
+        if all { return deletable.map { self.directory(of: $0) }.filter { !$0.isInstalled } }
+        if let name {
+            let isKnown = deletable.contains(name) || !Files.exists(self.root)
+            return [isKnown ? self.directory(of: name) : try self.find(name)]
+        }
+        let left = known.filter {
+            self.directory(of: $0).supervision() != .none || self.directory(of: $0).isInstalled
+        }
+        if left.isEmpty, !deletesData || known.isEmpty { return [] }
+        let candidates = left.isEmpty ? Candidates.any : .supervised
+        let directory = try self.find(nil, among: candidates, advice: "tern down NAME, or --all")
+        // Scripts run a bare tern down to clean up, and others may depend on an installed cluster.
+        guard !directory.isInstalled else {
+            throw ControlError(
+                "cluster \(directory.name) is installed; to stop it, name it: tern down \(directory.name)",
+                exitCode: 64
+            )
+        }
+        return [directory]
     }
 }

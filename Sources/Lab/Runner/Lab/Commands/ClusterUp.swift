@@ -73,7 +73,8 @@ package struct ClusterUp: Sendable {
             hadData = hadData || cluster.localMembers.contains { Files.exists($0.dataDirectory) }
             try cluster.checkIsLaunchable()
             let units = try await self.survey(&cluster)
-            hadData = hadData || units.contains(where: \.hasData)
+            hadData = hadData || units.contains { $0.occupiedPath != nil }
+            try cluster.checkOwnership(of: units, recorded: directory.cluster())
             if !units.contains(where: \.isActive) {
                 try cluster.checkPortsAreFree(self.request.portOrigin)
             }
@@ -119,7 +120,7 @@ package struct ClusterUp: Sendable {
         try surveys.checkAreReady(to: "starting cluster \(cluster.name)")
         cluster.version = cluster.version ?? surveys.storeVersion
         let units = surveys.flatMap(\.units)
-        guard !self.request.installs, !cluster.hasOwnUnits else {
+        guard !self.request.installs, !cluster.hasForeignUnits else {
             cluster.isInstalled = true
             return units
         }

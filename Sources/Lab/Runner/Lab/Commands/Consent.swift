@@ -24,12 +24,18 @@ package struct Consent: Sendable {
         }
     }
 
+    /// Asks before the lab stops units that it did not render.
+    package func requireToStop(in directory: ClusterDirectory) throws {
+        guard let cluster = try? directory.cluster(), cluster.hasForeignUnits else { return }
+        try self.require("Stop units that the lab did not render", on: cluster)
+    }
+
     /// Lists a cluster's hosts and units, and asks whether to perform an action there.
     package func require(_ action: String, on cluster: ResolvedCluster) throws {
         guard !self.isGiven else { return }
         let rows = cluster.members.map { member in
             [member.name, member.remoteHost ?? "this machine", cluster.unitName(of: member)]
-                + [member.unit == nil ? member.dataDirectory : "-"]
+                + [member.unit == nil ? cluster.storage(of: member).joined(separator: ", ") : "-"]
         }
         let table = TextTable.lay(["MEMBER", "HOST", "UNIT", "DATA"], rows)
         let canAsk = isatty(STDIN_FILENO) == 1

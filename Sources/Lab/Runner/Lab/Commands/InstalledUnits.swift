@@ -35,19 +35,36 @@ package struct InstalledUnits: Sendable {
         }
     }
 
-    /// Stops the members and removes their units on every host that answers, and returns a phrase for each.
-    ///
-    /// - Throws: The first host's failure, after all others are done.
-    func remove(deletesData: Bool) async throws -> [String] {
-        let tasks = try self.cluster.installers().map { installer in
-            Task {
-                try await installer.uninstall()
-                let deletes = deletesData && installer.shell.host != nil
-                if deletes { try await installer.deleteFiles() }
-                return "units\(deletes ? " and data" : "") on \(installer.shell.name)"
-            }
+    /// Stops the members and removes their units, and returns a phrase for each host.
+    func remove() async throws -> [String] {
+        try await self.onEachHost { installer in
+            try await installer.uninstall()
+            return "units on \(installer.shell.name)"
         }
-        return try await tasks.values()
+    }
+
+    /// Deletes the files on other hosts unless any is in use, and returns a phrase for each host.
+    func deleteFiles() async throws -> [String] {
+        _ = try await self.onEachHost { installer in
+            try await installer.checkFilesAreUnused()
+            return nil
+        }
+        return try await self.onEachHost { installer in
+            try await installer.deleteFiles()
+            return installer.shell.host.map { "data on \($0)" }
+        }
+    }
+
+    /// Acts on all hosts at once, and throws the first failure after all others are done.
+    ///
+    /// A host whose members were removed may be gone for good, so its failure is ignored.
+    private func onEachHost(
+        _ action: @escaping @Sendable (UnitInstaller) async throws -> String?
+    ) async throws -> [String] {
+        let tasks = try self.cluster.installers().map { installer in
+            Task { installer.isFormer ? try? await action(installer) : try await action(installer) }
+        }
+        return try await tasks.values().compactMap(\.self)
     }
 
     /// A phrase for each thing that stays on the hosts when the cluster is down.

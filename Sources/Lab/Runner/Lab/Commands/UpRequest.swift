@@ -214,7 +214,7 @@ package struct UpRequest: Sendable {
             links: self.links
         )
         guard let difference = try spec.difference(from: running, options) else { return }
-        guard running.isInstalled != true || running.hasOwnUnits else {
+        guard running.isInstalled != true || running.hasForeignUnits else {
             throw ControlError(
                 "cluster \(running.name) is installed \(difference.phrase); compare with tern units"
                     + " diff, and apply the file with tern units install",
@@ -222,10 +222,10 @@ package struct UpRequest: Sendable {
             )
         }
         let down =
-            running.hasOwnUnits
+            running.hasForeignUnits
             ? "tern units uninstall \(running.name)" : "tern down \(running.name)"
         let advice =
-            running.hasOwnUnits
+            running.hasForeignUnits
             ? "forget it first with \(down)"
             : difference.fitsData
                 ? "stop it first with \(down)" : "stop it and delete its data first with \(down) -v"

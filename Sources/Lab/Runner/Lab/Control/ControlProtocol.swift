@@ -16,7 +16,9 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     /// Let these members run on, whatever froze them; answered by `done`.
     case unpause(members: [String])
     /// Do this fault, healing it after so many milliseconds when told; answered by `fault`.
-    case inject(fault: Fault, forMilliseconds: Int?, seed: UInt64)
+    ///
+    /// `since` is the monotonic time at which the caller began the fault, if it did a part itself.
+    case inject(fault: Fault, forMilliseconds: Int?, seed: UInt64, since: Int64? = nil)
     /// Heal the fault with this number, or all of them; answered by `faults`.
     case heal(id: Int?)
     /// Every fault so far; answered by `faults`.

@@ -136,7 +136,7 @@ package struct ExistingClusterRun: Sendable {
 
     /// One final read is enough, because the cluster's owner may leave members down.
     private func readEverything() async throws {
-        let finale = RunFinale(target: self.cluster, recorder: self.session.recorder)
+        let finale = RunFinale(target: self.cluster, session: self.session)
         defer { Task { await finale.shutdown() } }
         if self.faults != nil, let silent = try await finale.awaitRecovery().first {
             self.session.recorder.doubt(

@@ -18,7 +18,7 @@ extension ClusterAdmin {
     /// An existing file is replaced only by a complete one.
     func backUp(to file: String) async throws -> ProbeResult {
         let path = self.path(ofBackup: file)
-        let partial = "\(path).part"
+        let partial = "\(path).\(getpid()).part"
         defer { try? Files.remove(partial) }
         let (leader, size, revision) = try await self.retry("save a snapshot") {
             let (leader, client) = try await self.leader()
@@ -32,9 +32,10 @@ extension ClusterAdmin {
             guard fsync(descriptor) == 0 else { throw PlatformError("syncing", partial) }
             return (leader.name, Files.size(partial) ?? 0, revision)
         }
-        guard rename(partial, path) == 0 else { throw PlatformError("replacing", path) }
+        let note = Files.exists(path) ? ", which replaced the old file" : ""
+        try LocalFiles().move(partial, to: path)
         if self.isOwnedByRun { await self.roster.noteBackup(file, after: revision) }
-        return .result(leader, "sent a snapshot of \(size) bytes", passed: size > 0)
+        return .result(leader, "sent a snapshot of \(size) bytes\(note)", passed: size > 0)
     }
 
     /// Restores a backup beside each member's directories, which verifies it while the members still run.
@@ -80,6 +81,10 @@ extension ClusterAdmin {
         }
     }
 
+    func isBackup(_ file: String) async -> Bool {
+        (try? await self.revision(ofBackup: file)) != nil
+    }
+
     /// The store revision in a backup.
     func revision(ofBackup file: String) async throws -> Int64 {
         struct Status: Decodable {
@@ -106,9 +111,12 @@ extension ClusterAdmin {
             if path == member.dataDirectory { asides[member.name] = aside }
             try await files.move(staged, to: path)
         }
+        let learners = await self.roster.cluster.members.filter { $0.isLearner == true }.map(\.name)
         try await self.roster.update { cluster in
             for name in pending.members { cluster.change(name) { $0.isLearner = nil } }
         }
+        // etcd holds a request until it has reached the Raft index in the request's token.
+        await self.clients.reconnect()
         self.roster.observer.reset()
         let revision = pending.backupRevision ?? 1
         if case .restore(let file, _) = pending.fault.operation {
@@ -122,14 +130,41 @@ extension ClusterAdmin {
         }
         for name in pending.members { try await self.injector.start(name) }
         var results: [ProbeResult] = []
+        var hadUsers = true
         for member in await self.roster.cluster.members {
-            let current = try await self.startAndCatchUp(member).header?.revision ?? 0
+            let status = try await self.startAndCatchUp(member) {
+                while try await !self.logIn(at: member) { hadUsers = false }
+            }
+            guard status.header?.clusterID != pending.formerID else {
+                throw ControlError("\(member.name) still has its old data; run the restore again")
+            }
+            let current = status.header?.revision ?? 0
             let detail =
                 "serves the restored data, at revision \(current)"
+                + (learners.contains(member.name) ? ", as a voter" : "")
                 + (asides[member.name].map { "; its old data is in \($0)" } ?? "")
             results.append(.result(member.name, detail, passed: current >= revision + bump))
         }
-        return results
+        guard !hadUsers else { return results }
+        return results + [.result("root", "was created, and authentication enabled again")]
+    }
+
+    /// Reads through a restored member; false if it had to enable authentication, which the backup lacked.
+    private func logIn(at member: ResolvedMember) async throws -> Bool {
+        let client = self.clients.client(of: member)
+        // With a password, the first request after authentication is enabled lacks a token.
+        let refusals: [EtcdError?] =
+            self.clients.access.root == nil ? [.userEmpty, .permissionDenied] : [.authFailed]
+        do {
+            try await Self.read(through: client)
+            guard let root = self.clients.access.root else { return true }
+            return try await RootUser.establish(root, through: client)
+        } catch let error as EtcdClientError where refusals.contains(error.etcdError) {
+            throw ControlError(
+                "the backup was restored, but it has users and the lab has no password for them;"
+                    + " give ternctl --user to reach the data, or restore another backup"
+            )
+        }
     }
 
     func hasStagedDirectories(for pending: PendingOperation) async -> Bool {

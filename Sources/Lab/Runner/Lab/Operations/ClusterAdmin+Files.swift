@@ -26,6 +26,29 @@ extension ClusterAdmin {
         return aside
     }
 
+    /// The reason why a member's directories cannot be deleted or renamed; nil if they can.
+    func obstacleToDiscarding(_ member: ResolvedMember) async throws -> String? {
+        let paths = await self.roster.cluster.storage(of: member)
+        let script = """
+            for path; do
+                if [ -L "$path" ]; then echo "$path is a symbolic link; name its target"
+                elif mountpoint -q -- "$path"; then echo "$path is a mount point; name a subdirectory"
+                fi
+            done
+            """
+        let found = try await self.host.files(of: member).run(
+            "/bin/sh",
+            ["-c", script, "sh"] + paths
+        )
+        if let line = found.split(separator: "\n").last(where: { $0.contains("; name ") }) {
+            return "\(line) in the cluster file"
+        }
+        guard member.isLocal, try await self.host.absence(of: member.name) != nil else {
+            return nil
+        }
+        return try DirectoryUse.first(among: paths)?.description
+    }
+
     /// Every data and WAL directory, with its member and the files of its host.
     func directories() async throws -> [(
         path: String, member: ResolvedMember, files: any HostFiles

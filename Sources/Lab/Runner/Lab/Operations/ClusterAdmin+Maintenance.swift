@@ -29,12 +29,18 @@ extension ClusterAdmin {
             return wanted
         }
         let revision = request.revision
+        var attempts = 0
         return try await self.retry("compact to revision \(revision)") {
             let (leader, client) = try await self.leader()
+            attempts += 1
             do throws(EtcdClientError) {
                 _ = try await client.compact(request, timeout: self.limit)
             } catch {
                 guard error.isCompacted else { throw error }
+                // A run has sent the request itself, to have it in the history.
+                if attempts == 1, !self.isOwnedByRun {
+                    return .result(leader.name, "was already compacted to \(revision) or beyond")
+                }
             }
             guard revision > 1 else { return .result(leader.name, "is compacted to revision 1") }
             do {

@@ -46,25 +46,33 @@ extension ClusterAdmin {
 
     func remove(_ member: ResolvedMember) async throws -> ProbeResult {
         try await self.unregister(member)
-        let aside = try await self.wipe(member)
+        let remains: String
+        if await self.isOnLostHost(member.name) {
+            remains = "its unit and data remain on \(member.host), which cannot be reached"
+        } else {
+            try await self.destroy(member.name)
+            remains = "its data is " + (try await self.wipe(member).map { "in \($0)" } ?? "deleted")
+        }
         try await self.roster.update {
             $0.changeMembers { $0.removeAll { $0.name == member.name } }
         }
-        return .result(
-            member.name,
-            "is no longer listed, and its data is " + (aside.map { "in \($0)" } ?? "deleted")
-        )
+        return .result(member.name, "is no longer listed, and \(remains)")
+    }
+
+    func isOnLostHost(_ name: String) async -> Bool {
+        (try? await self.host.snapshot(of: name))?.hostProblem != nil
     }
 
     /// Replaces a member; an ID other than `formerID` shows that only its start is left to do.
     func replace(_ member: ResolvedMember, formerID: UInt64?) async throws -> ProbeResult {
-        if await self.isAwaited(member, formerID: formerID) {
+        if await self.isAwaited(member) {
             _ = try await self.startAndCatchUp(member)
         }
         let current = try await self.listedID(of: member)
         var aside: String?
         if current == nil || current == formerID {
             try await self.unregister(member)
+            try await self.destroy(member.name)
             try await self.roster.update { $0.change(member.name) { $0.joins = true } }
             aside = try await self.wipe(member)
         }
@@ -83,18 +91,18 @@ extension ClusterAdmin {
         try await self.retry("list the members") { .some(try await self.entry(of: member)?.id) }
     }
 
-    /// The leader's entry for a member, found by peer URL because a new member has no name there.
+    /// The leader's entry for a member, found by name or, since a new member has none there, by peer URL.
     private func entry(of member: ResolvedMember) async throws -> Member? {
         try await self.entry(of: member, at: self.leader().client)
     }
 
     private func entry(of member: ResolvedMember, at client: EtcdClient) async throws -> Member? {
         try await client.memberList(timeout: .seconds(2)).members
-            .first { $0.peerURLs.contains("\(member.advertisePeerURL)") }
+            .first { $0.name == member.name || $0.peerURLs.contains("\(member.advertisePeerURL)") }
     }
 
-    /// Whether a member of a two-voter cluster was added, so that there is no leader until it starts.
-    private func isAwaited(_ member: ResolvedMember, formerID: UInt64? = nil) async -> Bool {
+    /// Whether a member is listed as one of two voters, so that there is no leader until it starts.
+    private func isAwaited(_ member: ResolvedMember) async -> Bool {
         let voters = await self.roster.cluster.voters
         guard voters.count == 2, let other = voters.first(where: { $0.name != member.name }) else {
             return false
@@ -103,7 +111,7 @@ extension ClusterAdmin {
             .some(try await self.entry(of: member, at: self.clients.client(of: other))?.id)
                 as UInt64??
         }
-        return id != nil && id != formerID
+        return id != nil
     }
 
     private func entryIfKnown(of member: ResolvedMember) async -> Member?? {
@@ -122,7 +130,7 @@ extension ClusterAdmin {
         }
     }
 
-    /// Removes a member from the cluster if it is listed, and stops it.
+    /// Removes a member from the cluster if it is listed.
     private func unregister(_ member: ResolvedMember) async throws {
         await self.injector.claim(member.name, for: self.faultID)
         try await self.retry("remove \(member.name)") { () -> Void? in
@@ -131,7 +139,6 @@ extension ClusterAdmin {
                 .memberRemove(MemberRemoveRequest(id: entry.id), timeout: .seconds(5))
             return nil
         }
-        try await self.destroy(member.name)
     }
 
     /// Ends a member whose data is about to be discarded, without waiting for a graceful shutdown.

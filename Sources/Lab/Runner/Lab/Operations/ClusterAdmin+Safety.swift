@@ -1,5 +1,7 @@
 import Chaos
 import Clusters
+import EtcdAPI
+import EtcdClient
 import Faults
 
 extension ClusterAdmin {
@@ -31,12 +33,35 @@ extension ClusterAdmin {
 
     /// Throws `FaultNotReady` unless a majority of these voters is healthy, apart from those excluded.
     func requireQuorum(of voters: [String], without excluded: [String] = []) async throws {
-        let healthy = await self.healthyMembers().count {
-            voters.contains($0) && !excluded.contains($0)
-        }
-        guard healthy * 2 <= voters.count else { return }
+        let healthy = await self.healthyMembers()
+        let count = healthy.count { voters.contains($0) && !excluded.contains($0) }
+        guard count * 2 <= voters.count else { return }
+        let absent = await self.absentVoters().filter { !excluded.contains($0) }
         throw FaultNotReady(
-            "the cluster would lose its quorum, with \(healthy) of \(voters.count) voters available"
+            "the cluster would lose its quorum, with \(count) of \(voters.count) voters available"
+                + (absent.isEmpty ? "" : " (not \(absent.joined(separator: ", ")))")
+        )
+    }
+
+    private func absentVoters() async -> [String] {
+        let healthy = await self.healthyMembers()
+        return await self.roster.cluster.voters.map(\.name).filter { !healthy.contains($0) }
+    }
+
+    /// Throws if the store rejects a membership change because of a voter that is unavailable.
+    ///
+    /// The same error also lasts for 5 s after a voter connects, and in a run until a fault is healed.
+    func explainReconfigurationCheck(_ error: EtcdClientError, goal: String) async throws {
+        guard !self.isOwnedByRun,
+            error.etcdError == .unhealthy || error.etcdError == .memberNotEnoughStarted,
+            await self.roster.cluster.pendingOperation?.fault.isForced == true
+        else { return }
+        let changed = await self.roster.cluster.pendingOperation?.members ?? []
+        guard let absent = await self.absentVoters().first(where: { !changed.contains($0) })
+        else { return }
+        throw ControlError(
+            "cannot \(goal): the store's strict-reconfig-check rejects it while \(absent) is"
+                + " unavailable; start, replace or remove \(absent) first"
         )
     }
 
@@ -44,6 +69,6 @@ extension ClusterAdmin {
     func requireHealth(of members: [String], _ reason: String = "") async throws {
         let healthy = await self.healthyMembers()
         guard let name = members.first(where: { !healthy.contains($0) }) else { return }
-        throw FaultNotReady("\(name) is down, paused or cut off\(reason)")
+        throw FaultNotReady("\(name) is down, paused or partitioned\(reason)")
     }
 }

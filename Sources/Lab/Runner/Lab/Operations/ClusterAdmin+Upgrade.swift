@@ -24,12 +24,17 @@ extension ClusterAdmin {
             if let objection = try await self.objection(of: store, to: changed) {
                 throw refusal("\(store.binary) rejects its flags: \(objection)")
             }
+            do { try await self.host.copyProgram(of: changed, isTrial: true) } catch {
+                throw refusal("\(error)")
+            }
             guard store.kind == .etcd, let version = MinorVersion(store.version) else { continue }
             guard version >= current else {
-                let isOnTernd = cluster.stores.contains { $0.kind == .tern } && version.minor == 5
+                let advice =
+                    current.minor == 6 && cluster.stores.contains { $0.kind == .tern }
+                    ? "for a way back to etcd 3.5, create the cluster with the flag compat-version: \"3.5\""
+                    : "give --binary with the path of etcd \(current)"
                 throw refusal(
-                    "etcd \(version) cannot join a cluster at version \(current)"
-                        + (isOnTernd ? "; ternd must run with --compat-version 3.5 for that" : "")
+                    "etcd \(version) cannot join a cluster at version \(current); \(advice)"
                 )
             }
             guard version.minor <= current.minor + 1 else {
@@ -96,6 +101,7 @@ extension ClusterAdmin {
             try await self.migrateToEtcd(member, of: cluster, version: MinorVersion(store.version))
         }
         let changed = Self.member(member, of: cluster, running: store, clusterVersion: version)
+        try await self.host.copyProgram(of: changed, isTrial: false)
         try await self.roster.update { $0.change(member.name) { $0 = changed } }
         let status = try await self.startAndCatchUp(changed)
         let name = ClusterText.store(store.kind, status.version)

@@ -57,7 +57,8 @@ struct ClusterAdmin: Sendable {
             case .replace:
                 results.append(try await self.replace(member, formerID: pending.formerID))
             case .upgrade: results.append(try await self.upgrade(member, pending))
-            default: throw ControlError("\(pending.fault) cannot be resumed")
+            case .moveLeader, .compact, .defrag, .backup, .restore, nil:
+                throw ControlError("\(pending.fault) cannot be resumed")
             }
             try await self.roster.update { $0.pendingOperation?.members.removeAll { $0 == name } }
             await self.injector.release(name, from: self.faultID)
@@ -89,11 +90,13 @@ struct ClusterAdmin: Sendable {
             }
             do {
                 if let value = try await step() { return value }
+                obstacle = "timed out"
             } catch let error as EtcdClientError {
                 let isFinal = error.etcdError.map(Self.finalErrors.contains) ?? false
                 guard !isFinal else {
                     throw ControlError("cannot \(goal): \(error.message)", exitCode: 64)
                 }
+                try await self.explainReconfigurationCheck(error, goal: goal)
                 obstacle = error.message
             } catch let error as FaultNotReady {
                 obstacle = error.description
@@ -133,7 +136,11 @@ struct ClusterAdmin: Sendable {
     /// Starts a member and waits until it has applied everything that was committed at that time.
     ///
     /// A joining member exits if the peer that it asks is behind or cut off, so it gets several starts.
-    func startAndCatchUp(_ member: ResolvedMember) async throws -> StatusResponse {
+    /// `logIn` runs before each look at the running member.
+    func startAndCatchUp(
+        _ member: ResolvedMember,
+        logIn: () async throws -> Void = {}
+    ) async throws -> StatusResponse {
         var starts = 0
         var target: UInt64?
         return try await self.retry("get \(member.name) to catch up", within: Self.transferLimit) {
@@ -143,6 +150,7 @@ struct ClusterAdmin: Sendable {
                 if starts > 1 { try await Task.sleep(for: .seconds(1)) }
                 try await self.injector.start(member.name)
             }
+            try await logIn()
             if target == nil {
                 target = try await self.clients.status(of: self.leader().member).raftIndex
             }

@@ -12,7 +12,7 @@ extension OperationDriver {
                 "\(fault): \(pending.fault) is unfinished; if it has failed, tern down and tern up resume it"
             )
         }
-        if let problem = try await self.problem(with: action.members, in: cluster) {
+        if let problem = try await self.problem(of: fault.kind, with: action.members, in: cluster) {
             throw ControlError("\(fault): \(problem)", exitCode: 64)
         }
         do {
@@ -24,23 +24,37 @@ extension OperationDriver {
         do {
             try await self.checkQuorum(for: action.members, in: cluster)
         } catch let error as FaultNotReady {
-            throw FaultNotReady("\(fault): \(error); add --force to proceed")
+            let learner = fault.kind == .add && cluster.voters.count == 1
+            throw FaultNotReady(
+                "\(fault): \(error); "
+                    + (learner ? "add a --learner and promote it, or " : "")
+                    + "use --force to skip this check"
+            )
         }
     }
 
     /// The reason why the operation makes no sense for this cluster; nil if it does.
-    private func problem(with names: [String], in cluster: ResolvedCluster) async throws -> String?
-    {
+    private func problem(
+        of kind: FaultKind,
+        with names: [String],
+        in cluster: ResolvedCluster
+    ) async throws -> String? {
         if let remote = cluster.members.first(where: { !$0.isLocal }), !cluster.usesSystemd {
             return
                 "\(remote.name) runs on \(remote.host), which only the launcher systemd reaches"
         }
         switch self.operation {
         case .add, .remove, .replace, .upgrade, .restore:
-            if cluster.hasOwnUnits {
+            if cluster.hasForeignUnits {
                 return "it changes units or data, and the lab did not render this cluster's units"
             }
         case .promote, .moveLeader, .compact, .defrag, .backup: break
+        }
+        if let obstacle = try await self.obstacleOnHosts(
+            of: names.compactMap { cluster[$0] },
+            for: kind
+        ) {
+            return obstacle
         }
         let learner = names.first { cluster[$0]?.isLearner == true }
         switch self.operation {
@@ -65,7 +79,10 @@ extension OperationDriver {
                 cluster.walDirectory(of: $0)?.hasPrefix($0.dataDirectory + "/") == true
             }
             if let nested { return "the wal-dir of \(nested.name) is inside its data directory" }
-            return Files.isFile(self.admin.path(ofBackup: file)) ? nil : "there is no such file"
+            let path = self.admin.path(ofBackup: file)
+            if Files.isDirectory(path) { return "\(path) is a directory" }
+            guard Files.isFile(path) else { return "there is no such file" }
+            return await self.admin.isBackup(file) ? nil : "the file is not a backup, or is corrupt"
         case .upgrade(_, let kind, let binary):
             guard self.store == nil, let member = cluster[names[0]] else { return nil }
             self.store = try await self.admin.findStore(
@@ -76,6 +93,25 @@ extension OperationDriver {
             return nil
         case .compact: return nil
         }
+    }
+
+    /// A host or a directory that would make the operation fail halfway.
+    private func obstacleOnHosts(
+        of members: [ResolvedMember],
+        for kind: FaultKind
+    ) async throws -> String? {
+        for member in members where [.remove, .replace, .restore, .upgrade].contains(kind) {
+            if await self.admin.isOnLostHost(member.name) {
+                if kind == .remove { continue }
+                throw ControlError(
+                    "cannot \(kind.rawValue) \(member.name): \(member.host) cannot be reached"
+                )
+            }
+            if kind != .upgrade, let obstacle = try await self.admin.obstacleToDiscarding(member) {
+                return obstacle
+            }
+        }
+        return nil
     }
 
     /// The conditions without which the operation cannot succeed.

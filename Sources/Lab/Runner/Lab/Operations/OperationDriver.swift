@@ -32,6 +32,22 @@ actor OperationDriver: FaultDriver {
         case .add, .promote, .remove, .replace, .upgrade, .restore:
             self.results = try await admin.complete(self.begin(fault, on: members))
         }
+        self.results += self.skippedMembers(of: fault, in: cluster)
+    }
+
+    /// The members that `@all` did not match.
+    private func skippedMembers(
+        of fault: ActiveFault,
+        in cluster: ResolvedCluster
+    ) -> [ProbeResult] {
+        guard fault.record.fault.targets.contains(.all) else { return [] }
+        var results: [ProbeResult] = []
+        for member in cluster.members where !fault.action.members.contains(member.name) {
+            let isLearner = member.isLearner == true && fault.record.fault.kind != .upgrade
+            let reason = isLearner ? "is a learner" : "was not running"
+            results.append(.result(member.name, "was skipped, because it \(reason)"))
+        }
+        return results
     }
 
     /// Records the operation as pending, with all that is needed to complete it after a crash.
@@ -54,8 +70,9 @@ actor OperationDriver: FaultDriver {
             pending.store = self.store
         case .restore(let file, let bump):
             try await self.admin.stageRestore(from: file, bump: bump)
+            pending.formerID = self.admin.roster.observer.census.clusterID
             pending.backupRevision = try await self.admin.revision(ofBackup: file)
-        default: break
+        case .promote, .remove, .moveLeader, .compact, .defrag, .backup: break
         }
         try await self.admin.roster.update { [pending, added] cluster in
             cluster.pendingOperation = pending

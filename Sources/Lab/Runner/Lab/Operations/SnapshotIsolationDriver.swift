@@ -17,6 +17,9 @@ actor SnapshotIsolationDriver: FaultDriver {
     /// Skipping that lasts longer is due to a snapshot that waits for the partition to heal.
     private static let skippingMax = Duration.seconds(45)
 
+    /// Deleting a key that does not exist takes an entry, but no revision.
+    private static let filler = DeleteRangeRequest(key: Array("\0tern/log-filler".utf8))
+
     private let links: LinkFaultDriver
     private let admin: ClusterAdmin
     private var members: [String] = []
@@ -36,6 +39,13 @@ actor SnapshotIsolationDriver: FaultDriver {
     func check(_ fault: Fault, _ action: FaultAction) async throws {
         try await self.links.check(fault, action)
         self.members = action.isolated
+        for member in await self.admin.roster.cluster.members where !Self.logsSnapshots(member) {
+            throw ControlError(
+                "\(fault): the lab finds snapshots in the members' output, so \(member.name) needs"
+                    + " log-level info or debug, and log-outputs stderr or stdout",
+                exitCode: 64
+            )
+        }
         do {
             try await self.admin.requireHealth(of: self.members)
             let voters = await self.admin.roster.cluster.voters.map(\.name)
@@ -43,6 +53,12 @@ actor SnapshotIsolationDriver: FaultDriver {
         } catch let error as FaultNotReady {
             throw FaultNotReady("\(fault): \(error)")
         }
+    }
+
+    private static func logsSnapshots(_ member: ResolvedMember) -> Bool {
+        let outputs = (member.setting("log-outputs") ?? "default").split(separator: ",")
+        return ["info", "debug"].contains(member.setting("log-level")?.lowercased() ?? "info")
+            && outputs.contains { ["default", "stderr", "stdout"].contains($0) }
     }
 
     func apply(_ fault: ActiveFault) async {
@@ -90,10 +106,14 @@ actor SnapshotIsolationDriver: FaultDriver {
         do {
             return try await self.admin.retry("get \(name) to catch up") { () -> String?? in
                 guard let member = await self.admin.roster.cluster[name] else { return nil }
-                let target = try await self.admin.clients.status(of: self.admin.leader().member)
-                    .raftIndex
-                guard try await self.admin.clients.status(of: member).raftAppliedIndex >= target
-                else { return nil }
+                let (leader, client) = try await self.admin.leader()
+                let target = try await self.admin.clients.status(of: leader).raftIndex
+                // etcd 3.4 reports its old index until it has applied an entry after the snapshot.
+                _ = try await client.deleteRange(Self.filler, timeout: .seconds(2))
+                let applied = try await self.admin.clients.status(of: member).raftAppliedIndex
+                guard applied >= target else {
+                    throw FaultNotReady("it has applied index \(applied) of \(target)")
+                }
                 // The line may reach the log after the status shows the snapshot.
                 for _ in 0..<40 {
                     if await !self.snapshotLines(of: name).isSubset(of: self.oldLines) {
@@ -146,8 +166,6 @@ actor SnapshotIsolationDriver: FaultDriver {
     }
 
     /// Appends at least so many entries.
-    ///
-    /// Deleting a key that does not exist takes an entry, but no revision.
     private func advanceLog(by count: UInt64) async throws {
         let admin = self.admin
         func index() async throws -> UInt64 {
@@ -164,13 +182,12 @@ actor SnapshotIsolationDriver: FaultDriver {
     }
 
     private static func propose(_ count: UInt64, through client: EtcdClient) async throws {
-        let request = DeleteRangeRequest(key: Array("\0tern/log-filler".utf8))
         let workers: UInt64 = 64
         try await withThrowingTaskGroup(of: Void.self) { group in
             for _ in 0..<workers {
                 group.addTask {
                     for _ in 0...count / workers {
-                        _ = try await client.deleteRange(request, timeout: .seconds(2))
+                        _ = try await client.deleteRange(Self.filler, timeout: .seconds(2))
                     }
                 }
             }

@@ -141,10 +141,11 @@ package struct ExperimentRun: Sendable {
         if let cluster = try ClusterDirectory(path: self.plan.directory.path).cluster() {
             try roster.follow(cluster)
         }
-        let finale = RunFinale(target: roster, recorder: self.recorder)
+        let isHealed = await nemesis.healAll()
+        let finale = RunFinale(target: roster, session: self.session)
         defer { Task { await finale.shutdown() } }
         // The store is not held to a recovery that the lab prevents.
-        let silent = await nemesis.healAll() ? try await finale.awaitRecovery() : []
+        let silent = isHealed ? try await finale.awaitRecovery() : []
         if !silent.isEmpty {
             self.recorder.doubt(
                 "The cluster did not recover: no linearizable read succeeded through "

@@ -45,8 +45,7 @@ final class FaultQueue: Sendable {
 
     /// An operation takes as long as it takes: other faults start on time and overlap it.
     ///
-    /// Only the next
-    /// operation waits for it, and a fault that names the member that it adds.
+    /// Only the next operation waits for it, and a fault that names the member that it adds.
     private static func ends(_ one: ScheduledFault, before other: ScheduledFault) -> Bool {
         guard one.fault.runsToCompletion else {
             return one.fault.isInstant ? one.at < other.at : one.end ?? .max <= other.at

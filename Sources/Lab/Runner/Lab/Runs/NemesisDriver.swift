@@ -4,10 +4,8 @@ import Histories
 
 /// Carries out a schedule through the supervisor, which heals each fault when its time is over.
 ///
-/// Doing a fault includes probing it and may take longer than the time to the next one, so each is
-/// done beside the others, after those that the schedule ends before it. Once the board shows a
-/// violation no further fault begins; those that are being done are done to their end, so that what is
-/// healed afterwards is known.
+/// Injecting and probing a fault can take longer than the time to the next one, so faults run
+/// concurrently. After a violation no new one starts, and those in progress finish.
 final class NemesisDriver: Sendable {
     private let schedule: FaultSchedule
     /// The duration of the load, in nanoseconds.
@@ -150,7 +148,9 @@ final class NemesisDriver: Sendable {
         let step = self.schedule.steps[index]
         do {
             var fault = step.fault
+            var since: Int64?
             if case .compact(let revision) = fault.operation {
+                since = self.recorder.clock.origin + self.recorder.clock.now
                 let compaction = RecordedCompaction(
                     roster: self.roster,
                     recorder: self.recorder,
@@ -161,7 +161,8 @@ final class NemesisDriver: Sendable {
             let request = ControlRequest.inject(
                 fault: fault,
                 forMilliseconds: step.duration.map { Int($0 / 1_000_000) },
-                seed: step.seed ?? 0
+                seed: step.seed ?? 0,
+                since: since
             )
             guard case .fault(let record) = try await self.client.send(request) else { return nil }
             await self.events.take(record)

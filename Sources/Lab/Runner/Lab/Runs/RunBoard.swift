@@ -14,6 +14,8 @@ package final class RunBoard: Sendable {
         package var faults: [FaultRecord] = []
         /// The first violation the online check found.
         package var violation: String?
+        /// The members whose hosts were lost, which makes the run inconclusive.
+        var lostMembers: Set<String> = []
 
         package var active: [FaultRecord] {
             self.faults.filter { $0.effectiveStart != nil && $0.effectiveEnd == nil }
@@ -38,6 +40,10 @@ package final class RunBoard: Sendable {
             $0.leader = member
             $0.term = max($0.term, term)
         }
+    }
+
+    func lose(_ member: String) {
+        self.state.withLock { _ = $0.lostMembers.insert(member) }
     }
 
     package func fault(_ record: FaultRecord) {

@@ -95,6 +95,7 @@ actor RunEvents {
     private func take(_ event: MemberEvent) {
         // What a member says about itself is in its log; here it would drown the rest.
         guard event.kind != .status else { return }
+        if event.kind == .unreachable { self.board.lose(event.member) }
         if event.kind == .unreachable, let detail = event.detail,
             self.losses.insert(detail).inserted
         {

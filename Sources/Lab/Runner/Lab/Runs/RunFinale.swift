@@ -26,9 +26,11 @@ struct RunFinale: Sendable {
     private let readers: [Reader]
     private let recorder: RunRecorder
 
-    init(target: any LoadTarget, recorder: RunRecorder) {
-        self.recorder = recorder
-        self.readers = target.routes.map {
+    /// Members on lost hosts are not waited for.
+    init(target: any LoadTarget, session: RunSession) {
+        self.recorder = session.recorder
+        let lost = session.board.snapshot.lostMembers
+        self.readers = target.routes.filter { !lost.contains($0.name) }.map {
             Reader(name: $0.name, index: $0.index, store: $0.connect(nil, nil))
         }
     }

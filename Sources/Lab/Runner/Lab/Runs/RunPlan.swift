@@ -1,5 +1,4 @@
 import Basics
-import Chaos
 package import Clusters
 package import Faults
 import Platform
@@ -163,71 +162,5 @@ extension RunPlan.Options {
         if let launcher = self.launcher { words += ["--launcher", launcher.rawValue] }
         if self.dropsFaults { words.append("--no-faults") }
         return (words + more).map(ShellWord.quoted).joined(separator: " ")
-    }
-}
-
-package struct UnfitExperiment: ExitCoded {
-    package let description: String
-    package var exitCode: Int32 { 64 }
-}
-
-extension Experiment {
-    /// Refuses what needs members, users or faults that the cluster does not have.
-    func check(against cluster: ResolvedCluster, _ schedule: FaultSchedule) throws {
-        let unknown = self.unknownMembers(cluster.name, cluster.members.map(\.name))
-        guard unknown.isEmpty else { throw YAMLError(unknown) }
-        if let far = cluster.members.first(where: { !$0.isLocal }), !cluster.usesSystemd {
-            throw UnfitExperiment(
-                description: "\(self.clusterFile): member \(far.name) runs on \(far.host); a run"
-                    + " reaches other hosts only with --launcher systemd"
-            )
-        }
-        for step in schedule.steps where cluster.filtersPackets {
-            guard let obstacle = PacketFaultDriver.obstacle(to: step.fault) else { continue }
-            throw UnfitExperiment(
-                description: "\(self.name) has the fault \"\(step.fault)\", but \(obstacle)"
-            )
-        }
-        if !self.workload.users.isEmpty, cluster.users == nil {
-            throw UnfitExperiment(
-                description:
-                    "the workload \"users\" requires a cluster with authentication: add \"users: auto\" to"
-                    + " \(self.clusterFile), or run with --cluster secure"
-            )
-        }
-    }
-}
-
-extension Experiment {
-    func unknownMembers(in cluster: ClusterSpec) -> [YAMLProblem] {
-        self.unknownMembers(cluster.name, cluster.members.map(\.name))
-    }
-
-    private func unknownMembers(_ cluster: String, _ members: [String]) -> [YAMLProblem] {
-        var names = members
-        if case .schedule(let schedule) = self.disturbance {
-            names = schedule.roster(from: members).names
-        }
-        return self.mentions.filter { !names.contains($0.member) }
-            .map { $0.problem(cluster: cluster, members: members) }
-    }
-}
-
-extension Experiment.Mention {
-    fileprivate func problem(cluster: String, members: [String]) -> YAMLProblem {
-        let known = members.joined(separator: ", ")
-        return YAMLProblem(
-            self.position,
-            "\(self.subject) names \"\(self.member)\", but cluster \(cluster) has the members "
-                + "\(known)\(self.guess(among: members))"
-        )
-    }
-
-    /// Where several members are as near, as n1 and n2 are to n9, a guess at one says nothing.
-    private func guess(among members: [String]) -> String {
-        guard let nearest = Suggestion.nearest(to: self.member, in: members),
-            Suggestion.nearest(to: self.member, in: members.filter { $0 != nearest }) == nil
-        else { return "" }
-        return Suggestion.clause(for: self.member, in: [nearest])
     }
 }

@@ -31,6 +31,7 @@ package enum Supervision: Hashable, Sendable {
 ///     supervisor.log          what it said
 ///     notify/                 where the members say that they are ready, and ssh's sockets
 ///     faults-allowed          the user's consent to faults on an installed cluster
+///     cleanup-pending         a host could not be reached to remove its units
 ///     logs/                   the members' output
 ///     tern-secrets/           certificates, keys and root's password, where the lab makes them
 ///     data/                   the members' data, unless the cluster file puts it elsewhere
@@ -52,6 +53,8 @@ package struct ClusterDirectory: Hashable, Sendable {
     var secretsPath: String { "\(self.path)/\(ClusterSecrets.name)" }
     var recordPath: String { "\(self.path)/supervisor.json" }
     var lockPath: String { "\(self.path)/supervisor.lock" }
+    /// Exists while the units of a cluster that is down may be left on a host.
+    var cleanupPath: String { "\(self.path)/cleanup-pending" }
     /// Exists once the user has allowed faults on an installed cluster.
     var consentPath: String { "\(self.path)/faults-allowed" }
     var runtimePath: String { "\(self.path)/notify" }
@@ -63,7 +66,7 @@ package struct ClusterDirectory: Hashable, Sendable {
     var parts: [String] {
         [
             self.clusterPath, self.unitsPath, self.recordPath, self.lockPath, self.controlPath,
-            self.runtimePath, self.dataPath, self.secretsPath, self.consentPath,
+            self.runtimePath, self.dataPath, self.secretsPath, self.consentPath, self.cleanupPath,
         ] + self.logs
     }
 

@@ -16,7 +16,7 @@ extension Observer: ClusterObservation {
 }
 
 enum SupervisedFaults {
-    /// What does faults to this cluster, telling of each once it is known whether it bites.
+    /// Creates the cluster's injector, which reports each fault after its probe.
     ///
     /// The environment variable TERN_SABOTAGE names kinds of faults that are only pretended, so that
     /// tests can show that the probes notice.

@@ -5,7 +5,7 @@ import Faults
 import LabPlatform
 import Platform
 
-/// One cluster's keeper: parent of its members, owner of its proxies and faults.
+/// Supervises one cluster: its members, proxies and faults.
 ///
 /// Everything it owns ends with its process: members by the parent-death signal and the guardian,
 /// proxies because they are sockets of this process. Under systemd, each host's lease ends the faults.
@@ -125,6 +125,16 @@ actor Supervisor {
         let members = self.host.events()
         let leaders = self.observer.leaderChanges()
         let catchUps = self.observer.catchUps()
+        if let reconnections = (self.host as? SystemdHost)?.reconnections.listen() {
+            // A host ends its faults when it loses the connection.
+            self.followers.append(
+                Task {
+                    for await members in reconnections {
+                        await self.faults.healAll(affecting: members)
+                    }
+                }
+            )
+        }
         self.followers.append(
             Task {
                 for await event in members { await self.take(event) }
@@ -208,8 +218,8 @@ extension Supervisor {
             }
         case .unpause(let members):
             try await self.each(members) { try await self.faults.unpause($0) }
-        case .inject(let fault, let milliseconds, let seed):
-            return .fault(try await self.inject(fault, milliseconds, seed))
+        case .inject(let fault, let milliseconds, let seed, let since):
+            return .fault(try await self.inject(fault, milliseconds, seed, since))
         case .heal(let id):
             return .faults(try await self.heal(id))
         case .faults:
@@ -240,12 +250,19 @@ extension Supervisor {
     private func inject(
         _ fault: Fault,
         _ milliseconds: Int?,
-        _ seed: UInt64
+        _ seed: UInt64,
+        _ since: Int64?
     ) async throws -> FaultRecord {
         let duration = milliseconds.map { Duration.milliseconds($0) }
         // A person can decide what to do about a refusal; a run can only wait.
         let patience = self.isOwnedByRun ? ClusterAdmin.runLimit : .zero
-        return try await self.faults.inject(fault, seed: seed, for: duration, patience: patience)
+        return try await self.faults.inject(
+            fault,
+            seed: seed,
+            for: duration,
+            patience: patience,
+            since: since
+        )
     }
 
     private func heal(_ id: Int?) async throws -> [FaultRecord] {

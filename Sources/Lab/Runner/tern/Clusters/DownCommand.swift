@@ -43,10 +43,11 @@ struct DownCommand: AsyncParsableCommand {
             let down = ClusterDown(directory, catalog: catalog)
             do {
                 if let cluster = try? directory.cluster(), self.volumes, cluster.protectsData,
-                    !cluster.hasOwnUnits
+                    !cluster.hasForeignUnits
                 {
                     try self.consent.value.require("Delete these units and their data", on: cluster)
                 }
+                if !self.volumes { try self.consent.value.requireToStop(in: directory) }
                 results.append(try await down.run(deletesData: self.volumes))
             } catch {
                 failures.append(error)

@@ -12,11 +12,14 @@ struct RestartCommand: AsyncParsableCommand {
     @Argument(help: "Member names, or roles such as @leader or @all.")
     var members: [String]
 
+    @OptionGroup var consent: ConsentOption
     @OptionGroup var cluster: ClusterOption
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
-        let client = try await self.cluster.directory().runningClient()
+        let directory = try self.cluster.directory()
+        try self.consent.value.requireToStop(in: directory)
+        let client = try await directory.runningClient()
         let names = try await client.members(meantBy: self.members)
         try await StartedMembers(names, of: client).restart().forEach(note)
         let status = try await client.status()

@@ -15,11 +15,14 @@ struct StopCommand: AsyncParsableCommand {
     @Argument(help: "Member names, or roles such as @leader or @followers.")
     var members: [String]
 
+    @OptionGroup var consent: ConsentOption
     @OptionGroup var cluster: ClusterOption
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
-        let client = try await self.cluster.directory().runningClient()
+        let directory = try self.cluster.directory()
+        try self.consent.value.requireToStop(in: directory)
+        let client = try await directory.runningClient()
         let names = try await client.members(meantBy: self.members)
         try await client.send(.stop(members: names))
         let status = try await client.status()

@@ -93,11 +93,13 @@ extension UnitsCommand {
             example: "tern units uninstall my-cluster"
         )
 
-        @OptionGroup var cluster: ClusterArgument
+        @Argument(help: "Name of an installed cluster.")
+        var name: String
+
         @OptionGroup var options: OutputOptions
 
         func run() async throws {
-            let directory = try ClusterCatalog().find(self.cluster.name, among: .any)
+            let directory = try ClusterCatalog().find(self.name, among: .any)
             let result = try await ClusterDown(directory).uninstall()
             print(try self.options.show(result, as: ClusterText.uninstalled(result)))
         }

@@ -1,7 +1,9 @@
+import Basics
 import Clusters
 import Faults
 import Foundation
 import Lab
+import LabPlatform
 import Platform
 import TestSupport
 import Testing
@@ -18,6 +20,44 @@ import Testing
             #expect(result.status == 64, "\(result.errors)")
             #expect(result.errors.contains("the wal-dir of n1 is inside its data directory"))
             #expect(try await shell.value() == "first")
+        }
+    }
+
+    @Test func `a restore is refused if a directory is a link or in use`() async throws {
+        try await Shell.use { shell in
+            try await shell.up(members: "1")
+            try await shell.succeed("backup", "first.db")
+            #expect(try await shell.tern("restore", "ops.yaml").status == 64)
+            try await shell.succeed("stop", "n1")
+            let data = "\(shell.directory.dataPath)/n1"
+            let lock = try FileLock.take("\(data)/mine")
+            #expect(try await shell.tern("restore", "first.db").errors.contains("is in use"))
+            withExtendedLifetime(lock) {}
+            try #require(
+                rename(data, shell.path("moved")) == 0 && symlink(shell.path("moved"), data) == 0
+            )
+            #expect(try await shell.tern("restore", "first.db").errors.contains("symbolic link"))
+            try Files.remove(data)
+        }
+    }
+
+    @Test func `a restore keeps the cluster's authentication, and reports a backup's`() async throws
+    {
+        try await Shell.use { shell in
+            for (name, users) in [("plain", ""), ("secure", "users: auto")] {
+                let head =
+                    "apiVersion: tern/v1\nkind: Cluster\nmembers: 1\nstore: {kind: etcd, flags: {bcrypt-cost: 4}}\n"
+                try shell.write(head + "name: \(name)\n\(users)", to: "\(name).yaml")
+                try await shell.succeed("up", "\(name).yaml")
+                try await shell.succeed("backup", "-c", name, "\(name).db")
+            }
+            let restored = try await shell.succeed("restore", "-c", "secure", "plain.db")
+            #expect(restored.output.contains("authentication enabled"), "\(restored.output)")
+            let locked = try await shell.tern("restore", "-c", "plain", "secure.db")
+            #expect(
+                locked.status == 3 && locked.errors.contains("it has users"),
+                "\(locked.errors)"
+            )
         }
     }
 
@@ -38,6 +78,21 @@ import Testing
             #expect(records.map(\.outcome) == [.effective, .notHealed])
             #expect(try shell.record().members.map(\.name) == ["n1", "n2"])
             #expect(try shell.record().pendingOperation == nil)
+
+            // A member is still found after its peer URL was changed by hand.
+            func members() async throws -> [Substring] {
+                try await shell.ternctl("member", "list").split(separator: "\n")
+            }
+            let learner = try #require(try await members().first { $0.contains(", n2, ") })
+            let port = try #require(try shell.record()["n2"]).advertisePeerURL.port
+            try await shell.ternctl(
+                "member",
+                "update",
+                String(learner.prefix { $0 != "," }),
+                "--peer-urls=http://localhost:\(port)"
+            )
+            try await shell.succeed("remove", "n2")
+            #expect(try await members().count == 1)
         }
     }
 

@@ -18,12 +18,18 @@ import Verdicts
 
         """
 
-    @Test func `a run with a replacement holds`() async throws {
-        let shell = try Shell(experiment: Self.replacement + "duration: 3s", cluster: "ops.yaml")
+    @Test func `a run with a replacement and a restore holds`() async throws {
+        let rest =
+            "- {at: 500ms, fault: compact}\n- {at: 2s, fault: restore first.db}\nduration: 8s"
+        let shell = try Shell(experiment: Self.replacement + rest, cluster: "ops.yaml")
         try shell.writeCluster(members: "3")
         let history = try await shell.run(store: "tern")
-        #expect(history.faults.map(\.fault.kind) == [.backup, .replace])
+        #expect(history.faults.map(\.fault.kind) == [.backup, .replace, .compact, .restore])
         #expect(history.faults.allSatisfy { $0.outcome == .effective })
+        let compaction = try #require(history.operations.first { $0.process >= 1_500_000_000 })
+        #expect(history.faults[2].window(until: .max).contains(compaction.call))
+        let restore = try #require(Judgement(of: history, held: .unspoken).restores.first)
+        #expect(restore.restore.backupTime != nil && !restore.lostWrites.isEmpty)
     }
 
     /// Before it joins, the new member serves a restored backup until it has acknowledged a write.

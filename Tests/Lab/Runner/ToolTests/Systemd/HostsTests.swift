@@ -9,6 +9,10 @@ import Testing
             exits 64 up controllers
             shows 'example address 192.0.2.10'
             hosts 'tls: auto' "store: {binary: $TERN_ETCD}" >lab.yaml
+            ssh host2 'mkdir -p /var/lib/etcd && touch /var/lib/etcd/mine'
+            exits 64 up lab.yaml
+            shows '/var/lib/etcd on host2 has files'
+            ssh host2 'test -e /var/lib/etcd/mine'
             experiment 10m '{at: 0s, fault: "isolate n1", for: 5m}' >long.yaml
             tern run long.yaml --cluster lab.yaml --out run >out 2>&1 &
             run=$!
@@ -76,6 +80,66 @@ import Testing
     }
 
     @Test(.enabled(if: TestBed.isThorough))
+    func `an upgrade tries its binary on the hosts, and data in use is not deleted`() async throws {
+        try await TestBed.hosts.run(
+            #"""
+            hosts 'copyBinary: true' >lab.yaml
+            exits 0 up lab.yaml
+            tern exec ternctl put key kept
+            printf '#!/bin/sh\nexec %s "$@"\n' "$PWD/only-here" >wrapper && chmod +x wrapper
+            ln -s "$TERN_ETCD" only-here
+            exits 64 upgrade n1 --binary ./wrapper
+            shows 'host1'
+            exits 0 upgrade @all --store tern
+            [ "$(on_hosts 'pgrep -x ternd' | wc -l)" = 3 ]
+            [ "$(tern exec ternctl get key --print-value-only)" = kept ]
+
+            ip link set host3 down
+            exits 3 down lab
+            ip link set host3 up
+            exits 0 down lab
+            [ -z "$(on_hosts 'pgrep -x ternd')" ]
+
+            ssh host2 'systemd-run --quiet --unit reader -p StandardOutput=file:/var/lib/etcd/open sleep 600'
+            exits 3 down lab -v --yes
+            shows 'a process uses /var/lib/etcd'
+            ssh host1 'test -d /var/lib/etcd/member'
+            ssh host2 'systemctl stop reader'
+            exits 0 down lab -v --yes
+            hosts_clean
+            """#
+        )
+    }
+
+    @Test(.enabled(if: TestBed.isThorough))
+    func `an installed cluster outlives a lost host`() async throws {
+        try await TestBed.hosts.run(
+            #"""
+            hosts 'tls: auto' "store: {binary: $TERN_ETCD}" >lab.yaml
+            exits 0 units install lab.yaml
+            XDG_STATE_HOME=$PWD/other exits 64 units install lab.yaml
+            shows 'copy its state directory'
+
+            exits 0 kill n3 --for 10m --yes
+            ip link set host3 down
+            status_shows() { exits 0 status && shows "$1"; }
+            await status_shows 'host3 cannot be reached'
+            ip link set host3 up
+            await status_shows 'no active faults'
+
+            ip link set host3 down
+            kill -9 "$(supervisor)"
+            await status_shows 'host3 cannot be reached'
+            await status_shows 'n[12] leads'
+            exits 3 replace n3 --yes
+            exits 0 remove n3 --yes
+            shows 'remain on host3'
+            exits 0 down lab -v --yes
+            """#
+        )
+    }
+
+    @Test(.enabled(if: TestBed.isThorough))
     func `a sabotaged partition is noticed, and a lost host is named`() async throws {
         try await TestBed.hosts.run(
             #"""
@@ -118,11 +182,19 @@ import Testing
             done
             keys() { ternctl --endpoints 10.77.0.1:2379 "$@"; }
             await keys put mine precious
-            hosts >plain.yaml
+            hosts "store: {binary: $TERN_ETCD}" >plain.yaml
             exits 3 run quick --cluster plain.yaml
+            shows 'port 2379 is already in use'
             more=', unit: etcd' hosts >lab.yaml
             exits 64 run quick --cluster lab.yaml
             shows 'n2 +host2 +etcd.service'
+            exits 0 up lab.yaml
+            exits 64 stop n1
+            exits 64 down lab
+            exits 0 cut n1 n2 --yes
+            exits 3 run quick --cluster lab.yaml --yes
+            shows 'cut n1 n2" is active'
+            exits 0 heal
             exits 64 run membership --cluster lab.yaml --yes
             exits 0 run demo --cluster lab.yaml --yes
             shows 'kill @leader'

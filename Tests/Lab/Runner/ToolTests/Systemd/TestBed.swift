@@ -35,13 +35,13 @@ enum TestBed: String, CaseIterable {
             for n in 1 2 3; do echo "  - {name: n$n, host: host$n, address: 10.77.0.$n${more:-}}"; done
         }
         # remains: the lab's units, unit files and leases on this machine.
-        remains='systemctl '$manager' list-units --plain --no-legend "tern-*"
+        remains='systemctl '$manager' list-units --plain --no-legend "tern-*" || echo failed
             ls -d {${XDG_RUNTIME_DIR:-/run},/etc}/{tern-*,systemd/*/tern-*} 2>/dev/null; true'
         clean() { [ -z "$(bash -c "$remains")" ]; }
         on_host() { ssh "$1" "bash -c '$2'; true" || echo "$1 is unreachable"; }
         on_hosts() { for n in 1 2 3; do on_host "host$n" "$1" & done; wait; }
-        no_rules() { [ -z "$(on_hosts 'nft list tables')" ]; }
-        hosts_clean() { [ -z "$(on_hosts "nft list tables; ls -d /var/lib/tern 2>/dev/null; $remains")" ]; }
+        no_rules() { [ -z "$(on_hosts 'nft list tables || echo failed')" ]; }
+        hosts_clean() { [ -z "$(on_hosts "nft list tables || echo failed; ls -d /var/lib/tern-lab 2>/dev/null; $remains")" ]; }
 
         """#
 
