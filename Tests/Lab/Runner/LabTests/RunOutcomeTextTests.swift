@@ -54,7 +54,7 @@ import Verdicts
         }
         #expect(!text.contains("No fault"), "\(text)")
         for start in [
-            "OPERATION NEW", "restore a.db new cluster 6.49s ", "after the restore 30ms ",
+            "OPERATION NEW", "restore a.db new cluster 6.49 s ", "after the restore 30.0 ms ",
         ] {
             #expect(lines.contains { $0.hasPrefix(start) }, "\(text)")
         }
@@ -71,8 +71,8 @@ import Verdicts
         let lines = text.split(separator: "\n").map(String.init)
         #expect(lines[0].hasPrefix("Holds: "))
         #expect(text.contains("newLeaderWithin: expected at most 5s, observed 2s"))
-        #expect(text.contains("NEW LEADER       WRITE OUTAGE  READ OUTAGE  RECOVERY\n"))
-        #expect(text.contains("kill @leader → n1  2s (n2, term 3)"))
+        #expect(text.contains("NEW LEADER           WRITE OUTAGE  READ OUTAGE  RECOVERY\n"))
+        #expect(text.contains("kill @leader → n1  2.00 s (n2, term 3)"))
         #expect(
             lines.suffix(2) == ["report  /runs/x/report.html", "rerun   tern run quick --seed 7"]
         )

@@ -69,9 +69,12 @@ actor OperationDriver: FaultDriver {
                 pending.members.filter { $0 != leader } + pending.members.filter { $0 == leader }
             pending.store = self.store
         case .restore(let file, let bump):
-            try await self.admin.stageRestore(from: file, bump: bump)
+            let revision = try await self.admin.revision(ofBackup: file)
+            // An empty store is at revision 1, but etcd's bump counts from its newest key.
+            let amount = bump > 0 && revision == 1 ? bump + 1 : bump
+            try await self.admin.stageRestore(from: file, bump: amount)
             pending.formerID = self.admin.roster.observer.census.clusterID
-            pending.backupRevision = try await self.admin.revision(ofBackup: file)
+            pending.backupRevision = revision
         case .promote, .remove, .moveLeader, .compact, .defrag, .backup: break
         }
         try await self.admin.roster.update { [pending, added] cluster in

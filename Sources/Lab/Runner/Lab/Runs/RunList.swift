@@ -1,6 +1,5 @@
 import Foundation
 import Platform
-import TerminalText
 
 /// A run as `tern ls` shows it.
 package struct RunSummary: Codable, Sendable, Hashable {
@@ -26,15 +25,6 @@ package struct RunSummary: Codable, Sendable, Hashable {
         self.sentence = sentence
         self.reproduce = reproduce
         self.directory = directory
-    }
-
-    /// How wide a line of the list is at most, in letters.
-    static let lineMax = TextWrap.standardWidth
-
-    /// The run in one line, which ends where the verdict's sentence becomes too long for it.
-    package var line: String {
-        let whole = "\(self.id)  \(self.sentence.isEmpty ? self.verdict : self.sentence)"
-        return TextWrap.truncated(whole, to: Self.lineMax)
     }
 }
 

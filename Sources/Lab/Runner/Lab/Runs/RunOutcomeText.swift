@@ -77,7 +77,6 @@ package enum RunOutcomeText {
     }
 
     private static func span(_ nanoseconds: Int64) -> String {
-        let milliseconds = (max(0, nanoseconds) + 500_000) / 1_000_000
-        return SpanText.print(milliseconds * 1_000_000)
+        Figures.duration(max(0, nanoseconds))
     }
 }

@@ -51,7 +51,14 @@ import Testing
                 try await shell.succeed("up", "\(name).yaml")
                 try await shell.succeed("backup", "-c", name, "\(name).db")
             }
-            let restored = try await shell.succeed("restore", "-c", "secure", "plain.db")
+            let restored = try await shell.succeed(
+                "restore",
+                "-c",
+                "secure",
+                "plain.db",
+                "--bump-revision=5",
+                "--mark-compacted"
+            )
             #expect(restored.output.contains("authentication enabled"), "\(restored.output)")
             let locked = try await shell.tern("restore", "-c", "plain", "secure.db")
             #expect(
