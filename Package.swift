@@ -93,6 +93,7 @@ let package = Package(
     targets: [
         // C: what Swift cannot say. Each is a few lines, or a module map over a system library.
         .target(name: "CChecksum", path: "Sources/Shared/C/CChecksum"),
+        .target(name: "CDiskCalls", path: "Sources/Lab/Runner/CDiskCalls"),
         .target(name: "CPlatform", path: "Sources/Shared/C/CPlatform"),
         .target(
             name: "CResolver",
@@ -181,6 +182,7 @@ let package = Package(
             ["Basics", "CCrypt", "COpenSSL", "CResolver", "CSystemd", "Platform"]
         ),
         edge("Lab/Runner/LabPlatform", ["CPlatform", "Platform"]),
+        edge("Lab/Runner/Disks", ["Basics", "CDiskCalls", "Platform"]),
         edge(
             "Store/Server/Backends",
             ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage", "StoreBasics"]
@@ -208,13 +210,13 @@ let package = Package(
         edge(
             "Lab/Runner/Clusters",
             [
-                "Basics", "CBus", "EtcdAPI", "EtcdClient", "Faults", "GRPCTransport",
+                "Basics", "CBus", "Disks", "EtcdAPI", "EtcdClient", "Faults", "GRPCTransport",
                 "LabPlatform", "Platform", "TerminalText", "TLS", "YAMLChecks", yams,
             ] + nio
         ),
         edge(
             "Lab/Runner/Chaos",
-            ["Basics", "Clusters", "Faults", "LabPlatform", "Platform", "TLS"] + nio
+            ["Basics", "Clusters", "Disks", "Faults", "LabPlatform", "Platform", "TLS"] + nio
         ),
         edge(
             "Store/Server/EtcdServer",
@@ -233,9 +235,10 @@ let package = Package(
         edge(
             "Lab/Runner/Lab",
             [
-                "Basics", "Chaos", "Checkers", "Clusters", "EtcdAPI", "EtcdClient", "Faults",
-                "GRPCTransport", "Histories", "HTTP", "LabPlatform", "Platform", "Reports",
-                "Simulator", "TerminalText", "TLS", "Verdicts", "WorkloadMessages", "Workloads",
+                "Basics", "Chaos", "Checkers", "Clusters", "Disks", "EtcdAPI", "EtcdClient",
+                "Faults", "GRPCTransport", "Histories", "HTTP", "LabPlatform", "Platform",
+                "Reports", "Simulator", "TerminalText", "TLS", "Verdicts", "WorkloadMessages",
+                "Workloads",
             ] + nio
         ),
 
@@ -243,8 +246,8 @@ let package = Package(
         .executableTarget(
             name: "tern",
             dependencies: [
-                "Basics", "Chaos", "Checkers", "Clusters", "Faults", "Histories", "Lab", "Platform",
-                "Reports", "Simulator", "TLS", "Verdicts", "Workloads", arguments,
+                "Basics", "Chaos", "Checkers", "Clusters", "Disks", "Faults", "Histories", "Lab",
+                "Platform", "Reports", "Simulator", "TLS", "Verdicts", "Workloads", arguments,
             ],
             path: "Sources/Lab/Runner/tern",
             swiftSettings: strict
@@ -369,6 +372,7 @@ let package = Package(
         tests("Lab/Core/WorkloadsTests", ["Histories", "Workloads"]),
         tests("Store/Core/StoreBasicsTests", ["Basics", "StoreBasics"]),
         tests("Lab/Runner/LabPlatformTests", ["LabPlatform", "Platform", "StorePlatform"]),
+        tests("Lab/Runner/DisksTests", ["Disks", "Platform"]),
         tests("Shared/PlatformTests", ["Platform"]),
         tests(
             "Store/Server/BackendsTests",
@@ -406,7 +410,7 @@ let package = Package(
         tests(
             "Lab/Runner/LabTests",
             [
-                "Basics", "Checkers", "CheckerSupport", "Clusters", "EtcdAPI", "Faults",
+                "Basics", "Checkers", "CheckerSupport", "Clusters", "Disks", "EtcdAPI", "Faults",
                 "Histories", "Lab", "LabPlatform", "Platform", "Reports", "Simulator", "Verdicts",
                 "WorkloadMessages", "Workloads",
             ]

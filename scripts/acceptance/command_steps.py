@@ -99,13 +99,14 @@ LAST = [*below("ternctl", "downgrade validate: 3.5", "downgrade enable: 3.5", "d
         *below(V2, "member add: m4 $FREE_OTHER")]
 
 FAULTS = ("blackhole: n1", "bridge: n3", "cut: n1 n2", "isolate: n1", "ring", "slow: n1 n2 20ms",
-          "split: n1,n2/n3,n4,n5", "throttle: n1 n2 1mbit")
+          "split: n1,n2/n3,n4,n5", "throttle: n1 n2 1mbit", "slow-disk: n1 10ms", "full-disk: n1",
+          "failed-sync: n1", "power-loss: n1")
 TERN = below(
     "tern", "schema: cluster", "config: three", "units render: three --out units",
     # It ends with 3 on a machine without etcd or systemd.
     Step("doctor", statuses=(0, 3)),
     "pki init", "pki issue: alice", "pki rotate", "pki inspect: pki/etcd/server.crt",
-    "up: five --store tern", "ps", "status", "env", "exec: -- true", "logs: --tail 5",
+    "up: five --store tern --disk-faults", "ps", "status", "env", "exec: -- true", "logs: --tail 5",
     "check: kubernetes --endpoint $(tern exec -- printenv ETCDCTL_ENDPOINTS | cut -d, -f1)",
     Step("logs", "--follow", until="test -s out", statuses=(130,)),
     *(step for fault in FAULTS for step in (fault, "heal: --all")),

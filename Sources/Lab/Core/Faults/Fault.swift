@@ -45,6 +45,12 @@ extension Fault {
     /// Whether an affected member has no process until the fault is over.
     public var keepsDown: Bool { self.rules.keepsDown }
 
+    /// The signal with which it ends members' processes; nil if it sends none.
+    public var signal: Int32? {
+        if case .signal(let number) = self.process?.effect { return number }
+        return self.disk?.effect == .powerLoss ? 9 : nil
+    }
+
     /// Whether it lasts until it has a result, however long that takes, and so accepts no duration.
     public var runsToCompletion: Bool { self.operation != nil || self.endsAtSnapshot }
 }

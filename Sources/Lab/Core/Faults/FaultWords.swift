@@ -111,6 +111,11 @@ struct FaultWords {
         return self.words.removeFirst()
     }
 
+    mutating func lastWord(_ what: String) throws(FaultSyntaxError) -> String {
+        guard let word = self.words.popLast() else { throw self.error("\(what) is missing") }
+        return word
+    }
+
     /// All words that are left, as targets; at least one.
     mutating func targets() throws(FaultSyntaxError) -> [Target] {
         guard !self.words.isEmpty else { throw self.error("a target is missing") }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Basics
+import Disks
 import Glibc
 import Lab
 import Platform
@@ -53,6 +54,7 @@ struct Tern: AsyncParsableCommand {
     ///
     /// One sentence a problem, and no usage text under a failure that has nothing to do with usage.
     static func main() async {
+        DiskInterception.becomeMemberIfAsked()
         Signals.exitAtTerminationAsProcessOne()
         // What is written for nobody is the business of whoever writes it.
         Signals.ignoreBrokenPipes()

@@ -61,13 +61,14 @@ package enum ProcessTable {
     /// compute, and answer, after the process is shown as stopped. A thread that waits for a device
     /// halts before it is back from the kernel.
     package static func isFrozen(_ pid: Int32) -> Bool {
-        guard self.state(of: pid)?.isStopped == true else { return false }
         let threads = (try? Files.list("/proc/\(pid)/task")) ?? []
-        return threads.allSatisfy { thread in
+        let states = threads.compactMap { thread in
             let text = try? Files.readText("/proc/\(pid)/task/\(thread)/stat")
-            let state = text.flatMap { self.parse(stat: $0) }?.state
-            return state != "R" && state != "S"
+            return text.flatMap { self.parse(stat: $0) }
         }
+        // Any thread, also the first, stays in state D while a disk fault holds its call.
+        let isActive = states.contains { $0.state == "R" || $0.state == "S" }
+        return states.contains(where: \.isStopped) && !isActive
     }
 
     /// Reads a line of /proc/PID/stat (proc(5)); nil when it is not one.

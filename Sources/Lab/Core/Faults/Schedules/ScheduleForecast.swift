@@ -50,9 +50,7 @@ public struct ScheduleForecast: Sendable {
                     throw UnfitFault("\(down) is down at that time")
                 }
                 var returns = step.fault.isInstant || step.fault.runsToCompletion
-                if case .signal(let number) = step.fault.process?.effect {
-                    returns = restarts(number)
-                }
+                if let number = step.fault.signal { returns = restarts(number) }
                 let record = FaultRecord(
                     id: records.count + 1,
                     fault: step.fault,

@@ -5,6 +5,8 @@ package struct ActiveFault: Sendable {
     package internal(set) var record: FaultRecord
     package let action: FaultAction
     let driver: any FaultDriver
+    /// The source of its random choices.
+    let seed: UInt64
     /// How long it is meant to last; nil until it is healed by hand.
     let duration: Duration?
     /// Whether a killed member stays down until the heal, regardless of its restart policy.

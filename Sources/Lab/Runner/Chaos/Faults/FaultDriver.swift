@@ -36,6 +36,7 @@ extension FaultInjector {
     static let standardDrivers: [FaultDriverFactory] = [
         { ProcessFaultDriver($0, injector: $1) },
         { LinkFaultDriver($0, injector: $1) },
+        { PowerLossDriver($0, injector: $1) },
     ]
 }
 

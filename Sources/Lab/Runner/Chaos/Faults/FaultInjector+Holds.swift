@@ -69,7 +69,7 @@ extension FaultInjector {
     /// The pauses go on for their other members.
     package func unpause(_ member: String) async throws {
         try await self.units.unpause(member)
-        self.release(member) { !$0.isOperation && !$0.record.fault.keepsDown }
+        self.release(member) { $0.record.fault.kind == .pause }
     }
 
     /// Starts a member.

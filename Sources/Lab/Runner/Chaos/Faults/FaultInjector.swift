@@ -113,6 +113,7 @@ package actor FaultInjector {
                 record: record,
                 action: action,
                 driver: driver,
+                seed: seed,
                 duration: duration,
                 holdsDown: hold ?? (duration != nil)
             )

@@ -115,7 +115,7 @@ extension ProcessFaultDriver {
 
     /// The other cause that separates a running member from the leader, or from every possible leader;
     /// nil if there is none.
-    private func separation(of member: String, besides id: Int) async -> String? {
+    func separation(of member: String, besides id: Int) async -> String? {
         let leader = await self.injector.observation.confirmedLeader()
         let members = await self.injector.members.map(\.name)
         let cluster = await self.injector.reachability(of: members, besides: id)

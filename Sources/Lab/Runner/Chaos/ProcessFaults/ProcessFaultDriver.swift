@@ -8,10 +8,14 @@ actor ProcessFaultDriver: FaultDriver {
     /// The processes that the fault found, by member.
     var processes: [String: UnitInvocation] = [:]
 
-    init?(_ fault: Fault, injector: FaultInjector) {
-        guard let effect = fault.process?.effect else { return nil }
+    init(_ effect: ProcessEffect, injector: FaultInjector) {
         self.effect = effect
         self.injector = injector
+    }
+
+    init?(_ fault: Fault, injector: FaultInjector) {
+        guard let effect = fault.process?.effect else { return nil }
+        self.init(effect, injector: injector)
     }
 
     nonisolated var units: any UnitControl { self.injector.units }
@@ -119,7 +123,7 @@ actor ProcessFaultDriver: FaultDriver {
         if await !self.isHeldDown(member) { try await self.units.start(member) }
     }
 
-    private func isHeldDown(_ member: String) async -> Bool {
+    func isHeldDown(_ member: String) async -> Bool {
         await self.injector.holders(of: member).contains {
             $0.record.fault.keepsDown || $0.isOperation
         }

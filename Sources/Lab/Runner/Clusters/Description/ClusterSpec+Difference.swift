@@ -50,6 +50,7 @@ extension ClusterSpec {
         asked.links = self.effectiveLinks(options)
         asked.openFilesCeiling = running.openFilesCeiling
         asked.isInstalled = running.isInstalled
+        asked.diskInterception = running.diskInterception
         if asked.version == nil { asked.binary = running.binary }
         if self.store.version == nil { asked.version = running.version }
         return asked

@@ -1,4 +1,5 @@
 package import Basics
+import Disks
 import Glibc
 import LabPlatform
 import Platform
@@ -39,6 +40,7 @@ package enum Doctor {
             Self.stateDirectory(environment), Self.ports(),
             Self.loopback(), Self.openFiles(), Self.kernel(), Self.processTable(),
             Self.userNamespaces(environment), Self.cgroup(), Self.systemd(environment),
+            Self.diskFaults(),
         ]
     }
 
@@ -172,6 +174,13 @@ extension Doctor {
         return isNew
             ? Finding("kernel", .ok, found)
             : Finding("kernel", .fail, found, advice: "use Linux 5.3 or newer")
+    }
+
+    private static func diskFaults() -> Finding {
+        guard let obstacle = DiskInterception.obstacle else {
+            return Finding("disk faults", .ok, "seccomp user notification works")
+        }
+        return Finding("disk faults", .warn, obstacle, advice: "all other faults work without it")
     }
 
     /// Who opened a connection is found by asking the kernel for its socket, and /proc for the holder.

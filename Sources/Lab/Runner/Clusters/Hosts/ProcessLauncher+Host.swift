@@ -1,3 +1,4 @@
+import Disks
 package import Platform
 
 extension ProcessLauncher: Host {
@@ -22,6 +23,9 @@ extension ProcessLauncher: Host {
                 bytesMax: Files.smallFileBytesMax
             )
             try self.install(MemberService(member: member.name, unitName: unit, text: text))
+            guard let interception = cluster.diskInterception else { continue }
+            let disk = self.disk(of: member.name) ?? MemberDisk(interception)
+            self.members[member.name]?.storage = (disk, cluster.storage(of: member))
         }
     }
 

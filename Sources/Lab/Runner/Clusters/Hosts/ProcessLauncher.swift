@@ -1,3 +1,4 @@
+package import Disks
 import Glibc
 package import LabPlatform
 import Platform
@@ -13,6 +14,8 @@ package actor ProcessLauncher {
         let log: MemberLog
         var state = MemberState.stopped
         var child: ChildProcess?
+        /// Its disk and the directories on it, if the lab intercepts its calls.
+        var storage: (disk: MemberDisk, directories: [String])?
         var stateBeforePause = MemberState.running
         /// Keeps a member down that would otherwise be restarted.
         var isHeld = false
@@ -100,6 +103,8 @@ package actor ProcessLauncher {
     package func snapshot(of name: String) throws -> MemberSnapshot {
         Self.snapshot(try self.managed(name))
     }
+
+    package func disk(of name: String) -> MemberDisk? { self.members[name]?.storage?.disk }
 
     package func logPath(of name: String) throws -> String {
         try self.managed(name).log.path
@@ -192,7 +197,12 @@ extension ProcessLauncher {
         let input = try managed.log.openInput()
         defer { close(input) }
         let plan = try self.plan(managed.service, output: input)
-        let child = try await ChildProcess.start(plan)
+        let child =
+            if let (disk, directories) = managed.storage {
+                try await disk.start(plan, directories: directories)
+            } else {
+                try await ChildProcess.start(plan)
+            }
         self.guardian?.watch(group: child.pid)
         self.members[name]?.child = child
         self.tell(
@@ -203,6 +213,7 @@ extension ProcessLauncher {
         if managed.service.unit.type != .notify { self.becomeReady(name) }
         self.members[name]?.watching = Task {
             let exit = await child.wait()
+            managed.storage?.disk.processEnded()
             self.ended(name, child, exit)
         }
         if let limit = managed.service.unit.timeoutStart { self.expectReady(name, child, limit) }
@@ -271,6 +282,7 @@ extension ProcessLauncher {
     }
 
     private func becomeReady(_ name: String) {
+        self.members[name]?.storage?.disk.bootstrapped()
         switch self.members[name]?.state {
         case .starting:
             self.members[name]?.state = .running

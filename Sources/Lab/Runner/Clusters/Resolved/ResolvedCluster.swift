@@ -1,4 +1,5 @@
 package import Basics
+package import Disks
 
 /// A cluster in which nothing is left to derive: what is rendered, launched, recorded and printed.
 package struct ResolvedCluster: Codable, Hashable, Sendable {
@@ -37,6 +38,8 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var runID: String?
     /// Whether the stores' binaries are files of this machine that are copied to the other hosts.
     package var copiesBinary: Bool?
+    /// The calls of the members that pass through the lab, for disk faults.
+    package var diskInterception: DiskInterception?
 
     package init(
         name: String,

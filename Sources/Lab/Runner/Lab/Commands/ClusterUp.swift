@@ -1,5 +1,6 @@
 import Basics
 import Clusters
+import Disks
 import Faults
 import Platform
 
@@ -47,6 +48,14 @@ package struct ClusterUp: Sendable {
             try self.request.checkIsUpAsAsked(in: directory, of: self.catalog)
         }
         if directory.isSupervised || directory.isInstalled && !self.request.installs {
+            if self.request.allowsDiskFaults == true,
+                try directory.cluster()?.diskInterception != .writes
+            {
+                throw ControlError(
+                    "cluster \(directory.name) is already up without --disk-faults; stop it first with tern down \(directory.name)",
+                    exitCode: 64
+                )
+            }
             _ = try await directory.runningClient()
             let status = try await self.join(directory)
             return Self.result(status, wasUp: true, since: begun)
@@ -72,6 +81,7 @@ package struct ClusterUp: Sendable {
             // Somebody may have put a backup where the members of a new cluster look for their data.
             hadData = hadData || cluster.localMembers.contains { Files.exists($0.dataDirectory) }
             try cluster.checkIsLaunchable()
+            try cluster.interceptDisks(asTold: self.request.allowsDiskFaults)
             let units = try await self.survey(&cluster)
             hadData = hadData || units.contains { $0.occupiedPath != nil }
             try cluster.checkOwnership(of: units, recorded: directory.cluster())

@@ -19,6 +19,8 @@ package struct UpRequest: Sendable {
     package var links: LinkMode?
     /// Whether the units are written to stay, as by `tern units install`.
     package var installs = false
+    /// Whether all disk faults are possible, or none; nil for those that need only syncs.
+    package var allowsDiskFaults: Bool?
 
     package init(_ spec: ClusterSpec) {
         self.init(definition: .spec(spec), source: spec.file)

@@ -20,8 +20,12 @@ extension Experiment {
                     + " reaches other hosts only with --launcher systemd"
             )
         }
-        for step in schedule.steps where cluster.filtersPackets {
-            guard let obstacle = PacketFaultDriver.obstacle(to: step.fault) else { continue }
+        for step in schedule.steps {
+            let obstacle =
+                step.fault.disk != nil
+                ? cluster.obstacleToDiskFaults
+                : cluster.filtersPackets ? PacketFaultDriver.obstacle(to: step.fault) : nil
+            guard let obstacle else { continue }
             throw UnfitExperiment(
                 description: "\(self.name) has the fault \"\(step.fault)\", but \(obstacle)"
             )

@@ -13,6 +13,8 @@ struct ClusterAdmin: Sendable {
     static let runLimit = Duration.seconds(60)
     /// How long a member may take to catch up, or to defragment or send its backend.
     static let transferLimit = Duration.seconds(120)
+    /// Deleting a key that does not exist takes a Raft entry, but no revision.
+    static let filler = DeleteRangeRequest(key: Array("\0tern/log-filler".utf8))
 
     let roster: Roster
     let injector: FaultInjector
@@ -122,6 +124,16 @@ struct ClusterAdmin: Sendable {
         let client = self.clients.client(of: member)
         try await Self.read(through: client)
         return (member, client)
+    }
+
+    /// Tries once through each voter to append an entry that changes no key.
+    func proposeFiller() async {
+        await withDiscardingTaskGroup { group in
+            for member in await self.roster.cluster.voters {
+                let client = self.clients.client(of: member)
+                group.addTask { _ = try? await client.deleteRange(Self.filler) }
+            }
+        }
     }
 
     /// Reads linearizably, or at a past revision, and returns the store's revision.

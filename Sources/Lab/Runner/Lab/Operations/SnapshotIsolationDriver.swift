@@ -17,9 +17,6 @@ actor SnapshotIsolationDriver: FaultDriver {
     /// Skipping that lasts longer is due to a snapshot that waits for the partition to heal.
     private static let skippingMax = Duration.seconds(45)
 
-    /// Deleting a key that does not exist takes an entry, but no revision.
-    private static let filler = DeleteRangeRequest(key: Array("\0tern/log-filler".utf8))
-
     private let links: LinkFaultDriver
     private let admin: ClusterAdmin
     private var members: [String] = []
@@ -109,7 +106,7 @@ actor SnapshotIsolationDriver: FaultDriver {
                 let (leader, client) = try await self.admin.leader()
                 let target = try await self.admin.clients.status(of: leader).raftIndex
                 // etcd 3.4 reports its old index until it has applied an entry after the snapshot.
-                _ = try await client.deleteRange(Self.filler, timeout: .seconds(2))
+                _ = try await client.deleteRange(ClusterAdmin.filler, timeout: .seconds(2))
                 let applied = try await self.admin.clients.status(of: member).raftAppliedIndex
                 guard applied >= target else {
                     throw FaultNotReady("it has applied index \(applied) of \(target)")
@@ -187,7 +184,7 @@ actor SnapshotIsolationDriver: FaultDriver {
             for _ in 0..<workers {
                 group.addTask {
                     for _ in 0...count / workers {
-                        _ = try await client.deleteRange(Self.filler, timeout: .seconds(2))
+                        _ = try await client.deleteRange(ClusterAdmin.filler, timeout: .seconds(2))
                     }
                 }
             }

@@ -119,9 +119,13 @@ package struct ExperimentRun: Sendable {
                 roster: roster,
                 session: self.session
             )
+            await events.watchCrashes(
+                logs: ClusterDirectory(path: self.plan.directory.path).logsPath
+            )
             let start = self.recorder.clock.now
             try await self.session.work(load, nemesis)
             try await self.close(nemesis, roster)
+            await events.recordCrashes()
             await self.recordDelays(client, since: start)
         } cleanUp: { _ in
             await load.shutdown()

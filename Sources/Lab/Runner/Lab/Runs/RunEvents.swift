@@ -12,6 +12,7 @@ actor RunEvents {
     private var backupTimes: [String: Int64] = [:]
     /// The lost connections to hosts, which several members may share.
     private var losses: Set<String> = []
+    private var crashes: CrashLog?
     private var recorded: [Int: FaultRecord] = [:]
 
     init(recorder: RunRecorder, board: RunBoard, roster: RunRoster) {
@@ -95,6 +96,7 @@ actor RunEvents {
     private func take(_ event: MemberEvent) {
         // What a member says about itself is in its log; here it would drown the rest.
         guard event.kind != .status else { return }
+        self.crashes?.take(event)
         if event.kind == .unreachable { self.board.lose(event.member) }
         if event.kind == .unreachable, let detail = event.detail,
             self.losses.insert(detail).inserted
@@ -107,6 +109,16 @@ actor RunEvents {
         if let pid = event.pid { fields.append(.init("pid", "\(pid)")) }
         if let detail = event.detail { fields.append(.init("detail", detail)) }
         self.recorder.event("member", fields, at: event.time - self.recorder.clock.origin)
+    }
+
+    /// Collects the crashes of members from now on.
+    func watchCrashes(logs: String) { self.crashes = CrashLog(logs: logs) }
+
+    /// Records the crashes that no fault explains, which is known only when all faults are on record.
+    func recordCrashes() async {
+        let faults = Array(self.recorded.values)
+        let events = await self.crashes?.events(under: faults, origin: self.recorder.clock.origin)
+        for event in events ?? [] { self.recorder.event(event.name, event.fields, at: event.time) }
     }
 
     /// Records a fault's newest state unless it is recorded already.

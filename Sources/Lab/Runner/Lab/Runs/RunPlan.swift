@@ -86,6 +86,7 @@ package struct RunPlan: Sendable {
         self.directory = directory
         var cluster = try spec.resolve(resolution)
         cluster.version = cluster.version ?? options.storeVersion
+        cluster.interceptDisks(for: self.script.schedule.steps.map(\.fault))
         self.cluster = cluster
     }
 

@@ -38,6 +38,13 @@ struct UpCommand: AsyncParsableCommand {
 
     @OptionGroup var launcher: LauncherOption
 
+    @Flag(
+        inversion: .prefixedNo,
+        help:
+            "Allow all disk faults, which slows writes, or none. By default, only slow-disk and failed-sync are allowed."
+    )
+    var diskFaults: Bool?
+
     @Option(
         help: ArgumentHelp(
             "Time to wait for the members, such as 90s or 2m. A number alone means seconds.",
@@ -75,6 +82,7 @@ struct UpCommand: AsyncParsableCommand {
             store: self.store,
             catalog: catalog
         )
+        request.allowsDiskFaults = self.diskFaults
         try request.choose(self.launcher.launcher, in: catalog)
         let up = ClusterUp(
             request,

@@ -33,6 +33,8 @@ extension FaultKind {
         case .cut, .reset: ("<a> <b>", ends)
         case .slow: ("<a> <b> <latency>", ends)
         case .throttle: ("<a> <b> <rate>", ends)
+        case .slowDisk:
+            ("<members> ... <latency>", "\(members) Then a latency such as 300ms, or forever.")
         case .split:
             ("<groups>", "Groups of member names or roles: commas within, slashes between.")
         case .add: ("[<name>]", "Name of the new member. By default, the next free one.")

@@ -1,0 +1,61 @@
+public enum DiskEffect: Hashable, Sendable {
+    /// Each sync takes this many nanoseconds longer; nil hangs it until the fault is healed.
+    case slow(latency: Int64?)
+    /// Writes fail with ENOSPC.
+    case full
+    /// Syncs fail with EIO.
+    case failedSync
+    /// The process dies, and its unsynced changes are lost.
+    case powerLoss
+
+    /// Whether the lab must intercept all of a member's writes, and not only its syncs.
+    public var needsWrites: Bool { self == .full || self == .powerLoss }
+}
+
+/// A fault of the disks under members' data and WAL directories.
+public struct DiskFault: FaultClass, Hashable {
+    public static let kinds: [FaultKind] = [.slowDisk, .fullDisk, .failedSync, .powerLoss]
+
+    public let effect: DiskEffect
+    public let targets: [Target]
+
+    init(_ effect: DiskEffect, _ targets: [Target]) {
+        self.effect = effect
+        self.targets = targets
+    }
+
+    var words: [String] {
+        guard case .slow(let latency) = self.effect else { return self.targets.map(\.description) }
+        return self.targets.map(\.description) + [latency.map(SpanText.print) ?? "forever"]
+    }
+
+    var isInstant: Bool { false }
+    var keepsDown: Bool { self.effect == .powerLoss }
+    /// Reverting the unsynced changes takes time after the process has died.
+    var beginsAtRequest: Bool { self.effect == .powerLoss }
+
+    func resolve(by resolver: inout TargetResolver) throws(UnfitFault) -> FaultAction {
+        FaultAction(members: try resolver.members(of: self.targets))
+    }
+
+    /// A member that cannot persist entries does not count for the quorum, whether or not it exits.
+    func impair(_ cluster: inout Reachability, resolved: [String]) {
+        switch self.effect {
+        case .slow(latency: .some): break
+        case .slow(latency: nil), .full, .failedSync: cluster.frozen.formUnion(resolved)
+        case .powerLoss: cluster.down.formUnion(resolved)
+        }
+    }
+
+    /// A power loss may hit a slow disk, which has the most unsynced data.
+    func conflicts(with other: any FaultClass) -> Bool {
+        guard let other = other as? DiskFault else { return other is ProcessFault }
+        guard case .slow(latency: .some) = other.effect else { return true }
+        return self.effect != .powerLoss
+    }
+}
+
+extension Fault {
+    /// Its arguments if it is a disk fault.
+    public var disk: DiskFault? { self.rules as? DiskFault }
+}

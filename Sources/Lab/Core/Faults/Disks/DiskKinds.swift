@@ -1,0 +1,63 @@
+import Basics
+
+extension FaultKind {
+    private static let needsWrites = "The cluster must be started with tern up --disk-faults."
+
+    public static let slowDisk: FaultKind = FaultKind(
+        "slow-disk",
+        arguments: "TARGET... LATENCY",
+        example: "@leader 300ms --for 10s",
+        summary: "Delay every sync of members' files.",
+        details: "With the latency \"forever\", syncs hang until the fault is healed."
+    ) { words throws(FaultSyntaxError) in
+        let text = try words.lastWord("a latency")
+        guard text == "forever" || text.first?.isNumber == true else {
+            throw words.error("a latency such as 300ms, or forever, is missing")
+        }
+        let latency = text == "forever" ? nil : try SpanText.parse(text)
+        guard latency != 0 else {
+            throw words.error("the latency must be greater than zero, not \(text)")
+        }
+        return Fault(.slowDisk, DiskFault(.slow(latency: latency), try words.targets()))
+    } draw: { drawing in
+        let hangs = drawing.random.chance(0.25)
+        let latency = hangs ? nil : Int64(drawing.measure) * 5_000_000
+        return Fault(.slowDisk, DiskFault(.slow(latency: latency), [drawing.victim]))
+    }
+
+    public static let fullDisk: FaultKind = FaultKind(
+        "full-disk",
+        arguments: "TARGET...",
+        example: "n2 --for 10s",
+        summary: "Fail members' writes with \"no space left on device\".",
+        details: "A member that exits is restarted when the fault is healed. \(Self.needsWrites)"
+    ) { words throws(FaultSyntaxError) in
+        Fault(.fullDisk, DiskFault(.full, try words.targets()))
+    } draw: { drawing in
+        Fault(.fullDisk, DiskFault(.full, [drawing.victim]))
+    }
+
+    public static let failedSync: FaultKind = FaultKind(
+        "failed-sync",
+        arguments: "TARGET...",
+        example: "n2 --for 5s",
+        summary: "Fail members' syncs with an I/O error.",
+        details: "A member that exits is restarted when the fault is healed."
+    ) { words throws(FaultSyntaxError) in
+        Fault(.failedSync, DiskFault(.failedSync, try words.targets()))
+    } draw: { drawing in
+        Fault(.failedSync, DiskFault(.failedSync, [drawing.victim]))
+    }
+
+    public static let powerLoss: FaultKind = FaultKind(
+        "power-loss",
+        arguments: "TARGET...",
+        example: "@all --for 2s",
+        summary: "Kill members and discard the data that they have not synced.",
+        details: "The members stay down as after tern kill. \(Self.needsWrites)"
+    ) { words throws(FaultSyntaxError) in
+        Fault(.powerLoss, DiskFault(.powerLoss, try words.targets()))
+    } draw: { drawing in
+        Fault(.powerLoss, DiskFault(.powerLoss, [drawing.flip ? .all : drawing.victim]))
+    }
+}

@@ -1,0 +1,249 @@
+#define _GNU_SOURCE
+#include "CDiskCalls.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <poll.h>
+#include <pthread.h>
+#include <stddef.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#if defined(__x86_64__)
+#define ARCHITECTURE AUDIT_ARCH_X86_64
+#elif defined(__aarch64__)
+#define ARCHITECTURE AUDIT_ARCH_AARCH64
+#else
+#define ARCHITECTURE 0
+#endif
+
+#define COUNT(array) (sizeof(array) / sizeof *(array))
+
+static const unsigned syncs[] = {SYS_fsync, SYS_fdatasync};
+
+static const unsigned changes[] = {
+    SYS_write, SYS_writev, SYS_pwrite64, SYS_pwritev, SYS_pwritev2, SYS_fallocate, SYS_ftruncate,
+    SYS_mkdirat, SYS_renameat, SYS_renameat2, SYS_unlinkat,
+#ifdef SYS_mkdir
+    SYS_mkdir, SYS_rename, SYS_unlink, SYS_rmdir,
+#endif
+};
+
+/// The calls that open files, and the position of their flags.
+static const struct {
+    unsigned number, flags;
+} opens[] = {
+    {SYS_openat, 2},
+#ifdef SYS_open
+    {SYS_open, 1},
+#endif
+};
+
+#define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (field))
+#define RETURN(action) BPF_STMT(BPF_RET | BPF_K, (action))
+#define EMIT(...) code[length++] = (struct sock_filter)__VA_ARGS__
+
+/// Installs the filter on this thread, and returns its listener or -1.
+static int install(bool writes) {
+    if (ARCHITECTURE == 0) {
+        errno = ENOSYS;
+        return -1;
+    }
+    struct sock_filter code[5 + 2 * (COUNT(syncs) + COUNT(changes)) + 5 * COUNT(opens)];
+    unsigned short length = 0;
+    EMIT(LOAD(offsetof(struct seccomp_data, arch)));
+    EMIT(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0));
+    EMIT(RETURN(SECCOMP_RET_ALLOW));
+    EMIT(LOAD(offsetof(struct seccomp_data, nr)));
+    for (size_t index = 0; index < COUNT(syncs) + (writes ? COUNT(changes) : 0); index++) {
+        unsigned number = index < COUNT(syncs) ? syncs[index] : changes[index - COUNT(syncs)];
+        EMIT(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1));
+        EMIT(RETURN(SECCOMP_RET_USER_NOTIF));
+    }
+    for (size_t index = 0; writes && index < COUNT(opens); index++) {
+        EMIT(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, opens[index].number, 0, 4));
+        // Both architectures are little-endian, so this is the argument's lower half.
+        EMIT(LOAD(offsetof(struct seccomp_data, args) + 8 * opens[index].flags));
+        EMIT(BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, O_CREAT | O_TRUNC, 0, 1));
+        EMIT(RETURN(SECCOMP_RET_USER_NOTIF));
+        EMIT(RETURN(SECCOMP_RET_ALLOW));
+    }
+    EMIT(RETURN(SECCOMP_RET_ALLOW));
+    struct sock_fprog program = {.len = length, .filter = code};
+    if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return -1;
+    // Without WAIT_KILLABLE_RECV, each of Go's preemption signals would end the wait and repeat the call.
+    unsigned flags = SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV;
+    return (int)syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags, &program);
+}
+
+static void *try_filter(void *error) {
+    int listener = install(false);
+    *(int *)error = listener < 0 ? errno : 0;
+    if (listener >= 0) close(listener);
+    return NULL;
+}
+
+int tern_disk_check(void) {
+    // A filter cannot be removed, so it goes on a thread that ends at once.
+    pthread_t thread;
+    int error = 0;
+    int failure = pthread_create(&thread, NULL, try_filter, &error);
+    if (failure != 0) return failure;
+    pthread_join(thread, NULL);
+    return error;
+}
+
+/// A message of one byte with room for one descriptor.
+struct envelope {
+    char byte;
+    struct iovec data;
+    _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))];
+    struct msghdr header;
+};
+
+static void prepare(struct envelope *envelope) {
+    memset(envelope, 0, sizeof *envelope);
+    envelope->data = (struct iovec){&envelope->byte, 1};
+    envelope->header.msg_iov = &envelope->data;
+    envelope->header.msg_iovlen = 1;
+    envelope->header.msg_control = envelope->control;
+    envelope->header.msg_controllen = sizeof envelope->control;
+}
+
+int tern_disk_intercept(bool writes, int socket) {
+    int listener = install(writes);
+    if (listener < 0) return errno;
+    struct envelope envelope;
+    prepare(&envelope);
+    struct cmsghdr *control = CMSG_FIRSTHDR(&envelope.header);
+    control->cmsg_level = SOL_SOCKET;
+    control->cmsg_type = SCM_RIGHTS;
+    control->cmsg_len = CMSG_LEN(sizeof listener);
+    memcpy(CMSG_DATA(control), &listener, sizeof listener);
+    int error = sendmsg(socket, &envelope.header, MSG_NOSIGNAL) == 1 ? 0 : errno;
+    close(listener);
+    return error;
+}
+
+int tern_disk_accept(int socket) {
+    struct envelope envelope;
+    prepare(&envelope);
+    if (recvmsg(socket, &envelope.header, MSG_CMSG_CLOEXEC) != 1) return -1;
+    struct cmsghdr *control = CMSG_FIRSTHDR(&envelope.header);
+    int listener = -1;
+    if (control != NULL && control->cmsg_type == SCM_RIGHTS)
+        memcpy(&listener, CMSG_DATA(control), sizeof listener);
+    return listener;
+}
+
+/// The total length of a caller's buffers; -1 if they cannot be read.
+static int64_t vector_length(pid_t thread, uint64_t address, uint64_t count) {
+    struct iovec buffers[IOV_MAX];
+    if (count > IOV_MAX) return -1;
+    size_t size = count * sizeof *buffers;
+    struct iovec local = {buffers, size}, remote = {(void *)(uintptr_t)address, size};
+    if (process_vm_readv(thread, &local, 1, &remote, 1, 0) != (ssize_t)size) return -1;
+    uint64_t length = 0;
+    for (size_t index = 0; index < count; index++) length += buffers[index].iov_len;
+    return (int64_t)length;
+}
+
+static void decode(const struct seccomp_notif *notification, struct tern_disk_call *call) {
+    const __u64 *args = notification->data.args;
+    int number = notification->data.nr;
+    *call = (struct tern_disk_call){
+        .id = notification->id,
+        .thread = (int32_t)notification->pid,
+        .descriptor = (int32_t)args[0],
+        .offset = -1,
+        .path = {(int32_t)args[0], args[1]},
+    };
+    switch (number) {
+    case SYS_write:
+    case SYS_pwrite64:
+        call->action = TERN_DISK_WRITE;
+        call->length = (int64_t)args[2];
+        if (number == SYS_pwrite64) call->offset = (int64_t)args[3];
+        break;
+    case SYS_writev:
+    case SYS_pwritev:
+    case SYS_pwritev2:
+        call->action = TERN_DISK_WRITE;
+        call->length = vector_length(call->thread, args[1], args[2]);
+        if (number != SYS_writev) call->offset = (int64_t)args[3];
+        if (number == SYS_pwritev2 && args[5] & (RWF_DSYNC | RWF_SYNC)) call->flags = O_DSYNC;
+        break;
+    case SYS_fallocate:
+        call->action = TERN_DISK_ALLOCATE;
+        if (!(args[1] & FALLOC_FL_KEEP_SIZE)) call->length = (int64_t)(args[2] + args[3]);
+        break;
+    case SYS_ftruncate:
+        call->action = TERN_DISK_TRUNCATE;
+        call->length = (int64_t)args[1];
+        break;
+    case SYS_openat:
+        call->action = TERN_DISK_OPEN;
+        call->flags = (int32_t)args[2];
+        break;
+    case SYS_mkdirat: call->action = TERN_DISK_MAKE_DIRECTORY; break;
+    case SYS_unlinkat: call->action = TERN_DISK_DELETE; break;
+    case SYS_renameat:
+    case SYS_renameat2:
+        call->action = TERN_DISK_RENAME;
+        call->destination = (struct tern_disk_path){(int32_t)args[2], args[3]};
+        if (number == SYS_renameat2) call->flags = (int32_t)args[4];
+        break;
+#ifdef SYS_open
+    case SYS_open:
+    case SYS_mkdir:
+    case SYS_rename:
+    case SYS_unlink:
+    case SYS_rmdir:
+        call->action = number == SYS_open     ? TERN_DISK_OPEN
+                       : number == SYS_mkdir  ? TERN_DISK_MAKE_DIRECTORY
+                       : number == SYS_rename ? TERN_DISK_RENAME
+                                              : TERN_DISK_DELETE;
+        call->path = (struct tern_disk_path){AT_FDCWD, args[0]};
+        call->destination = (struct tern_disk_path){AT_FDCWD, args[1]};
+        if (number == SYS_open) call->flags = (int32_t)args[1];
+        break;
+#endif
+    default: call->action = TERN_DISK_SYNC;
+    }
+}
+
+bool tern_disk_receive(int listener, struct tern_disk_call *call) {
+    for (;;) {
+        struct pollfd state = {.fd = listener, .events = POLLIN};
+        if (poll(&state, 1, -1) < 0) continue;
+        if (!(state.revents & POLLIN)) return false;
+        struct seccomp_notif notification = {0};
+        // The caller may have died since the poll.
+        if (ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &notification) != 0) continue;
+        decode(&notification, call);
+        return true;
+    }
+}
+
+void tern_disk_continue(int listener, uint64_t id) {
+    struct seccomp_notif_resp response = {.id = id, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
+    ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &response);
+}
+
+void tern_disk_answer(int listener, uint64_t id, int error) {
+    struct seccomp_notif_resp response = {.id = id, .error = -error};
+    ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &response);
+}
+
+bool tern_disk_is_waiting(int listener, uint64_t id) {
+    return ioctl(listener, SECCOMP_IOCTL_NOTIF_ID_VALID, &id) == 0;
+}

@@ -1,0 +1,26 @@
+import Clusters
+import Disks
+import Faults
+
+extension FaultInjector {
+    /// The disks of a fault's members.
+    ///
+    /// - Throws: `ChaosError` if the lab does not intercept the calls that the fault needs.
+    func disks(of members: [String], for fault: Fault) async throws -> [String: MemberDisk] {
+        var disks: [String: MemberDisk] = [:]
+        for member in members {
+            guard let launcher = self.units as? ProcessLauncher else {
+                throw ChaosError(.unusable, "\(fault)", ResolvedCluster.diskFaultsNeedProcesses)
+            }
+            guard let disk = await launcher.disk(of: member),
+                disk.interception == .writes || fault.disk?.effect.needsWrites != true
+            else {
+                let advice =
+                    "the lab does not intercept the calls that it affects; run tern down, then tern up --disk-faults"
+                throw ChaosError(.unusable, "\(fault)", DiskInterception.obstacle ?? advice)
+            }
+            disks[member] = disk
+        }
+        return disks
+    }
+}

@@ -1,0 +1,63 @@
+import Disks
+import Faults
+
+/// Kills members as `kill` does, and has their disks discard what was not synced.
+actor PowerLossDriver: FaultDriver {
+    private let kill: ProcessFaultDriver
+    private let injector: FaultInjector
+    private var disks: [String: MemberDisk] = [:]
+    private var losses: [String: PowerLoss] = [:]
+    /// The failure to revert a member's changes, which leaves its files in a state that proves nothing.
+    private var failure: (any Error)?
+
+    init?(_ fault: Fault, injector: FaultInjector) {
+        guard fault.disk?.effect == .powerLoss else { return nil }
+        self.kill = ProcessFaultDriver(.signal(9), injector: injector)
+        self.injector = injector
+    }
+
+    func check(_ fault: Fault, _ action: FaultAction) async throws {
+        self.disks = try await self.injector.disks(of: action.members, for: fault)
+        try await self.kill.check(fault, action)
+    }
+
+    /// All disks stop before any process is killed, so that a blackout is simultaneous.
+    func apply(_ fault: ActiveFault) async throws {
+        for (index, member) in fault.action.members.enumerated() {
+            self.disks[member]?.cutPower(seed: fault.seed &+ UInt64(index))
+        }
+        let killing = await Task { try await self.kill.apply(fault) }.result
+        let outcomes = self.disks.mapValues { disk in Result { try disk.takePowerLoss() } }
+        do { self.losses = try outcomes.compactMapValues { try $0.get() } } catch {
+            self.failure = error
+            throw error
+        }
+        try killing.get()
+    }
+
+    func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
+        let results = await self.kill.probe(fault, phase)
+        guard phase == .during else { return results }
+        return results
+            + fault.action.members.map { member in
+                let loss = self.disks[member]?.hasSeenWrites == true ? self.losses[member] : nil
+                let problem =
+                    self.losses[member] == nil ? "did not lose power" : "has had no writes"
+                return ProbeResult(
+                    phase: phase,
+                    name: "disk \(member)",
+                    passed: loss != nil,
+                    detail: loss?.description ?? problem
+                )
+            }
+    }
+
+    func awaitEnd(of fault: ActiveFault) async throws -> Bool {
+        try await self.kill.awaitEnd(of: fault)
+    }
+
+    func undo(_ fault: ActiveFault) async throws {
+        if let failure = self.failure { throw failure }
+        try await self.kill.undo(fault)
+    }
+}

@@ -1,0 +1,181 @@
+import Basics
+import CDiskCalls
+import Glibc
+package import Platform
+import Synchronization
+
+/// The disk of one member, as its processes see it: with the faults that are set, and its unsynced changes.
+package final class MemberDisk: Sendable {
+    package enum Condition: Hashable, Sendable {
+        /// Each sync takes this much longer; nil holds it until the condition ends.
+        case slow(Duration?)
+        /// Writes, allocations and creations fail with ENOSPC.
+        case full
+        /// Syncs fail with EIO.
+        case failing
+    }
+
+    private struct State {
+        var conditions: [Int: Condition] = [:]
+        /// The number of calls that each condition has delayed or failed.
+        var hits: [Int: Int] = [:]
+        var hasSeenWrites = false
+        var changes = UnsyncedChanges()
+        /// The number of the current process, to ignore the late syncs of an earlier one.
+        var process = 0
+        /// The seed of a power loss that has begun; no call proceeds from then on.
+        var outage: UInt64?
+        var lastLoss: Result<PowerLoss, PlatformError>?
+
+        /// The conditions that match, which are counted as hits.
+        mutating func hit(_ matches: (Condition) -> Bool) -> [Int: Condition] {
+            let found = self.conditions.filter { matches($0.value) }
+            for id in found.keys { self.hits[id, default: 0] += 1 }
+            return found
+        }
+    }
+
+    /// A seccomp listener, which stays open while any thread serves one of its calls.
+    private final class Listener: Sendable {
+        let descriptor: Int32
+        let process: Int
+
+        init(_ descriptor: Int32, process: Int) {
+            self.descriptor = descriptor
+            self.process = process
+        }
+
+        deinit { close(self.descriptor) }
+    }
+
+    package let interception: DiskInterception
+    private let tern: String
+    private let state = Mutex(State())
+
+    /// A healthy disk; `tern` is the executable that installs the filter.
+    package init(_ interception: DiskInterception, tern: String = "/proc/self/exe") {
+        self.interception = interception
+        self.tern = tern
+    }
+
+    /// Starts a process whose files in these directories are on this disk.
+    ///
+    /// `processEnded` must follow its end.
+    package func start(_ plan: ProcessPlan, directories: [String]) async throws -> ChildProcess {
+        let (child, descriptor) = try await self.interception.start(plan, through: self.tern)
+        let listener = Listener(descriptor, process: self.state.withLock { $0.process })
+        let reader = DiskCallReader(directories: directories)
+        DetachedThread.start {
+            var call = tern_disk_call()
+            while tern_disk_receive(listener.descriptor, &call) {
+                self.serve(reader.read(call), id: call.id, listener)
+            }
+        }
+        return child
+    }
+
+    /// Makes the changes of the first process durable, as the kernel's writeback does in a cluster of any age.
+    ///
+    /// A store that never syncs would otherwise lose its membership, and serve nothing that could be checked.
+    package func bootstrapped() {
+        self.state.withLock { state in
+            if state.process == 0, state.outage == nil { state.changes.commitAll() }
+        }
+    }
+
+    /// Completes a power loss; after any other end, the page cache keeps all changes.
+    package func processEnded() {
+        self.state.withLock { state in
+            if let seed = state.outage {
+                var random = SeededRandom(seed: seed)
+                state.lastLoss = Result { () throws(PlatformError) in
+                    try state.changes.lose(by: &random)
+                }
+            }
+            state.changes = UnsyncedChanges()
+            state.outage = nil
+            state.process += 1
+        }
+    }
+
+    /// Sets a condition under a fault's number, or ends it with nil.
+    ///
+    /// A condition outlasts the member's processes.
+    package func set(_ condition: Condition?, for id: Int) {
+        self.state.withLock { $0.conditions[id] = condition }
+    }
+
+    /// The number of calls that a fault has delayed or failed.
+    package func hits(of id: Int) -> Int { self.state.withLock { $0.hits[id] ?? 0 } }
+
+    /// Whether any process has written to it; if not, the store's files are elsewhere.
+    package var hasSeenWrites: Bool { self.state.withLock { $0.hasSeenWrites } }
+
+    /// Stops the disk; the end of the process then loses its unsynced changes.
+    package func cutPower(seed: UInt64) {
+        self.state.withLock { ($0.outage, $0.lastLoss) = (seed, nil) }
+    }
+
+    /// The outcome of the last `cutPower`; nil if no process has ended since.
+    package func takePowerLoss() throws(PlatformError) -> PowerLoss? {
+        try self.state.withLock { state in
+            defer { (state.outage, state.lastLoss) = (nil, nil) }
+            return state.lastLoss
+        }?.get()
+    }
+
+    private func serve(_ call: DiskCall?, id: UInt64, _ listener: Listener) {
+        guard let call else { return tern_disk_continue(listener.descriptor, id) }
+        if case .sync(let file) = call { return self.serveSync(of: file, id: id, listener) }
+        self.state.withLock { state in
+            guard state.outage == nil, state.process == listener.process else { return }
+            guard !call.needsSpace || state.hit({ $0 == .full }).isEmpty else {
+                return tern_disk_answer(listener.descriptor, id, ENOSPC)
+            }
+            if case .write = call { state.hasSeenWrites = true }
+            // A change that cannot be noted is one that a power loss keeps.
+            try? state.changes.note(call)
+            tern_disk_continue(listener.descriptor, id)
+        }
+    }
+
+    private func serveSync(of file: DiskCall.File, id: UInt64, _ listener: Listener) {
+        let (conditions, interval) = self.state.withLock { state in
+            (state.hit { $0 != .full }, state.changes.beginSync())
+        }
+        guard !conditions.values.contains(.failing) else {
+            return tern_disk_answer(listener.descriptor, id, EIO)
+        }
+        guard !conditions.isEmpty || self.interception == .writes else {
+            return tern_disk_continue(listener.descriptor, id)
+        }
+        DetachedThread.start {
+            self.delay(id, by: conditions, listener)
+            // The lab syncs in the caller's place, to learn when the changes are durable.
+            let fileID = OpenFile.ID(of: file)
+            let own = OpenFile(file, flags: O_RDONLY)
+            let error = own.map { fdatasync($0.descriptor) == 0 ? 0 : errno }
+            self.state.withLock { state in
+                guard state.outage == nil, state.process == listener.process else { return }
+                if error ?? 0 == 0 {
+                    state.changes.endSync(of: fileID, through: interval)
+                }
+                guard let error else { return tern_disk_continue(listener.descriptor, id) }
+                tern_disk_answer(listener.descriptor, id, error)
+            }
+        }
+    }
+
+    /// Waits until each slow condition has had its time or has ended, or the caller is gone.
+    private func delay(_ id: UInt64, by conditions: [Int: Condition], _ listener: Listener) {
+        let start = ContinuousClock.now
+        for case (let fault, .slow(let latency)) in conditions {
+            while latency.map({ ContinuousClock.now < start + $0 }) ?? true,
+                self.state.withLock({ $0.conditions[fault] != nil }),
+                tern_disk_is_waiting(listener.descriptor, id)
+            {
+                usleep(1_000)
+            }
+        }
+    }
+}

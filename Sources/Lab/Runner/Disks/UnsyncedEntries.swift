@@ -1,0 +1,65 @@
+import Glibc
+import Platform
+
+/// The changes to directories that no sync has covered yet.
+///
+/// They become durable in order, as in the journal of ext4 or XFS. Each is noted before the kernel
+/// performs it and may then fail, so its reversal first checks that it took place.
+struct UnsyncedEntries {
+    enum Change {
+        case created(String)
+        case renamed(String, to: String, replacing: OpenFile?)
+        /// The file is nil for a directory.
+        case deleted(String, OpenFile?)
+    }
+
+    /// Older changes count as durable, which limits the deleted files that stay open.
+    private static let countMax = 128
+
+    private var changes: [(number: Int, change: Change)] = []
+
+    var count: Int { self.changes.count }
+
+    mutating func note(_ change: Change, in number: Int) {
+        self.changes.append((number, change))
+        if self.changes.count > Self.countMax { self.changes.removeFirst() }
+    }
+
+    /// Forgets the changes up to an interval: any sync may commit the journal.
+    mutating func commit(through number: Int) {
+        self.changes.removeAll { $0.number <= number }
+    }
+
+    mutating func commitAll() { self.changes = [] }
+
+    /// Reverts the newest changes, and returns how many of them had taken place.
+    func lose(last count: Int) throws(PlatformError) -> Int {
+        var lost = 0
+        for (_, change) in self.changes.suffix(count).reversed() where try Self.revert(change) {
+            lost += 1
+        }
+        return lost
+    }
+
+    private static func revert(_ change: Change) throws(PlatformError) -> Bool {
+        switch change {
+        case .created(let path):
+            // A directory stays if it has got durable entries.
+            return remove(path) == 0
+        case .renamed(let path, let destination, let replaced):
+            guard !Files.exists(path), Files.exists(destination) else { return false }
+            guard rename(destination, path) == 0 else {
+                throw PlatformError("renaming", destination)
+            }
+            try replaced?.copy(to: destination)
+        case .deleted(let path, let file):
+            guard !Files.exists(path) else { return false }
+            if let file {
+                try file.copy(to: path)
+            } else if mkdir(path, 0o700) != 0 {
+                throw PlatformError("creating", path)
+            }
+        }
+        return true
+    }
+}
