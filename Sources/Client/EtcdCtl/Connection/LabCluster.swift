@@ -11,7 +11,9 @@ enum LabCluster {
             invocation.path.contains(where: \.isOffline) || invocation.values["data-dir"] != nil
         guard invocation.program == .ternctl, !isOffline,
             !invocation.isGiven(.endpoints), !invocation.isGiven(.discovery),
-            case let names = ((try? Files.list(LabState.root())) ?? []).filter(self.isUp),
+            case let names = ((try? Files.list(LabState.root())) ?? []).filter({
+                self.isUp($0) && !self.isInstalled($0)
+            }),
             !names.isEmpty
         else { return }
         guard names.count == 1 else {
@@ -32,8 +34,14 @@ enum LabCluster {
         if Terminal.isErrorOutput {
             Console.note("ternctl: using lab cluster \(names[0])")
         }
-        let words = [lab, "exec", "--", own].map { Array($0.utf8) }
+        let words = [lab, "exec", "--cluster", names[0], "--", own].map { Array($0.utf8) }
         throw OwnArguments.become(words + OwnArguments.all.dropFirst())
+    }
+
+    /// An installed cluster has a supervisor only at times, and must not be selected by that chance.
+    private static func isInstalled(_ name: String) -> Bool {
+        let record = try? Files.readText("\(LabState.root())/\(name)/cluster.resolved.json")
+        return record?.contains("\n  \"isInstalled\" : true") == true
     }
 
     /// Whether its supervisor listens: one that was killed leaves its socket behind.

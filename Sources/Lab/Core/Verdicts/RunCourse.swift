@@ -50,7 +50,6 @@ package struct RunCourse: Sendable {
         self.history = history
         self.faults = faults
         self.duration = duration
-        self.timeline = timeline
         self.majority = majority
         self.writes = seen[0]
         self.reads = seen[1]
@@ -70,6 +69,12 @@ package struct RunCourse: Sendable {
             reads: seen[1],
             end: duration
         )
+        var observed = timeline
+        observed.leaders = LeaderSpan.ending(
+            timeline.leaders,
+            at: self.availability?.elections ?? []
+        )
+        self.timeline = observed
         self.epochs = Epochs(of: history, faults: faults)
         self.agreement = MemberAgreement(in: history, after: timeline.restores.last ?? .min)
         self.lateness = LabLateness(in: history)

@@ -90,6 +90,8 @@ import Testing
             #expect(self.latest("verdict.json", shell).contains(#""oldLeader": "\#(leader.name)""#))
             let page = self.latest("report.html", shell)
             #expect(page.contains(">Elections</h2>") && page.contains("unreachable for "))
+            // The timeline ends the leadership at the kill, and not when the followers notice it.
+            #expect(page.contains(/no leader for (\d{3}\sms|[\d.]+\ss)/))
             let checked = try await shell.tern("check", ".tern/runs/latest/history.jsonl")
             #expect(
                 checked.status == result.status

@@ -107,3 +107,32 @@ extension LeaderSpan {
         return spans
     }
 }
+
+extension LeaderSpan {
+    /// The spans with each leadership ended at its loss, which the other members report only later.
+    static func ending(_ spans: [LeaderSpan], at elections: [Election]) -> [LeaderSpan] {
+        var result: [LeaderSpan] = []
+        func append(_ span: LeaderSpan) {
+            guard span.member.isEmpty, let last = result.last, last.member.isEmpty else {
+                return result.append(span)
+            }
+            result[result.count - 1].time = last.time.lowerBound..<span.time.upperBound
+        }
+        guard !elections.isEmpty else { return spans }
+        for span in spans {
+            let next = elections.countInFront { $0.time.lowerBound <= span.time.lowerBound }
+            guard let loss = elections[next...].first, loss.oldLeader == span.member,
+                span.time.contains(loss.time.lowerBound)
+            else {
+                append(span)
+                continue
+            }
+            var (led, vacant) = (span, span)
+            led.time = span.time.lowerBound..<loss.time.lowerBound
+            (vacant.time, vacant.member) = (loss.time.lowerBound..<span.time.upperBound, "")
+            append(led)
+            append(vacant)
+        }
+        return result
+    }
+}

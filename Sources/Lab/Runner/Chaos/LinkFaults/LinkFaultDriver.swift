@@ -32,7 +32,7 @@ package actor LinkFaultDriver: FaultDriver {
             throw ChaosError(
                 .unusable,
                 "\(fault)",
-                "\(name) is not behind a proxy; set \"links: proxy\" in the cluster file"
+                "\(name) is not behind a proxy; set \"links: proxy\" in the cluster file, unless the cluster is installed"
             )
         }
     }

@@ -80,6 +80,7 @@ package struct HostSurvey: Sendable {
                 echo "$program=$(command -v $program)"
             done
             echo "account=$(id -u \(ShellWord.quoted(cluster.systemd.user ?? "root")) 2>/dev/null)"
+            echo "addresses=$(awk '/32 host/ { print last } { last = $2 }' /proc/net/fib_trie | sort -u | xargs)"
             echo "listeners=$(awk '$4 == "0A" { sub(/.*:/, "", $2); printf "%s ", $2 }' /proc/net/tcp*)"
             """
         let own = members.map { member in
@@ -194,7 +195,8 @@ package struct HostSurvey: Sendable {
                     : self.finding(name, .ok, "\(own) is \(unit.isActive ? "running" : "stopped")")
             ]
         }
-        return unit.member.isLocal ? [] : [self.store(of: unit)] + self.ports(of: unit)
+        return unit.member.isLocal
+            ? [] : [self.store(of: unit)] + self.address(of: unit) + self.ports(of: unit)
     }
 
     private func store(of unit: Unit) -> Doctor.Finding {
@@ -225,6 +227,22 @@ package struct HostSurvey: Sendable {
             )
         }
         return self.finding(unit.member.name, .ok, "\(store.binary), version \(version)")
+    }
+
+    /// An IPv4 address that the host does not have is usually a mix-up of hosts.
+    private func address(of unit: Unit) -> [Doctor.Finding] {
+        let own = (self.facts["addresses"] ?? "").split(separator: " ").filter {
+            !$0.hasPrefix("127.")
+        }
+        let wanted = unit.member.listenPeerURL.host
+        guard wanted.allSatisfy({ $0.isNumber || $0 == "." }), wanted != "0.0.0.0",
+            !wanted.hasPrefix("127."),
+            !own.isEmpty, !own.contains(wanted[...])
+        else { return [] }
+        let found = "the host has \(own.joined(separator: ", ")), but not \(wanted)"
+        return [
+            self.finding(unit.member.name, .fail, found, "correct the member's host or address")
+        ]
     }
 
     /// Another server on a member's port would get the lab's requests.

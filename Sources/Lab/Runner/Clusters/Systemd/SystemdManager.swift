@@ -15,6 +15,8 @@ actor SystemdManager {
     nonisolated let shell: HostShell
     private let report: @Sendable (MemberEvent) -> Void
     private var connection: BusConnection?
+    /// Whether the manager has answered on the current connection.
+    private(set) var isConnected = false
     /// The ssh process of a remote connection.
     private var transport: ChildProcess?
     /// The reason for the end of the last connection.
@@ -44,11 +46,10 @@ actor SystemdManager {
             return self.loss
         }
         try await self.call("Subscribe")
+        self.isConnected = self.connection != nil
         for unit in self.units.keys.sorted() { try await self.refresh(unit) }
         return receiving
     }
-
-    var isConnected: Bool { self.connection != nil }
 
     func disconnect() { self.connection?.close() }
 
@@ -80,6 +81,7 @@ actor SystemdManager {
 
     private func disconnected(_ reason: String) {
         self.connection = nil
+        self.isConnected = false
         self.loss = reason
         for call in self.calls.values { call.reply.resume(throwing: self.failure(reason)) }
         self.calls = [:]

@@ -207,17 +207,23 @@ package struct UnitInstaller: Sendable {
     }
 
     /// Deletes the data, certificates and copied binaries on another host.
-    package func deleteFiles() async throws {
-        guard self.shell.host != nil, !self.cluster.hasForeignUnits else { return }
+    ///
+    /// - Returns: The old data that operations have moved aside, which stays.
+    package func deleteFiles() async throws -> [String] {
+        guard self.shell.host != nil, !self.cluster.hasForeignUnits else { return [] }
+        let former = self.cluster.original.members.filter { $0.remoteHost == self.shell.host }
+        let storage = Set((self.members + former).flatMap(self.cluster.storage(of:))).sorted()
         // A mount point cannot be deleted, only emptied.
         let script = """
             for path in \(ShellWord.line(self.paths)); do
                 rm -rf -- "$path" 2>/dev/null || find "$path" -mindepth 1 -delete
             done
             \(self.filesRemoval)
+            for path in \(ShellWord.line(storage)); do ls -d "$path".old-* 2>/dev/null || true; done
             """
         let goal = "deleting the data of \(self.cluster.name)"
-        try await self.shell.run(script, for: goal, within: HostShell.longLimit)
+        return try await self.shell.run(script, for: goal, within: HostShell.longLimit)
+            .split(separator: "\n").filter { $0.hasPrefix("/") }.map(String.init)
     }
 }
 

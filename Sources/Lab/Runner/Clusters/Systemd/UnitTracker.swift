@@ -3,6 +3,8 @@ import Platform
 
 /// Derives a member's state and events from the properties of its systemd service.
 struct UnitTracker: Sendable {
+    private static let startLimit = "start limit reached"
+
     let member: String
     private var properties: [String: BusValue] = [:]
     private(set) var state = MemberState.stopped
@@ -16,6 +18,7 @@ struct UnitTracker: Sendable {
     /// Whether systemd has scheduled a restart that has not happened yet.
     private var awaitsRestart = false
     private var lastExit: String?
+    private var isAtStartLimit = false
     /// Whether the lab keeps the member down, regardless of `Restart=`.
     var isHeld = false
     /// Whether the lab has asked systemd to stop the member.
@@ -55,7 +58,9 @@ struct UnitTracker: Sendable {
             unitPID: self.process?.pid,
             startedAt: self.process == nil ? nil : self.startedAt,
             restarts: self.restarts,
-            lastExit: self.lastExit,
+            lastExit: self.lastExit.map {
+                $0 + (self.isAtStartLimit ? ", then the start limit was reached" : "")
+            },
             statusText: self.process == nil || status.isEmpty ? nil : status,
             isHeld: self.isHeld
         )
@@ -79,6 +84,7 @@ struct UnitTracker: Sendable {
         let next = self.nextState(isSettled: isSettled)
         if next != self.state, let (kind, detail) = self.transition(to: next) {
             events.append(self.event(kind, detail))
+            self.isAtStartLimit = detail?.hasPrefix(Self.startLimit) == true
         }
         if self.text("SubState") == "auto-restart" { self.awaitsRestart = true }
         if next == .stopped || next == .failed { self.awaitsRestart = false }
@@ -97,6 +103,7 @@ struct UnitTracker: Sendable {
             if self.process != nil { events.append(self.exit("an unknown status")) }
             self.lastStart = start
             self.starts += 1
+            self.isAtStartLimit = false
             self.process = (Int32(truncatingIfNeeded: self.number("ExecMainPID")), start)
             self.startedAt = MonotonicClock.now()
             self.state = .starting
@@ -155,7 +162,7 @@ struct UnitTracker: Sendable {
             {
                 (
                     .failed,
-                    "start limit reached after \(self.restarts) restart\(self.restarts == 1 ? "" : "s")"
+                    "\(Self.startLimit) after \(self.restarts) restart\(self.restarts == 1 ? "" : "s")"
                 )
             } else {
                 (.failed, self.lastExit ?? self.text("Result"))

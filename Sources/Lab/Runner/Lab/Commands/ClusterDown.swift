@@ -23,6 +23,9 @@ package struct ClusterDown: Sendable {
         /// The operation that the next `tern up` resumes.
         package var unfinishedOperation: String?
 
+        /// Whether the cluster can be started again.
+        var hasData = true
+
         init(name: String) {
             self.name = name
         }
@@ -35,8 +38,15 @@ package struct ClusterDown: Sendable {
 
     private let directory: ClusterDirectory
     private let catalog: ClusterCatalog
+    private let isForced: Bool
 
-    package init(_ directory: ClusterDirectory, catalog: ClusterCatalog = ClusterCatalog()) {
+    /// With `isForced`, hosts that cannot be reached are left as they are.
+    package init(
+        _ directory: ClusterDirectory,
+        catalog: ClusterCatalog = ClusterCatalog(),
+        isForced: Bool = false
+    ) {
+        self.isForced = isForced
         self.directory = directory
         self.catalog = catalog
     }
@@ -53,6 +63,7 @@ package struct ClusterDown: Sendable {
         let cluster = try? self.directory.cluster()
         let name = cluster?.name ?? self.directory.path.split(separator: "/").last.map(String.init)
         var result = Result(name: name ?? "")
+        result.hasData = !deletesData
         if deletesData, cluster?.hasForeignUnits == true {
             throw ControlError(
                 "the lab does not delete the data of units that it did not render; forget the cluster"
@@ -60,11 +71,22 @@ package struct ClusterDown: Sendable {
                 exitCode: 64
             )
         }
+        // A supervisor removes its units, unless it was killed or could not reach a host.
+        let mayHaveUnits =
+            cluster?.isInstalled == true
+            ? deletesData
+            : self.directory.supervision() != .none || Files.exists(self.directory.cleanupPath)
+        let units = try await self.units(
+            of: cluster,
+            ifNeeded: mayHaveUnits || deletesData,
+            &result
+        )
         if cluster?.isInstalled == true { try await self.stopInstalled(&result) }
         let supervision = self.directory.supervision()
         switch supervision {
         case .running(let record):
-            try await self.end(record, isOrderly, &result)
+            // A leader that cannot reach its successor may take its whole stop timeout.
+            try await self.end(record, isOrderly && units?.skippedHosts.isEmpty != false, &result)
         case .stale(let record):
             let survivors = try self.directory.cleanUpAfterDeath(of: record)
             result.add(.stopped, survivors.map { "member \($0), left running by its supervisor" })
@@ -75,22 +97,21 @@ package struct ClusterDown: Sendable {
         case .none:
             break
         }
-        if let cluster, cluster.usesSystemd {
-            // A supervisor removes its units, unless it was killed or could not reach a host.
-            let mayHaveUnits = supervision != .none || Files.exists(self.directory.cleanupPath)
-            if deletesData || mayHaveUnits && cluster.isInstalled != true {
-                try Files.writeAtomically([], to: self.directory.cleanupPath)
-                result.add(.removed, try await InstalledUnits(cluster).remove())
-                try Files.remove(self.directory.cleanupPath)
-            }
-            if !deletesData { result.kept += InstalledUnits(cluster).remains }
+        if let units, mayHaveUnits {
+            try Files.writeAtomically([], to: self.directory.cleanupPath)
+            result.add(.removed, try await units.remove())
+            if units.skippedHosts.isEmpty { try Files.remove(self.directory.cleanupPath) }
+        }
+        if let cluster, cluster.usesSystemd, !deletesData {
+            result.kept += InstalledUnits(cluster).remains
         }
         if deletesData {
             // Members that were just killed hold their files until they have ended.
             let patience = Duration.seconds(result.removed.isEmpty ? 0 : 2)
             try await self.checkIsUnused(cluster, named: result.name, within: patience)
-            if let cluster, cluster.usesSystemd {
-                result.add(.deleted, try await InstalledUnits(cluster).deleteFiles())
+            if let (deleted, kept) = try await units?.deleteFiles() {
+                result.add(.deleted, deleted)
+                result.kept += kept
             }
             try self.deleteData(cluster, keepsLogs: keepsLogs, &result)
         } else if Files.exists(self.directory.dataPath) {
@@ -100,6 +121,25 @@ package struct ClusterDown: Sendable {
         result.unfinishedOperation =
             (try? self.directory.cluster())?.pendingOperation?.fault.description
         return result
+    }
+
+    /// The units of a cluster under systemd, after a check that their hosts can be reached.
+    private func units(
+        of cluster: ResolvedCluster?,
+        ifNeeded isNeeded: Bool,
+        _ result: inout Result
+    ) async throws -> InstalledUnits? {
+        guard let cluster, cluster.usesSystemd, isNeeded else { return nil }
+        var units = InstalledUnits(cluster)
+        let lost = try await units.skipLostHosts(isForced: self.isForced)
+        guard lost.isEmpty else {
+            throw ControlError(
+                "cannot reach \(lost.joined(separator: ", ")), so nothing was changed; retry later, or"
+                    + " leave its member as it is with tern down \(cluster.name) --force"
+            )
+        }
+        result.kept += units.skippedHosts.map { "everything on \($0), which cannot be reached" }
+        return units
     }
 
     /// Ends the supervisor of an installed cluster.
@@ -132,6 +172,7 @@ package struct ClusterDown: Sendable {
             throw ControlError("cluster \(self.directory.name) is not installed", exitCode: 64)
         }
         var result = Result(name: cluster.name)
+        let units = try await self.units(of: cluster, ifNeeded: !cluster.hasForeignUnits, &result)
         try await self.detach()
         guard !cluster.hasForeignUnits else {
             try self.deleteData(nil, keepsLogs: false, &result)
@@ -139,7 +180,7 @@ package struct ClusterDown: Sendable {
             result.kept.append("its units and data, untouched")
             return result
         }
-        result.add(.removed, try await InstalledUnits(cluster).remove())
+        result.add(.removed, try await units?.remove() ?? [])
         cluster.isInstalled = nil
         try self.directory.write(cluster, to: self.directory.clusterPath)
         try Files.remove(self.directory.consentPath)
@@ -234,6 +275,10 @@ package struct ClusterDown: Sendable {
 }
 
 extension ClusterCatalog {
+    package func installedNames() throws -> [String] {
+        try self.names().filter { self.directory(of: $0).isInstalled }
+    }
+
     /// What `tern down` means: to end nothing is no error, so that it may be done again.
     package func meantByDown(
         _ name: String?,

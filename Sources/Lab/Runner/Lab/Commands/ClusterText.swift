@@ -13,7 +13,10 @@ package enum ClusterText {
         let time = Figures.duration(Int64(result.milliseconds * 1e6))
         let state = result.wasUp ? "is already up" : "is up after \(time)"
         let rows = status.members.map { member in
-            [member.process.member, self.role(member), self.pid(member), member.clientURL]
+            [
+                member.process.member, self.role(member, in: status), self.pid(member),
+                member.clientURL,
+            ]
         }
         let security = self.security(status).map { "\nsecurity: \($0)" } ?? ""
         let store = self.stores(status.members.map { self.store(of: $0, in: status) })
@@ -67,15 +70,21 @@ package enum ClusterText {
     }
 
     /// What `tern down` prints.
-    package static func down(_ results: [ClusterDown.Result]) -> String {
+    package static func down(
+        _ results: [ClusterDown.Result],
+        skipping installed: [String] = []
+    ) -> String {
         let done = results.filter { !$0.removed.isEmpty || !$0.kept.isEmpty }
-        guard !done.isEmpty else { return "no cluster is running" }
-        return done.map { result in
+        guard !done.isEmpty || !installed.isEmpty else { return "no cluster is running" }
+        let skipped = installed.map {
+            "skipped the installed cluster \($0); stop it with tern down \($0)"
+        }
+        let blocks = done.map { result in
             let unfinished = result.unfinishedOperation.map {
                 ["warning: tern up \(result.name) will resume the unfinished operation: \($0)"]
             }
             let hint =
-                result.kept.isEmpty
+                result.kept.isEmpty || !result.hasData
                 ? []
                 : [
                     "next:     tern up \(result.name)   or   tern down \(result.name) -v to delete the data"
@@ -83,7 +92,8 @@ package enum ClusterText {
             let heading = result.removed.isEmpty ? "is already down" : "is down"
             let lines = self.lines(of: result) + (unfinished ?? []) + hint
             return (["cluster \(result.name) \(heading)"] + lines).joined(separator: "\n")
-        }.joined(separator: "\n")
+        }
+        return (blocks + skipped).joined(separator: "\n")
     }
 
     /// The output of `tern units uninstall`.
@@ -206,19 +216,21 @@ package enum ClusterText {
     /// A member that a fault has killed is `down`, as in reports; `failed` is for one that ended by itself.
     private static func state(_ member: MemberStatus, under faults: [FaultRecord]) -> String {
         let process = member.process
+        guard process.hostProblem == nil else { return "unknown" }
         let isKilled = faults.contains {
             $0.fault.keepsDown && $0.resolved.contains(process.member)
         }
         return process.state == .failed && isKilled ? "down" : process.state.rawValue
     }
 
-    private static func role(_ member: MemberStatus) -> String {
+    private static func role(_ member: MemberStatus, in status: ClusterStatus) -> String {
         guard member.process.state.hasProcess else { return "-" }
         if member.isLeader { return "leader" }
         guard let answer = member.observation, answer.isReachable else { return "unreachable" }
         if member.isForeign == true { return "other cluster" }
         if member.isLearner == true { return "learner" }
-        return answer.claimsToLead ? "second leader" : "follower"
+        guard answer.claimsToLead else { return "follower" }
+        return status.leader.isEmpty ? "stale leader" : "second leader"
     }
 
     private static func cells(_ member: MemberStatus, of status: ClusterStatus) -> [String] {
@@ -228,7 +240,8 @@ package enum ClusterText {
         }
         let store = self.store(of: member, in: status)
         return [
-            process.member, self.state(member, under: status.activeFaults), self.role(member),
+            process.member, self.state(member, under: status.activeFaults),
+            self.role(member, in: status),
             self.store(store.kind, store.version, short: true),
             answer.map { "\($0.term)" } ?? "-", answer.map { "\($0.revision)" } ?? "-",
             member.lag.map { "\($0)" } ?? "-", self.pid(member),

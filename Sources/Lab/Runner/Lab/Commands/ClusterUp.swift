@@ -88,7 +88,7 @@ package struct ClusterUp: Sendable {
             if !units.contains(where: \.isActive) {
                 try cluster.checkPortsAreFree(self.request.portOrigin)
             }
-            let status = try await self.launch(cluster, in: directory, reservation)
+            let status = try await self.launch(cluster, in: directory, reservation, units)
             return Self.result(status, wasUp: false, since: begun)
         } catch {
             await self.undo(directory, hadData: hadData, keepsLogs: !Task.isCancelled)
@@ -160,16 +160,26 @@ package struct ClusterUp: Sendable {
     private func launch(
         _ cluster: ResolvedCluster,
         in directory: ClusterDirectory,
-        _ reservation: PortReservation?
+        _ reservation: PortReservation?,
+        _ units: [HostSurvey.Unit]
     ) async throws -> ClusterStatus {
         for member in cluster.members where !member.isLocal && !cluster.usesSystemd {
             self.progress("\(member.name) is on remote host \(member.host); not starting it")
         }
         try self.catalog.register(cluster.name, at: directory)
         try directory.prepare(cluster, source: self.request.source)
-        if self.request.installs { try await InstalledUnits(cluster).install(from: directory) }
+        let isRunning = !units.isEmpty && units.allSatisfy(\.isActive)
+        if self.request.installs, !cluster.hasForeignUnits {
+            try await InstalledUnits(cluster).install(from: directory)
+            self.progress(
+                "installed the units, which start at boot until tern units uninstall \(cluster.name)"
+            )
+            if units.contains(where: \.isActive) {
+                self.progress("running members keep their old settings until tern restart")
+            }
+        }
         self.progress(
-            "\(cluster.isInstalled == true ? "attaching to" : "starting") \(ClusterText.count(cluster.launchedMembers.count))"
+            "\(isRunning ? "attaching to" : "starting") \(ClusterText.count(cluster.launchedMembers.count))"
         )
         let supervisor = try await SupervisorProcess.start(
             in: directory,
@@ -195,7 +205,7 @@ package struct ClusterUp: Sendable {
         guard !directory.isInstalled else { return }
         // Also when the attempt was cancelled: a fresh task is not.
         await Task {
-            _ = try? await ClusterDown(directory, catalog: self.catalog)
+            _ = try? await ClusterDown(directory, catalog: self.catalog, isForced: true)
                 .run(deletesData: !hadData, keepsLogs: keepsLogs, isOrderly: false)
         }.value
     }

@@ -12,6 +12,8 @@ package struct InstalledUnits: Sendable {
     }
 
     private let cluster: ResolvedCluster
+    /// The hosts that `remove` and `deleteFiles` leave alone.
+    private(set) var skippedHosts: [String] = []
 
     package init(_ cluster: ResolvedCluster) {
         self.cluster = cluster
@@ -35,6 +37,24 @@ package struct InstalledUnits: Sendable {
         }
     }
 
+    /// Finds the hosts that cannot be reached, and skips them if forced or if they have no member any more.
+    ///
+    /// - Returns: The other hosts that cannot be reached.
+    mutating func skipLostHosts(isForced: Bool) async throws -> [String] {
+        let tasks = try self.cluster.installers().filter { $0.shell.host != nil }.map { installer in
+            (installer, Task { try await installer.shell.run("true", for: "connecting") })
+        }
+        var lost: [String] = []
+        for (installer, task) in tasks where (try? await task.value) == nil {
+            if isForced || installer.isFormer {
+                self.skippedHosts.append(installer.shell.name)
+            } else {
+                lost.append(installer.shell.name)
+            }
+        }
+        return lost
+    }
+
     /// Stops the members and removes their units, and returns a phrase for each host.
     func remove() async throws -> [String] {
         try await self.onEachHost { installer in
@@ -43,28 +63,24 @@ package struct InstalledUnits: Sendable {
         }
     }
 
-    /// Deletes the files on other hosts unless any is in use, and returns a phrase for each host.
-    func deleteFiles() async throws -> [String] {
-        _ = try await self.onEachHost { installer in
-            try await installer.checkFilesAreUnused()
-            return nil
+    /// Deletes the files on other hosts unless any is in use, and returns phrases for what is gone and kept.
+    func deleteFiles() async throws -> (deleted: [String], kept: [String]) {
+        _ = try await self.onEachHost { try await $0.checkFilesAreUnused() }
+        let hosts = try await self.onEachHost {
+            (host: $0.shell.host, old: try await $0.deleteFiles())
         }
-        return try await self.onEachHost { installer in
-            try await installer.deleteFiles()
-            return installer.shell.host.map { "data on \($0)" }
-        }
+        return (
+            hosts.compactMap(\.host).map { "data on \($0)" },
+            hosts.flatMap { host, old in old.map { "old data in \(host ?? ""):\($0)" } }
+        )
     }
 
     /// Acts on all hosts at once, and throws the first failure after all others are done.
-    ///
-    /// A host whose members were removed may be gone for good, so its failure is ignored.
-    private func onEachHost(
-        _ action: @escaping @Sendable (UnitInstaller) async throws -> String?
-    ) async throws -> [String] {
-        let tasks = try self.cluster.installers().map { installer in
-            Task { installer.isFormer ? try? await action(installer) : try await action(installer) }
-        }
-        return try await tasks.values().compactMap(\.self)
+    private func onEachHost<Value: Sendable>(
+        _ action: @escaping @Sendable (UnitInstaller) async throws -> Value
+    ) async throws -> [Value] {
+        try await self.cluster.installers().filter { !self.skippedHosts.contains($0.shell.name) }
+            .map { installer in Task { try await action(installer) } }.values()
     }
 
     /// A phrase for each thing that stays on the hosts when the cluster is down.

@@ -7,6 +7,7 @@ extension ResolvedCluster {
     /// - Parameters:
     ///   - units: The members as their hosts have them.
     ///   - recorded: The cluster as it was last started from this state directory.
+    /// - Throws: `ControlError` that names the files.
     func checkOwnership(of units: [HostSurvey.Unit], recorded: ResolvedCluster?) throws {
         guard !units.isEmpty, !self.hasForeignUnits else { return }
         if units.contains(where: \.isInstalled), self.tls != nil || self.users != nil,

@@ -30,6 +30,13 @@ struct InstalledFaults: Sendable {
                     + " members or the data of an installed cluster"
             )
         }
+        if !cluster.filtersPackets, let step = schedule.steps.first(where: { $0.fault.link != nil })
+        {
+            throw UnfitExperiment(
+                description:
+                    "\(experiment.name) has the fault \"\(step.fault)\", but link faults on an installed cluster need several hosts"
+            )
+        }
         try experiment.check(against: cluster, schedule)
         // The verdict needs the quorum's size, and a fault must not reach a member of another cluster.
         let listed = existing.members.map { "\($0.name)=\($0.peerURLs.first ?? "")" }.sorted()

@@ -15,6 +15,11 @@ extension ClusterDirectory {
         switch self.supervision() {
         case .running:
             return self.client
+        case .stale where (try? self.cluster())?.usesSystemd == true:
+            throw ControlError(
+                "the supervisor of \(self.name) was killed; its members still run, and their hosts end"
+                    + " the faults; attach with tern up \(self.name), or stop them with tern down \(self.name)"
+            )
         case .stale:
             throw ControlError(
                 "the supervisor of \(self.name) was killed; run tern up \(self.name) to restart"

@@ -26,6 +26,9 @@ struct DownCommand: AsyncParsableCommand {
     @Flag(help: "Stop all clusters except installed ones.")
     var all = false
 
+    @Flag(help: "Skip hosts that cannot be reached, and leave their members as they are.")
+    var force = false
+
     @OptionGroup var consent: ConsentOption
     @OptionGroup var options: OutputOptions
 
@@ -40,7 +43,7 @@ struct DownCommand: AsyncParsableCommand {
         var failures: [any Error] = []
         // A cluster that cannot be removed does not keep the others up.
         for directory in directories {
-            let down = ClusterDown(directory, catalog: catalog)
+            let down = ClusterDown(directory, catalog: catalog, isForced: self.force)
             do {
                 if let cluster = try? directory.cluster(), self.volumes, cluster.protectsData,
                     !cluster.hasForeignUnits
@@ -54,7 +57,11 @@ struct DownCommand: AsyncParsableCommand {
             }
         }
         if failures.isEmpty || !results.isEmpty {
-            print(try self.options.show(results, as: ClusterText.down(results)))
+            let text = ClusterText.down(
+                results,
+                skipping: self.all ? try catalog.installedNames() : []
+            )
+            print(try self.options.show(results, as: text))
         }
         for failure in failures.dropLast() { note("tern: \(failure)") }
         if let failure = failures.last { throw failure }

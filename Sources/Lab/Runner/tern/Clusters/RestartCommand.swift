@@ -5,6 +5,7 @@ struct RestartCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "restart",
         abstract: "Restart members one at a time.",
+        usage: "tern restart <members> ... [<options>]",
         discussion: "Waits for each member to serve requests before restarting the next.",
         example: "tern restart @all"
     )

@@ -5,6 +5,7 @@ struct StopCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "stop",
         abstract: "Stop members gracefully.",
+        usage: "tern stop <members> ... [<options>]",
         discussion: """
             The members stay down until tern start. This is not a fault, so tern heal does not \
             undo it. For a temporary stop, use tern kill --signal TERM --for 10s.

@@ -9,6 +9,9 @@ import Testing
             exits 64 up controllers
             shows 'example address 192.0.2.10'
             hosts 'tls: auto' "store: {binary: $TERN_ETCD}" >lab.yaml
+            sed 's/host: host3/host: host2/' lab.yaml >mixed.yaml
+            exits 3 up mixed.yaml
+            shows 'but not 10.77.0.3'
             ssh host2 'mkdir -p /var/lib/etcd && touch /var/lib/etcd/mine'
             exits 64 up lab.yaml
             shows '/var/lib/etcd on host2 has files'
@@ -73,6 +76,7 @@ import Testing
             exits 0 isolate n1
             exits 64 down -v
             exits 0 down -v --yes
+            shows 'kept +old data in host2:/var/lib/etcd.old-'
             hosts_clean
             [ -z "$(on_hosts 'ls -d /var/lib/etcd 2>/dev/null')" ]
             """#
@@ -96,6 +100,8 @@ import Testing
 
             ip link set host3 down
             exits 3 down lab
+            shows 'cannot reach host3'
+            exits 0 down lab --force
             ip link set host3 up
             exits 0 down lab
             [ -z "$(on_hosts 'pgrep -x ternd')" ]
@@ -124,6 +130,7 @@ import Testing
             ip link set host3 down
             status_shows() { exits 0 status && shows "$1"; }
             await status_shows 'host3 cannot be reached'
+            for _ in 1 2 3 4 5; do sleep 2 && status_shows '^n3 +unknown'; done
             ip link set host3 up
             await status_shows 'no active faults'
 

@@ -33,6 +33,10 @@ import Testing
             exits 0 units diff lab.yaml
             systemctl is-enabled --quiet tern-lab.target
 
+            exits 64 run quick --cluster lab.yaml --yes
+            shows 'link faults on an installed cluster'
+            exits 0 down --all
+            shows 'skipped the installed cluster lab'
             exits 64 pause n1
             shows 'n1 +this machine +tern-lab-n1.service'
             is n1 FreezerState running
@@ -51,6 +55,8 @@ import Testing
             exits 0 kill n3
             await is n3 ActiveState failed
             await grep -q 'n3 failed: start limit reached' state/tern/clusters/lab/supervisor.log
+            exits 0 status
+            shows 'n3 last exit: .*start limit'
             exits 0 logs n3
             shows 'Start request repeated too quickly'
 
