@@ -53,6 +53,8 @@ package struct MemberEvent: Codable, Hashable, Sendable {
     package var kind: Kind
     package var pid: Int32?
     package var detail: String?
+    /// For `started`, the position in the member's log at which the process's output begins.
+    package var logOffset: Int?
 
     /// An event that happens now.
     package init(_ kind: Kind, member: String, pid: Int32?, detail: String? = nil) {

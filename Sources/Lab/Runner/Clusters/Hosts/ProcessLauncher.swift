@@ -194,6 +194,7 @@ extension ProcessLauncher {
         self.members[name]?.recentStarts.append(now)
         self.members[name]?.startedAt = now
         self.members[name]?.statusText = nil
+        let logOffset = Files.size(managed.log.path)
         let input = try managed.log.openInput()
         defer { close(input) }
         let plan = try self.plan(managed.service, output: input)
@@ -205,11 +206,10 @@ extension ProcessLauncher {
             }
         self.guardian?.watch(group: child.pid)
         self.members[name]?.child = child
-        self.tell(
-            .started,
-            name,
-            detail: managed.isRestarting ? "restart \(managed.restarts)" : nil
-        )
+        let detail = managed.isRestarting ? "restart \(managed.restarts)" : nil
+        var started = MemberEvent(.started, member: name, pid: child.pid, detail: detail)
+        started.logOffset = logOffset
+        self.broadcast.send(started)
         if managed.service.unit.type != .notify { self.becomeReady(name) }
         self.members[name]?.watching = Task {
             let exit = await child.wait()

@@ -152,9 +152,15 @@ package actor SystemdHost {
         shell.socketDirectory = self.runtimeDirectory
         self.connections += 1
         shell.socketName = "ssh-\(self.connections)"
-        let manager = SystemdManager(shell) { [broadcast, weak self] event in
+        let manager = SystemdManager(shell) { [broadcast, logDirectory, weak self] event in
+            var event = event
+            if event.kind == .started {
+                event.logOffset = Files.size("\(logDirectory)/\(event.member).log")
+            }
             broadcast.send(event)
-            if event.kind == .started { Task { await self?.clearDeadline(of: event.member) } }
+            if event.kind == .started {
+                Task { [event] in await self?.clearDeadline(of: event.member) }
+            }
         }
         let site = Site(
             manager: manager,

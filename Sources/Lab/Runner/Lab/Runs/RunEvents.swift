@@ -115,9 +115,9 @@ actor RunEvents {
     func watchCrashes(logs: String) { self.crashes = CrashLog(logs: logs) }
 
     /// Records the crashes that no fault explains, which is known only when all faults are on record.
-    func recordCrashes() async {
+    func recordCrashes() {
         let faults = Array(self.recorded.values)
-        let events = await self.crashes?.events(under: faults, origin: self.recorder.clock.origin)
+        let events = self.crashes?.events(under: faults, origin: self.recorder.clock.origin)
         for event in events ?? [] { self.recorder.event(event.name, event.fields, at: event.time) }
     }
 
