@@ -94,6 +94,7 @@ let package = Package(
         // C: what Swift cannot say. Each is a few lines, or a module map over a system library.
         .target(name: "CChecksum", path: "Sources/Shared/C/CChecksum"),
         .target(name: "CDiskCalls", path: "Sources/Lab/Runner/CDiskCalls"),
+        .target(name: "CTracing", path: "Sources/Lab/Runner/CTracing"),
         .target(name: "CPlatform", path: "Sources/Shared/C/CPlatform"),
         .target(
             name: "CResolver",
@@ -182,7 +183,8 @@ let package = Package(
             ["Basics", "CCrypt", "COpenSSL", "CResolver", "CSystemd", "Platform"]
         ),
         edge("Lab/Runner/LabPlatform", ["CPlatform", "Platform"]),
-        edge("Lab/Runner/Disks", ["Basics", "CDiskCalls", "Platform"]),
+        edge("Lab/Runner/Tracing", ["CTracing", "Platform"]),
+        edge("Lab/Runner/Disks", ["Basics", "CDiskCalls", "Faults", "Platform", "Tracing"]),
         edge(
             "Store/Server/Backends",
             ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage", "StoreBasics"]
@@ -211,12 +213,13 @@ let package = Package(
             "Lab/Runner/Clusters",
             [
                 "Basics", "CBus", "Disks", "EtcdAPI", "EtcdClient", "Faults", "GRPCTransport",
-                "LabPlatform", "Platform", "TerminalText", "TLS", "YAMLChecks", yams,
+                "LabPlatform", "Platform", "TerminalText", "TLS", "Tracing", "YAMLChecks", yams,
             ] + nio
         ),
         edge(
             "Lab/Runner/Chaos",
-            ["Basics", "Clusters", "Disks", "Faults", "LabPlatform", "Platform", "TLS"] + nio
+            ["Basics", "Clusters", "Disks", "Faults", "LabPlatform", "Platform", "TLS", "Tracing"]
+                + nio
         ),
         edge(
             "Store/Server/EtcdServer",

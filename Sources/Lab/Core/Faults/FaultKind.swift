@@ -11,7 +11,7 @@ public struct FaultKind: Sendable {
     ///
     /// Help texts and schemas list their kinds in this order.
     private static let classes: [any FaultClass.Type] = [
-        ProcessFault.self, LinkFault.self, OperationFault.self, DiskFault.self,
+        ProcessFault.self, LinkFault.self, OperationFault.self, DiskFault.self, ClockFault.self,
     ]
 
     /// The verb.

@@ -111,6 +111,11 @@ struct FaultWords {
         return self.words.removeFirst()
     }
 
+    /// The first word that matches, wherever it stands.
+    mutating func word(where matches: (String) -> Bool) -> String? {
+        self.words.firstIndex(where: matches).map { self.words.remove(at: $0) }
+    }
+
     mutating func lastWord(_ what: String) throws(FaultSyntaxError) -> String {
         guard let word = self.words.popLast() else { throw self.error("\(what) is missing") }
         return word

@@ -18,11 +18,16 @@ struct CheckerResults: Sendable {
     private let expectations: Expectations
 
     /// Checks a history without restores.
-    init(of history: History, held expectations: Expectations, effort: Judgement.Effort) {
+    init(
+        of history: History,
+        held expectations: Expectations,
+        leases: LeaseOptions,
+        effort: Judgement.Effort
+    ) {
         let verdicts = Guarantees.all(
             of: history,
             sweep: SweepOptions(expectations, effort),
-            lease: LeaseOptions(expectations),
+            lease: leases,
             isPatient: effort == .full
         )
         self.init(expectations, sweep: verdicts.sweep)
@@ -65,12 +70,5 @@ extension SweepOptions {
         self.searchStepsMax = 20_000
         // One history in a hundred would else take longer than all others together.
         self.planWorkMax = 5_000_000
-    }
-}
-
-extension LeaseOptions {
-    fileprivate init(_ expectations: Expectations) {
-        self.init()
-        self.clockDriftMax = expectations.clockDriftMax
     }
 }

@@ -73,7 +73,15 @@ package struct Judgement: Sendable {
         effort: Effort
     ) -> (CheckerResults, [RestoreOutcome]) {
         guard course.epochs.all.count > 1 else {
-            return (CheckerResults(of: course.history, held: expectations, effort: effort), [])
+            let leases = LeaseOptions(expectations, under: course.faults)
+            return (
+                CheckerResults(
+                    of: course.history,
+                    held: expectations,
+                    leases: leases,
+                    effort: effort
+                ), []
+            )
         }
         let likely = PlacedHistory(course.history, course.epochs)
         let (results, placed) = CheckerResults.search(likely, held: expectations, effort: effort)

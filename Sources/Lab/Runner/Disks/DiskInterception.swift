@@ -1,6 +1,7 @@
 import CDiskCalls
 import Glibc
 import Platform
+import Tracing
 
 /// The calls of a member that pass through the lab.
 package enum DiskInterception: String, Codable, Sendable {
@@ -17,18 +18,13 @@ package enum DiskInterception: String, Codable, Sendable {
     package static let obstacle: String? =
         switch tern_disk_check() {
         case 0:
-            Self.mayReadChildren
+            TracedProcess.isPermitted
                 ? nil : "kernel.yama.ptrace_scope forbids reading the members' calls"
         case ENOSYS: "disk faults need seccomp on x86-64 or Arm64"
         case EINVAL: "disk faults need Linux 5.19 or newer"
         case EBUSY: "another program already intercepts this process's system calls"
         case let code: "seccomp is not available: \(String(cString: strerror(code)))"
         }
-
-    private static var mayReadChildren: Bool {
-        let scope = (try? Files.readText("/proc/sys/kernel/yama/ptrace_scope"))?.first
-        return scope != "3" && (scope != "2" || geteuid() == 0)
-    }
 
     /// Starts a program with these calls intercepted, and returns it with their listener.
     ///

@@ -20,6 +20,7 @@ package final class MemberDisk: Sendable {
         /// The number of calls that each condition has delayed or failed.
         var hits: [Int: Int] = [:]
         var hasSeenWrites = false
+        var trap: FileCallTrap?
         var changes = UnsyncedChanges()
         /// The number of the current process, to ignore the late syncs of an earlier one.
         var process = 0
@@ -92,6 +93,7 @@ package final class MemberDisk: Sendable {
                     try state.changes.lose(by: &random)
                 }
             }
+            state.trap.take()?.disarm()
             state.changes = UnsyncedChanges()
             state.outage = nil
             state.process += 1
@@ -103,6 +105,12 @@ package final class MemberDisk: Sendable {
     /// A condition outlasts the member's processes.
     package func set(_ condition: Condition?, for id: Int) {
         self.state.withLock { $0.conditions[id] = condition }
+    }
+
+    /// Shows the calls of the current process to a trap, which replaces any earlier one.
+    package func arm(_ trap: FileCallTrap) -> FileCallTrap {
+        self.state.withLock { $0.trap = trap }
+        return trap
     }
 
     /// The number of calls that a fault has delayed or failed.
@@ -126,6 +134,8 @@ package final class MemberDisk: Sendable {
 
     private func serve(_ call: DiskCall?, id: UInt64, _ listener: Listener) {
         guard let call else { return tern_disk_continue(listener.descriptor, id) }
+        let trap = self.state.withLock { $0.trap }
+        if trap?.holds(call, resume: { self.serve(call, id: id, listener) }) == true { return }
         if case .sync(let file) = call { return self.serveSync(of: file, id: id, listener) }
         self.state.withLock { state in
             guard state.outage == nil, state.process == listener.process else { return }

@@ -172,7 +172,8 @@ static int reap(idtype_t kind, id_t id, int flags, struct tern_exit *ended) {
         result = waitid(kind, id, &info, WEXITED | WNOHANG | flags);
     } while (result != 0 && errno == EINTR);
     if (result != 0) return -errno;
-    if (info.si_pid == 0) return 0;
+    // The stop of a traced thread is reported even without WSTOPPED, and belongs to its tracer.
+    if (info.si_pid == 0 || info.si_code == CLD_TRAPPED) return 0;
     ended->pid = info.si_pid;
     ended->signaled = info.si_code != CLD_EXITED;
     ended->code = info.si_status;

@@ -1,3 +1,4 @@
+import Faults
 import Histories
 import Lab
 import Platform
@@ -99,7 +100,7 @@ import Workloads
                 defer { Files.close(descriptor) }
                 try Files.write(Array(rest.utf8), to: descriptor, path: path)
             }
-            return 1
+            return [.restore]
         }
         #expect(try await sweeper.run()?.witness == [2, 3])
         withExtendedLifetime(temporary) {}

@@ -70,6 +70,8 @@ public enum LeaseCheck {
 public struct LeaseOptions: Hashable, Sendable {
     /// By which share a member's clock may run faster than the clients' one, from 0 to below 1.
     public var clockDriftMax = 0.0
+    /// The clock faults, in order of their start.
+    package var clockGains: [ClockGain] = []
 
     /// Rules left out: only for tests, which prove that each rule's absence is noticed.
     package var omitted: Set<LeaseRule> = []

@@ -10,10 +10,9 @@ struct LeaseCourse: Sendable {
         var ttl: Int64
         var isGrant: Bool
 
-        /// The earliest expiry that it allows, if clocks may run fast by that fraction.
-        func end(_ clockDriftMax: Double) -> Int64 {
-            // A response may claim any TTL; a century is as good as more.
-            self.call + Int64(min(Double(self.ttl) * 1e9 * (1 - clockDriftMax), 3e18))
+        /// The earliest expiry that it allows.
+        func end(_ options: LeaseOptions) -> Int64 {
+            options.earliestExpiry(ofRenewalAt: self.call, ttl: self.ttl)
         }
     }
 

@@ -23,7 +23,7 @@ struct LeaseTrial {
         var bound: (renewal: LeaseCourse.Renewal, end: Int64)?
         for renewal in self.course.renewals where renewal.call <= time {
             guard self.checks(renewal.isGrant ? .grant : .keepAlive) else { continue }
-            let end = renewal.end(self.options.clockDriftMax)
+            let end = renewal.end(self.options)
             if end > bound?.end ?? .min { bound = (renewal, end) }
         }
         return bound

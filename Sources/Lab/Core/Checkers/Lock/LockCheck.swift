@@ -16,7 +16,7 @@ public enum LockCheck {
         options: LeaseOptions = LeaseOptions()
     ) -> GuaranteeReport {
         let courses = LeaseCourse.all(of: history)
-        let found = LockHolds(of: history, courses, clockDriftMax: options.clockDriftMax)
+        let found = LockHolds(of: history, courses, options: options)
         let byName = Dictionary(grouping: found.holds, by: \.name)
         var rules = LockRules(history: history)
         for name in byName.keys.sorted(by: { $0.index < $1.index }) {

@@ -39,9 +39,9 @@ struct LockHolds {
     private var positions: [Symbol: Int] = [:]
     private let history: History
 
-    init(of history: History, _ courses: [LeaseCourse], clockDriftMax: Double) {
+    init(of history: History, _ courses: [LeaseCourse], options: LeaseOptions) {
         self.history = history
-        self.addAcquisitions(courses, clockDriftMax)
+        self.addAcquisitions(courses, options)
         for (id, operation) in history.operations.enumerated() {
             if let call = history.lockCall(of: operation) {
                 self.note(call, id)
@@ -52,7 +52,7 @@ struct LockHolds {
         }
     }
 
-    private mutating func addAcquisitions(_ courses: [LeaseCourse], _ clockDriftMax: Double) {
+    private mutating func addAcquisitions(_ courses: [LeaseCourse], _ options: LeaseOptions) {
         var attempts: [Session: Int] = [:]
         for call in self.history.lockCalls where call.action.acquires {
             attempts[Session(name: call.name, lease: call.lease), default: 0] += 1
@@ -80,7 +80,7 @@ struct LockHolds {
                     call: operation.call,
                     ret: operation.ret,
                     fence: answer.createRevision > 0 ? answer.createRevision : nil,
-                    leaseEnd: lease.renewals.map { $0.end(clockDriftMax) }.max() ?? .min,
+                    leaseEnd: lease.renewals.map { $0.end(options) }.max() ?? .min,
                     releaseCall: revocations.min() ?? .max
                 )
             )

@@ -8,7 +8,7 @@ extension Fault {
 extension FaultKind {
     public static let kill: FaultKind = FaultKind(
         "kill",
-        arguments: "TARGET... [--signal NAME]",
+        arguments: "TARGET... [--signal NAME] [--at POINT]",
         example: "@leader --for 5s",
         summary: "Send a signal to member processes (default: SIGKILL).",
         details: """
@@ -17,7 +17,7 @@ extension FaultKind {
             """
     ) { words throws(FaultSyntaxError) in
         let signal = try words.signal() ?? 9
-        return Fault(.kill, ProcessFault(.signal(signal), try words.targets()))
+        return Fault(.kill, try words.processFault(.signal(signal)))
     } draw: { drawing in
         .kill(drawing.victim, signal: 9)
     }

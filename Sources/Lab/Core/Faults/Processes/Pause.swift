@@ -7,11 +7,11 @@ extension Fault {
 extension FaultKind {
     public static let pause: FaultKind = FaultKind(
         "pause",
-        arguments: "TARGET...",
+        arguments: "TARGET... [--at POINT]",
         example: "@leader --for 2s",
         summary: "Suspend member processes without terminating them."
     ) { words throws(FaultSyntaxError) in
-        Fault(.pause, ProcessFault(.freeze, try words.targets()))
+        Fault(.pause, try words.processFault(.freeze))
     } draw: { drawing in
         .pause(drawing.victim)
     }

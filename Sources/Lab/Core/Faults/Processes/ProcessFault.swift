@@ -13,13 +13,19 @@ public struct ProcessFault: FaultClass, Hashable {
 
     public let effect: ProcessEffect
     public let targets: [Target]
+    /// The point at which it strikes; nil for at once.
+    public let point: CrashPoint?
 
-    init(_ effect: ProcessEffect, _ targets: [Target]) {
+    init(_ effect: ProcessEffect, _ targets: [Target], at point: CrashPoint? = nil) {
         self.effect = effect
         self.targets = targets
+        self.point = point
     }
 
-    var words: [String] { self.targets.map(\.description) + self.effect.words }
+    var words: [String] {
+        self.targets.map(\.description) + self.effect.words
+            + (self.point.map { ["--at", "\($0)"] } ?? [])
+    }
 
     var isInstant: Bool { self.effect == .restart }
 
@@ -49,7 +55,11 @@ public struct ProcessFault: FaultClass, Hashable {
         }
     }
 
-    func conflicts(with other: any FaultClass) -> Bool { other is ProcessFault }
+    /// A member may have exited because of its disk.
+    func conflicts(with other: any FaultClass) -> Bool {
+        if case .slow(latency: .some) = (other as? DiskFault)?.effect { return false }
+        return other is ProcessFault || other is DiskFault || other.keepsDown
+    }
 }
 
 extension Fault {
@@ -58,7 +68,8 @@ extension Fault {
 
     /// The same fault with other targets; a fault of another class is returned unchanged.
     public func with(targets: [Target]) -> Fault {
-        self.process.map { Fault(self.kind, ProcessFault($0.effect, targets)) } ?? self
+        self.process.map { Fault(self.kind, ProcessFault($0.effect, targets, at: $0.point)) }
+            ?? self
     }
 }
 

@@ -33,6 +33,8 @@ public struct Nemesis: Codable, Hashable, Sendable {
     public var overlap: Int
     /// How long before the end every fault is healed, in nanoseconds.
     public var quiet: Int64
+    /// The crash points from which kills and pauses choose; a nil element strikes at once.
+    public var crashPoints: [CrashPoint?]?
 
     public init(
         choices: [Choice],
@@ -64,8 +66,8 @@ private struct NemesisDrawing {
 
     let nemesis: Nemesis
     private var roster: PlannedRoster
-    /// Whether an operation was generated, after which the times of the schedule are only estimates.
-    private var hasOperation = false
+    /// Whether an operation or a crash point was generated, after which times are only estimates.
+    private var mayBeLate = false
     var random: SeededRandom
     private var active: [Active] = []
 
@@ -81,11 +83,34 @@ private struct NemesisDrawing {
         var now = self.draw(from: self.nemesis.interval)
         while now < last {
             self.active.removeAll { $0.end <= now }
-            if let step = self.step(at: now, last: last) { steps.append(step) }
+            if let step = self.step(at: now, last: last) {
+                steps += [step] + self.trigger(for: step, last: last)
+            }
             // An interval of no time would try every nanosecond.
             now += max(1_000_000, self.draw(from: self.nemesis.interval))
         }
         return steps
+    }
+
+    /// The compaction without which a fault would not reach its crash point.
+    private func trigger(for step: ScheduledFault, last: Int64) -> [ScheduledFault] {
+        let time = step.at + 300_000_000
+        guard step.fault.process?.point == .group(.compaction), time < last else { return [] }
+        return [
+            ScheduledFault(
+                at: time,
+                fault: Fault(.compact, .compact(revision: nil)),
+                isOptional: true
+            )
+        ]
+    }
+
+    private mutating func addingCrashPoint(to fault: Fault) -> Fault {
+        guard let points = self.nemesis.crashPoints, !points.isEmpty, let process = fault.process,
+            [.kill, .pause].contains(fault.kind)
+        else { return fault }
+        let point = points[self.random.below(points.count)]
+        return Fault(fault.kind, ProcessFault(process.effect, process.targets, at: point))
     }
 
     /// Every draw is made whether or not its result can be used, so that one conflict does not shift
@@ -93,18 +118,18 @@ private struct NemesisDrawing {
     private mutating func step(at now: Int64, last: Int64) -> ScheduledFault? {
         guard let choice = self.choice() else { return nil }
         let duration = self.draw(from: choice.duration ?? self.nemesis.duration)
-        guard let fault = self.fault(choice.kind),
+        guard let fault = self.fault(choice.kind).map({ self.addingCrashPoint(to: $0) }),
             self.active.count < self.nemesis.overlap,
             !self.active.contains(where: { fault.rules.conflicts(with: $0.fault.rules) }),
             choice.kind != .reset || self.active.isEmpty
         else { return nil }
         // Nobody knows yet who will lead: under the other faults there may be no leader to hit.
-        self.hasOperation = self.hasOperation || fault.runsToCompletion
+        self.mayBeLate = self.mayBeLate || fault.runsToCompletion || fault.process?.point != nil
         self.roster.apply(fault)
         var step = ScheduledFault(
             at: now,
             fault: fault,
-            isOptional: fault.needsLeader || self.hasOperation
+            isOptional: fault.needsLeader || self.mayBeLate
         )
         guard !fault.isInstant else { return step }
         let end = min(now + duration, last)

@@ -46,8 +46,14 @@ extension CheckerResults {
         self.init(expectations, sweep: Self.counts(of: run.history))
         self.doubts = run.epochs.doubts
         for index in run.epochs.all.indices where run.epochs.isKnown(index) {
-            let epoch = EpochHistory(index, of: run, clockDriftMax: expectations.clockDriftMax)
-            let results = CheckerResults(of: epoch.history, held: expectations, effort: effort)
+            let leases = LeaseOptions(expectations, under: run.history.faults)
+            let epoch = EpochHistory(index, of: run, leases: leases)
+            let results = CheckerResults(
+                of: epoch.history,
+                held: expectations,
+                leases: leases,
+                effort: effort
+            )
             self.add(results, of: epoch)
             if index == run.epochs.all.count - 1 { self.lost = results.lost }
         }

@@ -20,8 +20,8 @@ struct EpochHistory: Sendable {
     /// - Parameters:
     ///   - index: An epoch whose initial state is known.
     ///   - run: The whole run.
-    ///   - clockDriftMax: The share by which the members' clocks may run fast.
-    init(_ index: Int, of run: PlacedHistory, clockDriftMax: Double) {
+    ///   - leases: The allowances for the members' clocks.
+    init(_ index: Int, of run: PlacedHistory, leases: LeaseOptions) {
         let lineage = run.epochs.lineage(of: index)
         self.history = run.history
         self.index = index
@@ -32,7 +32,7 @@ struct EpochHistory: Sendable {
         for id in run.history.operations.indices { self.adjust(id) }
         self.selectWatches()
         for (epoch, origin) in lineage { self.addRestore(origin, at: run.epochs[epoch].start) }
-        self.restartLeases(clockDriftMax: clockDriftMax)
+        self.restartLeases(leases)
         self.map.apply(to: &self.history)
     }
 
@@ -104,7 +104,7 @@ struct EpochHistory: Sendable {
     }
 
     /// Gives the leases that were certainly alive in the backup their full TTL again.
-    private mutating func restartLeases(clockDriftMax: Double) {
+    private mutating func restartLeases(_ options: LeaseOptions) {
         let epoch = self.run.epochs[self.index]
         guard let source = epoch.origin?.source, let backup = self.backups[source] else { return }
         var ttls: [Int64: Int64] = [:]
@@ -120,7 +120,7 @@ struct EpochHistory: Sendable {
                 guard let ttl = call.answer?.ttl, ttl > 0, placed != self.index else { continue }
                 if call.request.action == .grant, outcome == .ok { ttls[lease] = ttl }
                 guard placed == source, aliveUntil[lease] != -.infinity else { continue }
-                let end = Double(real.call) + Double(ttl) * 1e9 * (1 - clockDriftMax)
+                let end = Double(options.earliestExpiry(ofRenewalAt: real.call, ttl: ttl))
                 aliveUntil[lease] = max(aliveUntil[lease] ?? end, end)
             case .revoke, .timeToLive, .list: continue
             }

@@ -15,12 +15,18 @@ extension FaultInjector {
             guard let disk = await launcher.disk(of: member),
                 disk.interception == .writes || fault.disk?.effect.needsWrites != true
             else {
-                let advice =
-                    "the lab does not intercept the calls that it affects; run tern down, then tern up --disk-faults"
-                throw ChaosError(.unusable, "\(fault)", DiskInterception.obstacle ?? advice)
+                throw ChaosError.notIntercepted(fault)
             }
             disks[member] = disk
         }
         return disks
+    }
+}
+
+extension ChaosError {
+    static func notIntercepted(_ fault: Fault) -> ChaosError {
+        let advice =
+            "the lab does not intercept the calls that it affects; run tern down, then tern up --disk-faults"
+        return ChaosError(.unusable, "\(fault)", DiskInterception.obstacle ?? advice)
     }
 }

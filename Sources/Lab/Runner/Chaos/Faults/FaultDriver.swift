@@ -37,6 +37,7 @@ extension FaultInjector {
         { ProcessFaultDriver($0, injector: $1) },
         { LinkFaultDriver($0, injector: $1) },
         { PowerLossDriver($0, injector: $1) },
+        { ClockFaultDriver($0, injector: $1) },
     ]
 }
 

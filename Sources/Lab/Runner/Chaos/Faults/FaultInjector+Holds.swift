@@ -27,6 +27,23 @@ extension FaultInjector {
         return try? await self.units.absence(of: member)
     }
 
+    /// Refuses a fault on a member that has no process and gets none by itself.
+    func requireProcesses(of members: [String], for fault: Fault) async throws {
+        for member in members {
+            guard let state = try await self.units.absence(of: member) else { continue }
+            let advice =
+                self.hindrance(of: member, besides: 0).map {
+                    "\($0.title) keeps it down; end it with tern heal \($0.id)"
+                }
+                ?? "start it first with tern start \(member)"
+            throw ChaosError(
+                .unusable,
+                "\(fault)",
+                "\(member) is \(state == "failed" ? "down" : state) and has no process; \(advice)"
+            )
+        }
+    }
+
     /// The state of these voters under the active faults, with every member that has no process down.
     package func reachability(of voters: [String], besides id: Int = 0) async -> Reachability {
         let records = self.active.filter { $0.id != id && !$0.isUndone }.map(\.record)

@@ -14,7 +14,7 @@ actor ProcessFaultDriver: FaultDriver {
     }
 
     init?(_ fault: Fault, injector: FaultInjector) {
-        guard let effect = fault.process?.effect else { return nil }
+        guard let effect = fault.process?.effect, fault.process?.point == nil else { return nil }
         self.init(effect, injector: injector)
     }
 
@@ -23,19 +23,7 @@ actor ProcessFaultDriver: FaultDriver {
 
     /// Refuses a stopped member, which the fault's heal would otherwise start.
     func check(_ fault: Fault, _ action: FaultAction) async throws {
-        for member in action.members {
-            guard let state = try await self.units.absence(of: member) else { continue }
-            let advice =
-                await self.injector.hindrance(of: member, besides: 0).map {
-                    "\($0.title) keeps it down; end it with tern heal \($0.id)"
-                }
-                ?? "start it first with tern start \(member)"
-            throw ChaosError(
-                .unusable,
-                "\(fault)",
-                "\(member) is \(state == "failed" ? "down" : state) and has no process; \(advice)"
-            )
-        }
+        try await self.injector.requireProcesses(of: action.members, for: fault)
     }
 
     func apply(_ fault: ActiveFault) async throws {

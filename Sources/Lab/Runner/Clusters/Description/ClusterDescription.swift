@@ -10,7 +10,7 @@ package enum ClusterDescription {
         pattern: "[A-Za-z0-9][A-Za-z0-9._-]{0,62}",
         rule: "letters, digits, dots, dashes and underscores, at most 63"
     )
-    static let flagNameForm = YAMLText(
+    package static let flagNameForm = YAMLText(
         "a flag name",
         pattern: "[a-z0-9]+(-[a-z0-9]+)*",
         rule: "without its leading dashes"

@@ -2,6 +2,18 @@ import Basics
 import Platform
 
 extension ClusterSpec {
+    /// The same cluster with a flag on every member; `position` is its place in another file.
+    package func setting(_ flag: ServerFlag, from position: SourcePosition?) -> ClusterSpec {
+        var cluster = self
+        cluster.store.flags = self.store.flags.filter { $0.name != flag.name } + [flag]
+        for index in self.members.indices {
+            cluster.members[index].flags.removeAll { $0.name == flag.name }
+        }
+        cluster.positions = self.positions.filter { !$0.key.hasSuffix("flags.\(flag.name)") }
+        cluster.positions["store.flags.\(flag.name)"] = position
+        return cluster
+    }
+
     /// Lets the store itself read the file's further flags, so that mistyped ones are told at their
     /// places in the file and not by a member that does not start.
     ///

@@ -4,6 +4,7 @@ import Glibc
 import LabPlatform
 import Platform
 import TerminalText
+import Tracing
 
 /// Looks at this machine and says what the lab will lack on it.
 package enum Doctor {
@@ -40,7 +41,13 @@ package enum Doctor {
             Self.stateDirectory(environment), Self.ports(),
             Self.loopback(), Self.openFiles(), Self.kernel(), Self.processTable(),
             Self.userNamespaces(environment), Self.cgroup(), Self.systemd(environment),
-            Self.diskFaults(),
+            Self.faults(
+                "disk faults",
+                DiskInterception.obstacle,
+                "seccomp user notification works"
+            ),
+            Self.faults("clock faults", ProcessClock.obstacle, "the vDSO can be patched"),
+            Self.faults("crash points", TracedProcess.obstacle, "tracing members is permitted"),
         ]
     }
 
@@ -176,11 +183,9 @@ extension Doctor {
             : Finding("kernel", .fail, found, advice: "use Linux 5.3 or newer")
     }
 
-    private static func diskFaults() -> Finding {
-        guard let obstacle = DiskInterception.obstacle else {
-            return Finding("disk faults", .ok, "seccomp user notification works")
-        }
-        return Finding("disk faults", .warn, obstacle, advice: "all other faults work without it")
+    private static func faults(_ name: String, _ obstacle: String?, _ found: String) -> Finding {
+        guard let obstacle else { return Finding(name, .ok, found) }
+        return Finding(name, .warn, obstacle, advice: "the other faults work without it")
     }
 
     /// Who opened a connection is found by asking the kernel for its socket, and /proc for the holder.

@@ -1,5 +1,6 @@
 import Glibc
 import Platform
+import Tracing
 
 extension ProcessLauncher {
     /// Ends a member in an orderly way, with SIGKILL when it takes too long; it stays down.
@@ -16,6 +17,7 @@ extension ProcessLauncher {
         if managed.state != .stopping { self.tell(.stopping, name) }
         self.members[name]?.state = .stopping
         self.signal(child, managed.service.unit.killSignal, managed.service.killMode)
+        self.members[name]?.pausedChild = nil
         // As systemd does: a frozen process would never see the signal.
         child.signalGroup(SIGCONT)
         let deadline = managed.service.unit.timeoutStop.map { limit in
@@ -72,7 +74,9 @@ extension ProcessLauncher {
         guard let child = managed.child, managed.state != .stopping else {
             throw LaunchError.notRunning(name, "paused", managed.state)
         }
+        self.members[name]?.pausedChild = child
         child.signalGroup(SIGSTOP)
+        TracedProcess(child.identity).stopThreads()
         guard await self.kernelShows(child.pid, stopped: true) else {
             throw LaunchError.timedOut(name, "paused")
         }
@@ -90,6 +94,7 @@ extension ProcessLauncher {
         guard let child = managed.child else {
             throw LaunchError.notRunning(name, "unpaused", managed.state)
         }
+        self.members[name]?.pausedChild = nil
         child.signalGroup(SIGCONT)
         guard await self.kernelShows(child.pid, stopped: false) else {
             throw LaunchError.timedOut(name, "unpaused")

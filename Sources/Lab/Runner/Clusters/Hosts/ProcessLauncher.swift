@@ -16,6 +16,8 @@ package actor ProcessLauncher {
         var child: ChildProcess?
         /// Its disk and the directories on it, if the lab intercepts its calls.
         var storage: (disk: MemberDisk, directories: [String])?
+        /// The process that a pause has signalled, even if it has not stopped yet.
+        var pausedChild: ChildProcess?
         var stateBeforePause = MemberState.running
         /// Keeps a member down that would otherwise be restarted.
         var isHeld = false

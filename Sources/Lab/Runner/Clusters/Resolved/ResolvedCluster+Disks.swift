@@ -12,8 +12,10 @@ extension ResolvedCluster {
     /// Intercepts the calls that these faults need, and no others.
     package mutating func interceptDisks(for faults: [Fault]) {
         let effects = faults.compactMap(\.disk?.effect)
+        let calls = faults.flatMap { $0.process?.point?.candidates ?? [] }.compactMap(\.fileCall)
+        let needsWrites = effects.contains(where: \.needsWrites) || calls.contains { $0 != .sync }
         self.diskInterception =
-            effects.isEmpty ? nil : effects.contains(where: \.needsWrites) ? .writes : .syncs
+            effects.isEmpty && calls.isEmpty ? nil : needsWrites ? .writes : .syncs
     }
 
     /// Intercepts the calls for faults by hand: all or none as told, and otherwise syncs where that is possible.

@@ -19,6 +19,10 @@ extension Experiment {
             )
         }
         var notes: [String] = []
+        if !self.flags.isEmpty {
+            self.flags = []
+            notes.append("the experiment's store flags do not apply to a cluster that already runs")
+        }
         let compaction = WatchWorkload.Action.compact.rawValue
         if self.workload.resolvedWeights.contains(where: {
             $0.action == compaction && $0.weight > 0

@@ -25,7 +25,9 @@ extension Experiment {
                 step.fault.disk != nil
                 ? cluster.obstacleToDiskFaults
                 : cluster.filtersPackets ? PacketFaultDriver.obstacle(to: step.fault) : nil
-            guard let obstacle else { continue }
+            guard let obstacle = obstacle ?? cluster.obstacleToTracing(for: step.fault) else {
+                continue
+            }
             throw UnfitExperiment(
                 description: "\(self.name) has the fault \"\(step.fault)\", but \(obstacle)"
             )

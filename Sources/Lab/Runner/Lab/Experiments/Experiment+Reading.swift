@@ -52,6 +52,7 @@ extension Experiment {
         let name = URL(fileURLWithPath: file).deletingPathExtension().lastPathComponent
         var experiment = Experiment(name: name, file: file, clusterFile: "")
         experiment.readCluster(value, &problems)
+        experiment.readFlags(value["flags"])
         experiment.readLoad(value, &problems)
         // The faults are held to the load's length, so that has to be known first.
         experiment.duration = duration ?? experiment.duration
@@ -292,6 +293,13 @@ extension Nemesis {
         }
         self.interval = value["interval"].flatMap { Self.range($0, &problems) } ?? self.interval
         self.duration = value["duration"].flatMap { Self.range($0, &problems) } ?? self.duration
+        self.crashPoints = value["crashPoints"]?.items.map { item in
+            guard let text = item.string, text != "none" else { return nil }
+            do { return try CrashPoint(parsing: text) } catch {
+                problems.append(item.problem("\(error)"))
+                return nil
+            }
+        }
         self.overlap = value["overlap"]?.integer ?? self.overlap
         self.quiet = value["quiet"]?.duration?.nanoseconds ?? self.quiet
     }

@@ -21,6 +21,8 @@ extension Experiment {
             "cluster: \(Self.quoted(clusterFile))",
         ]
         if let store = self.store { lines.append("store: \(store.rawValue)") }
+        if !self.flags.isEmpty { lines.append("flags:") }
+        lines += self.flags.map { "  \($0.name): \(Self.quoted($0.chosen(seed: seed).value))" }
         lines += [
             "workload:",
             "  kind: \(self.workload.kind.rawValue)",

@@ -13,6 +13,7 @@ package struct Experiment: Sendable, Hashable {
     package var clusterFile: String
     /// The kind of store that wins over the cluster file's.
     package var store: StoreKind?
+    package var flags: [Flag] = []
     package var workload = WorkloadOptions()
     /// How many operations the clients together begin in a second.
     package var rate: Double = 200

@@ -52,6 +52,14 @@ package enum ExperimentDescription {
                 .choice(StoreKind.allCases.map(\.rawValue)),
                 "The store kind. Overrides the cluster file."
             ),
+            YAMLField(
+                "flags",
+                .table(
+                    keys: ClusterDescription.flagNameForm,
+                    .either([.scalar, .list(.scalar, count: 1...100)])
+                ),
+                "Store flags for every member, which override the cluster file. Of a list, the seed chooses one value."
+            ),
             YAMLField("workload", .object(Self.workload), "The client workload."),
             YAMLField(
                 "rate",
@@ -216,6 +224,11 @@ package enum ExperimentDescription {
                 "overlap",
                 .integer(1...100),
                 "The maximum number of concurrent faults. Default: 2."
+            ),
+            YAMLField(
+                "crashPoints",
+                .list(.text(YAMLText("a crash point")), count: 1...1_000),
+                "The crash points from which kills and pauses choose, such as \"@wal\". With none, a fault strikes at once."
             ),
             YAMLField(
                 "quiet",

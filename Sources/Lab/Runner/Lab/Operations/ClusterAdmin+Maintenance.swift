@@ -54,12 +54,16 @@ extension ClusterAdmin {
 
     func defragment(_ member: ResolvedMember) async throws -> ProbeResult {
         try await self.retry("defragment \(member.name)") {
-            // A read makes the client log in; without a token it would act as its certificate's name.
-            try await Self.read(through: self.clients.client(of: member))
-            let before = try await self.clients.status(of: member).dbSize
-            _ = try await self.clients.client(of: member).defragment(timeout: Self.transferLimit)
-            let after = try await self.clients.status(of: member).dbSize
-            return .result(member.name, "defragmented its backend from \(before) to \(after) bytes")
+            try await self.requestDefragmentation(of: member)
         }
+    }
+
+    func requestDefragmentation(of member: ResolvedMember) async throws -> ProbeResult {
+        // A read makes the client log in; without a token it would act as its certificate's name.
+        try await Self.read(through: self.clients.client(of: member))
+        let before = try await self.clients.status(of: member).dbSize
+        _ = try await self.clients.client(of: member).defragment(timeout: Self.transferLimit)
+        let after = try await self.clients.status(of: member).dbSize
+        return .result(member.name, "defragmented its backend from \(before) to \(after) bytes")
     }
 }

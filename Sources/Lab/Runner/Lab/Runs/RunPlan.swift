@@ -65,9 +65,9 @@ package struct RunPlan: Sendable {
     package init(_ options: Options) throws {
         var options = options
         let (experiment, written) = try options.experimentAndCluster()
-        // A history begins with an empty store, and what lies where the file says is somebody's data.
-        let spec = written.withoutData()
         let seed = options.seed(for: experiment)
+        // A history begins with an empty store, and what lies where the file says is somebody's data.
+        let spec = experiment.applyingFlags(to: written, seed: seed).withoutData()
         self.experiment = experiment
         self.options = options
         self.seed = seed

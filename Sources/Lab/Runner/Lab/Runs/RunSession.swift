@@ -1,4 +1,5 @@
 import Basics
+import Clusters
 import Faults
 import Foundation
 import Histories
@@ -84,7 +85,8 @@ struct RunSession: Sendable {
                 + "\(experiment.clients) clients, \(experiment.rateText) op/s for "
                 + SpanText.print(experiment.duration),
         ]
-        for line in lines + details { self.printer.say(line) }
+        let flags = experiment.flags.map { "flag \($0.chosen(seed: seed).argument)" }
+        for line in lines + flags + details { self.printer.say(line) }
     }
 
     /// Records `body`, then reads the run back from its directory, checks it and writes its reports.
@@ -130,7 +132,7 @@ struct RunSession: Sendable {
         let watching = [
             Task {
                 await self.checkMeanwhile {
-                    try await nemesis?.faults().count(where: \.isRestore) ?? 0
+                    try await nemesis?.faults().map(\.fault.kind) ?? []
                 }
             },
             Task { await self.showProgress(from: start) },
@@ -145,11 +147,13 @@ struct RunSession: Sendable {
     }
 
     /// Ends the load at the first violation: what comes after it shows nothing more.
-    private func checkMeanwhile(_ restoresBegun: @escaping @Sendable () async throws -> Int) async {
+    private func checkMeanwhile(
+        _ faultsBegun: @escaping @Sendable () async throws -> [FaultKind]
+    ) async {
         var sweeper = RunSweeper(
             path: self.directory.history,
             held: self.experiment.held,
-            restoresBegun: restoresBegun
+            faultsBegun: faultsBegun
         )
         do {
             guard let violation = try await sweeper.run() else { return }

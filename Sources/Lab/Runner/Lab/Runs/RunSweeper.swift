@@ -1,3 +1,4 @@
+package import Faults
 import Foundation
 import Histories
 package import Verdicts
@@ -16,19 +17,19 @@ package struct RunSweeper {
     private var reader = HistoryReader()
     private var check: OnlineCheck
     private let expectations: Expectations
-    private let restoresBegun: @Sendable () async throws -> Int
+    private let faultsBegun: @Sendable () async throws -> [FaultKind]
 
     /// - Parameters:
     ///   - path: The history file.
     ///   - expectations: What the history is checked against.
-    ///   - restoresBegun: Asks the cluster's supervisor how many restores it has begun.
+    ///   - faultsBegun: Asks the cluster's supervisor for the kind of each fault that it has begun.
     package init(
         path: String,
         held expectations: Expectations,
-        restoresBegun: @escaping @Sendable () async throws -> Int = { 0 }
+        faultsBegun: @escaping @Sendable () async throws -> [FaultKind] = { [] }
     ) {
         self.expectations = expectations
-        self.restoresBegun = restoresBegun
+        self.faultsBegun = faultsBegun
         self.file = FileHandle(forReadingAtPath: path)
         self.check = OnlineCheck(held: expectations)
     }
@@ -50,19 +51,21 @@ package struct RunSweeper {
                 guaranteesDue = Self.due(afterCheckFrom: begin)
             }
             guard let finding else { continue }
-            if try await self.hasAllRestores() { return finding }
+            if try await self.hasAllEvents() { return finding }
             self.check = OnlineCheck(held: self.expectations)
         }
         return nil
     }
 
-    /// Whether the history read so far has the event of every restore that its responses can reflect.
+    /// Whether the history read so far has the event of every restore and clock fault that affects it.
     ///
-    /// A response of a restored cluster can overtake the event, and then looks like a lost write. The
-    /// supervisor is asked after the file was read, so it knows of every such restore.
-    private func hasAllRestores() async throws -> Bool {
-        let recorded = self.reader.history.events.count { $0.name == RestoreEvent.eventName }
-        return try await self.restoresBegun() <= recorded
+    /// A response can overtake the event, and then looks like a lost write or an early lease expiry. The
+    /// supervisor is asked after the file was read, so it knows of every such fault.
+    private func hasAllEvents() async throws -> Bool {
+        let restores = self.reader.history.events.count { $0.name == RestoreEvent.eventName }
+        let clocks = self.reader.history.faults.count { $0.fault.kind == .clock }
+        let begun = try await self.faultsBegun()
+        return begun.count { $0 == .restore } <= restores && begun.count { $0 == .clock } <= clocks
     }
 
     private static func due(

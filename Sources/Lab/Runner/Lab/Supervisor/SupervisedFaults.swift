@@ -38,6 +38,7 @@ enum SupervisedFaults {
                         PacketFaultDriver(fault, host: $0, injector: injector)
                     }
                 },
+                { CrashPointDriver($0, injector: $1, provoke: admin($1).provoke) },
                 { DiskFaultDriver($0, injector: $1, propose: admin($1).proposeFiller) },
                 { SnapshotIsolationDriver($0, admin: admin($1)) },
             ],

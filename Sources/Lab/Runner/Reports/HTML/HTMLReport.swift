@@ -40,7 +40,8 @@ struct HTMLReport {
         let sections = [
             self.header(), self.expectations(), self.violation(), self.doubts(), self.outages(),
             self.elections(), self.restores(),
-            self.timeline(), self.messages(), self.probes(), self.errors(), self.members(),
+            self.timeline(), self.messages(), self.coverage(), self.probes(), self.errors(),
+            self.members(),
             self.experiment(),
             self.artefacts(),
         ]
@@ -145,6 +146,7 @@ struct HTMLReport {
         if self.report.history.events.contains(where: { $0.name == "message" }) {
             links.append(("messages", "Messages"))
         }
+        if !self.report.faults.isEmpty { links.append(("coverage", "Coverage")) }
         if self.report.faults.contains(where: { !$0.probes.isEmpty }) {
             links.append(("probes", "Probes"))
         }

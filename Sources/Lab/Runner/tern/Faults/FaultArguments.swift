@@ -16,6 +16,19 @@ struct FaultArguments<Verb: FaultVerb>: ParsableArguments {
     )
     var signal: String?
 
+    @Option(
+        help: Verb.help(
+            "--at",
+            "point",
+            "Wait for a crash point: a write, sync or rename such as 'sync:*.wal#3', a Go function such as"
+                + " wal.WAL.Save, or one of \(CrashPointGroup.allCases.map { "@\($0)" }.joined(separator: ", "))."
+        )
+    )
+    var at: String?
+
+    @Option(help: Verb.help("--rate", "factor", "Speed of the clocks, from 0.1 to 10."))
+    var rate: String?
+
     @Flag(help: Verb.help("--one-way", nil, "Block only the traffic from <a> to <b>."))
     var oneWay = false
 
@@ -66,7 +79,8 @@ struct FaultArguments<Verb: FaultVerb>: ParsableArguments {
         ]
         let values: KeyValuePairs = [
             "--signal": self.signal, "--until": self.until, "--store": self.store,
-            "--binary": self.binary, "--bump-revision": self.bumpRevision,
+            "--binary": self.binary, "--bump-revision": self.bumpRevision, "--at": self.at,
+            "--rate": self.rate,
         ]
         return flags.filter(\.value).map { [$0.key] }
             + values.compactMap { name, value in value.map { [name, $0] } }

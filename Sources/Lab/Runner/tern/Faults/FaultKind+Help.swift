@@ -13,7 +13,7 @@ extension FaultKind {
         guard let (synopsis, text) = self.positional else { return .private }
         // The parser adds the outer brackets.
         let name = synopsis.drop { "[<".contains($0) }.reversed().drop { ">]. ".contains($0) }
-        return ArgumentHelp(text, valueName: String(name.reversed()))
+        return ArgumentHelp(text, valueName: String(name.reversed()).replacing("[", with: ""))
     }
 
     /// The options of its own syntax, such as `--force`.
@@ -35,6 +35,7 @@ extension FaultKind {
         case .throttle: ("<a> <b> <rate>", ends)
         case .slowDisk:
             ("<members> ... <latency>", "\(members) Then a latency such as 300ms, or forever.")
+        case .clock: ("<members> ... [<jump>]", "\(members) Then a jump such as +30s or -5m.")
         case .split:
             ("<groups>", "Groups of member names or roles: commas within, slashes between.")
         case .add: ("[<name>]", "Name of the new member. By default, the next free one.")

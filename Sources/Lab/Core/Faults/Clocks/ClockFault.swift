@@ -1,0 +1,81 @@
+import Basics
+
+/// A jump or a drift of the clocks that members' processes read.
+public struct ClockFault: FaultClass, Hashable {
+    public static let kinds: [FaultKind] = [.clock]
+    fileprivate static let rates = 0.1...10.0
+
+    public let targets: [Target]
+    /// In nanoseconds; a negative jump moves only the wall clock.
+    public var jump: Int64 = 0
+    /// The speed relative to the true time.
+    public var rate = 1.0
+
+    var words: [String] {
+        self.targets.map(\.description) + (self.jump == 0 ? [] : [self.jumpText])
+            + (self.rate == 1 ? [] : ["--rate", "\(self.rate)"])
+    }
+
+    private var jumpText: String { (self.jump < 0 ? "-" : "+") + SpanText.print(abs(self.jump)) }
+
+    var isInstant: Bool { false }
+    var keepsDown: Bool { false }
+    var beginsAtRequest: Bool { false }
+
+    func resolve(by resolver: inout TargetResolver) throws(UnfitFault) -> FaultAction {
+        FaultAction(members: try resolver.members(of: self.targets))
+    }
+
+    func impair(_ cluster: inout Reachability, resolved: [String]) {}
+
+    func conflicts(with other: any FaultClass) -> Bool { other is ClockFault || other.keepsDown }
+}
+
+extension Fault {
+    /// Its arguments if it is a clock fault.
+    public var clock: ClockFault? { self.rules as? ClockFault }
+}
+
+extension FaultKind {
+    public static let clock: FaultKind = FaultKind(
+        "clock",
+        arguments: "TARGET... [+TIME|-TIME] [--rate FACTOR]",
+        example: "@leader +30s --for 10s",
+        summary: "Make the clocks of member processes jump or drift.",
+        details: """
+            A forward jump and a drift affect the wall clock and the monotonic clocks. A backward jump \
+            affects only the wall clock. The machine's clock does not change.
+            """
+    ) { words throws(FaultSyntaxError) in
+        let (rate, jump) = (try words.clockRate(), try words.clockJump())
+        guard jump != 0 || rate != 1 else {
+            throw words.error("give a jump with its sign, such as +30s, or a --rate other than 1")
+        }
+        return Fault(.clock, ClockFault(targets: try words.targets(), jump: jump, rate: rate))
+    } draw: { drawing in
+        var clock = ClockFault(targets: [drawing.victim])
+        if drawing.flip {
+            let milliseconds: [Int64] = [10, 300, -300, -20_000]
+            clock.jump = Int64(drawing.measure) * milliseconds[drawing.random.below(4)] * 1_000_000
+        } else {
+            clock.rate = [0.25, 0.5, 0.9, 1.1, 1.5, 4][drawing.random.below(6)]
+        }
+        return Fault(.clock, clock)
+    }
+}
+
+extension FaultWords {
+    fileprivate mutating func clockRate() throws(FaultSyntaxError) -> Double {
+        guard let text = try self.option("--rate", "a factor such as 1.5") else { return 1 }
+        guard let rate = Double(text), ClockFault.rates.contains(rate) else {
+            throw self.error("the rate must be a number from 0.1 to 10, not \"\(text)\"")
+        }
+        return rate
+    }
+
+    fileprivate mutating func clockJump() throws(FaultSyntaxError) -> Int64 {
+        let text = self.word { ($0.first == "+" || $0.first == "-") && !$0.hasPrefix("--") }
+        guard let text else { return 0 }
+        return try SpanText.parse(text.dropFirst()) * (text.first == "-" ? -1 : 1)
+    }
+}

@@ -1,0 +1,51 @@
+/// The shipped crash points, by the part of the store that reaches them.
+public enum CrashPointGroup: String, CaseIterable, Sendable {
+    case wal, apply, backend, compaction, defrag, snapshot
+
+    /// The functions are those of etcd 3.4 to 3.6; a release has only some of them.
+    ///
+    /// Each group also has a sync, which works on every store and in every cluster with disk faults.
+    public var points: [CrashPoint] {
+        switch self {
+        case .wal:
+            [
+                .function("wal.WAL.Save"), .function("wal.WAL.saveEntry"),
+                .function("wal.WAL.saveState"), .function("wal.WAL.sync"),
+                .function("MemoryStorage.Append"),
+                .file(.write, pattern: "*.wal"), .file(.sync, pattern: "*.wal"),
+            ]
+        case .apply:
+            [
+                .function("EtcdServer.applyEntryNormal"), .function("authApplierV3.Apply"),
+                .function("mvcc.watchableStore.Write"), .function("mvcc.storeTxnWrite.End"),
+                .file(.sync, pattern: "*", count: 10),
+            ]
+        case .backend:
+            [
+                .function("bbolt.Tx.Commit"), .function("bbolt.Tx.writeMeta"),
+                .function("backend.backend.begin"), .function("backend.txWriteBuffer.writeback"),
+                .file(.write, pattern: "db"), .file(.write, pattern: "db", count: 2),
+                .file(.sync, pattern: "db"),
+            ]
+        case .compaction:
+            [
+                .function("mvcc.store.updateCompactRev"), .function("mvcc.treeIndex.Compact"),
+                .function("mvcc.store.scheduleCompaction"),
+                .function("backend.batchTx.UnsafeDelete", count: 20),
+                .function("backend.backend.ForceCommit", count: 2),
+                .file(.sync, pattern: "db", count: 4),
+            ]
+        case .defrag:
+            [
+                .function("backend.defragdb"), .function("bbolt.DB.Close"),
+                .file(.sync, pattern: "db.tmp*"), .file(.rename, pattern: "db"),
+            ]
+        case .snapshot:
+            [
+                .function("snap.Snapshotter.SaveSnap"), .function("wal.WAL.SaveSnapshot"),
+                .function("wal.WAL.ReleaseLockTo"),
+                .file(.write, pattern: "*.snap*"), .file(.sync, pattern: "*.snap*"),
+            ]
+        }
+    }
+}

@@ -1,0 +1,135 @@
+import Clusters
+import Faults
+import Platform
+import Tracing
+
+/// Shifts the clocks of members' processes, including those that start while the fault lasts.
+actor ClockFaultDriver: FaultDriver {
+    private let clock: ClockFault
+    private let injector: FaultInjector
+    private var patcher: Task<Void, any Error>?
+    private var isHealed = false
+
+    init?(_ fault: Fault, injector: FaultInjector) {
+        guard let clock = fault.clock else { return nil }
+        self.clock = clock
+        self.injector = injector
+    }
+
+    private nonisolated var launcher: ProcessLauncher? { self.injector.units as? ProcessLauncher }
+
+    func check(_ fault: Fault, _ action: FaultAction) async throws {
+        let obstacle =
+            self.launcher == nil ? ResolvedCluster.tracingNeedsProcesses : ProcessClock.obstacle
+        if let obstacle { throw ChaosError(.unusable, "\(fault)", obstacle) }
+        try await self.injector.requireProcesses(of: action.members, for: fault)
+        let other = await self.injector.active.first {
+            $0.record.fault.clock != nil
+                && $0.action.members.contains(where: action.members.contains)
+        }
+        guard let other else { return }
+        throw FaultNotReady(
+            "\(fault): \(other.title) already changes that clock; end it with tern heal \(other.id)"
+        )
+    }
+
+    func apply(_ fault: ActiveFault) async throws {
+        let (jump, rate) = (self.clock.jump, self.clock.rate)
+        for member in fault.action.members {
+            try await self.set(member, wallOffset: jump, monotonicStep: max(0, jump), rate: rate)
+        }
+        self.patcher = Task { try await self.patchNewProcesses(of: fault.action.members) }
+    }
+
+    /// The monotonic clock of a new process does not jump, because it has no earlier value.
+    private func patchNewProcesses(of members: [String]) async throws {
+        let (start, rate) = (MonotonicClock.now(), self.clock.rate)
+        while !self.isHealed {
+            for member in members {
+                guard let reading = await self.reading(of: member), reading.error == nil else {
+                    continue
+                }
+                let drift = Int64(Double(MonotonicClock.now() - start) * (rate - 1))
+                try await self.set(member, wallOffset: self.clock.jump + drift, rate: rate)
+            }
+            try await Task.sleep(for: .milliseconds(50))
+        }
+    }
+
+    func awaitEnd(of fault: ActiveFault) -> Bool { false }
+
+    func undo(_ fault: ActiveFault) async throws {
+        self.isHealed = true
+        let patching = await self.patcher?.result
+        for member in fault.action.members where await self.reading(of: member)?.error != nil {
+            try await self.set(member, wallOffset: 0, rate: 1)
+        }
+        try patching?.get()
+    }
+
+    private func set(
+        _ member: String,
+        wallOffset: Int64,
+        monotonicStep: Int64 = 0,
+        rate: Double
+    ) async throws {
+        try await self.launcher?.whileStopped(member) {
+            try ProcessClock(of: $0).set(
+                wallOffset: wallOffset,
+                monotonicStep: monotonicStep,
+                rate: rate
+            )
+        }
+    }
+
+    private struct Reading {
+        var process: TracedProcess
+        var clock: ProcessClock
+        var error: (offset: Int64, rate: Double)?
+    }
+
+    /// Nil if the member has no process.
+    private func reading(of member: String) async -> Reading? {
+        guard let process = await self.launcher?.tracedProcess(of: member),
+            let clock = try? ProcessClock(of: process)
+        else { return nil }
+        return try? Reading(process: process, clock: clock, error: clock.wallError())
+    }
+
+    func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
+        await fault.action.members.probeEach { member in
+            let (passed, detail) = await self.probe(member, fault, phase)
+            return [
+                ProbeResult(phase: phase, name: "clock \(member)", passed: passed, detail: detail)
+            ]
+        }
+    }
+
+    /// Reads the patch back, and during the fault waits for the process to execute it.
+    private func probe(
+        _ member: String,
+        _ fault: ActiveFault,
+        _ phase: ProbeResult.Phase
+    ) async -> (Bool, String) {
+        guard let reading = await self.reading(of: member) else {
+            return (true, ProbeResult.notAsked + "\(member) has no process")
+        }
+        guard let (offset, rate) = reading.error else {
+            return (phase != .during, "shows the true time")
+        }
+        let distance = SpanText.print(abs(offset) / 1_000_000 * 1_000_000)
+        let speed =
+            rate == 1 ? "" : " and runs at \((rate * 1e6).rounded() / 1e6) times the true speed"
+        let seen = "is \(distance) \(offset < 0 ? "behind" : "ahead")\(speed)"
+        guard phase == .during else { return (false, seen) }
+        let breakpoint = Breakpoint(in: reading.process, at: reading.clock.codeAddress)
+        let outcome = await breakpoint.outcome(within: self.injector.limits.working)
+        await breakpoint.release()
+        return switch outcome {
+        case .holding: (true, seen)
+        case .arming, .armed: (false, "the process does not read the time through the vDSO")
+        case .missed: (true, "\(seen); \(ProbeResult.notAsked)the process is stopped")
+        case .failed(let error): (true, "\(seen); \(ProbeResult.notAsked)\(error)")
+        }
+    }
+}

@@ -1,0 +1,117 @@
+import Basics
+import Clusters
+package import Faults
+import Platform
+import Tracing
+
+/// Kills or pauses a member when one of its threads reaches a crash point.
+package actor CrashPointDriver: FaultDriver {
+    /// How long the other threads run before a kill: several of etcd's backend commits.
+    private static let holdTime = Duration.milliseconds(300)
+
+    private let point: CrashPoint
+    private let effect: ProcessEffect
+    private let injector: FaultInjector
+    private let process: ProcessFaultDriver
+    private let provoke: @Sendable (String, CrashPointGroup) async -> Void
+    private var candidates: [CrashPointFinder.Found] = []
+    private var result = (passed: false, detail: "no thread was held")
+    private var hasStruck = false
+
+    /// `provoke` sends a member a request that changes no key and may lead to the points of a group.
+    package init?(
+        _ fault: Fault,
+        injector: FaultInjector,
+        provoke: @escaping @Sendable (String, CrashPointGroup) async -> Void
+    ) {
+        guard let process = fault.process, let point = process.point else { return nil }
+        self.point = point
+        self.effect = process.effect
+        self.injector = injector
+        self.process = ProcessFaultDriver(process.effect, injector: injector)
+        self.provoke = provoke
+    }
+
+    package func check(_ fault: Fault, _ action: FaultAction) async throws {
+        try await self.process.check(fault, action)
+        let member = action.members[0]
+        self.candidates = try await CrashPointFinder.find(
+            self.point,
+            of: fault,
+            in: member,
+            units: self.injector.units
+        )
+        let other = await self.injector.active.first {
+            $0.record.fault.process?.point != nil && !$0.isProbed && $0.targets(member)
+        }
+        if let other {
+            throw FaultNotReady("\(fault): \(other.title) is waiting for its crash point")
+        }
+    }
+
+    /// A group's point may be out of reach under other faults, and then the member is struck elsewhere.
+    package func apply(_ fault: ActiveFault) async throws {
+        var random = SeededRandom(seed: ~fault.seed)
+        let (point, arm) = self.candidates[random.below(self.candidates.count)]
+        let trap = arm()
+        do {
+            let isHeld = try await self.awaitHit(of: trap, at: point, in: fault.action.members[0])
+            if isHeld, self.effect != .freeze { try await Task.sleep(for: Self.holdTime) }
+            if isHeld || self.point.group != nil {
+                self.hasStruck = true
+                try await self.process.apply(fault)
+            }
+        } catch {
+            await trap.release()
+            throw error
+        }
+        await trap.release()
+    }
+
+    private func awaitHit(
+        of trap: any ThreadTrap,
+        at point: CrashPoint,
+        in member: String
+    ) async throws -> Bool {
+        let provoking = Task {
+            while true {
+                try await Task.sleep(for: .milliseconds(100))
+                await self.provoke(member, self.point.group ?? .wal)
+            }
+        }
+        let outcome = await trap.outcome(within: .nanoseconds(self.point.waitMax))
+        provoking.cancel()
+        if case .failed(let error) = outcome { throw error }
+        guard outcome != .holding else {
+            self.result = (true, "a thread was held at \(point)")
+            return true
+        }
+        let time =
+            outcome == .missed
+            ? "before the process stopped" : "within \(SpanText.print(self.point.waitMax))"
+        let miss = "\(point) was not reached \(time)"
+        self.result =
+            self.point.group == nil
+            ? (false, miss)
+            : (true, "\(ProbeResult.notAsked)\(miss), so the fault struck elsewhere")
+        return false
+    }
+
+    package func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
+        guard phase == .during else { return await self.process.probe(fault, phase) }
+        let name = "point \(fault.action.members[0])"
+        let own = ProbeResult(
+            phase: phase,
+            name: name,
+            passed: self.result.passed,
+            detail: self.result.detail
+        )
+        return await [own] + (self.hasStruck ? self.process.probe(fault, phase) : [])
+    }
+
+    package func awaitEnd(of fault: ActiveFault) async throws -> Bool {
+        self.hasStruck ? try await self.process.awaitEnd(of: fault) : true
+    }
+
+    package func undo(_ fault: ActiveFault) async throws { try await self.process.undo(fault) }
+}

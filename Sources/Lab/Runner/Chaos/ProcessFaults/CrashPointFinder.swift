@@ -1,0 +1,83 @@
+import Clusters
+import Disks
+import Faults
+import Tracing
+
+/// Finds crash points in one process.
+struct CrashPointFinder: Sendable {
+    /// A point that the process has, and the function that starts to wait for it.
+    typealias Found = (point: CrashPoint, arm: @Sendable () -> any ThreadTrap)
+
+    private let fault: Fault
+    private let member: String
+    private let process: TracedProcess
+    private let disk: MemberDisk?
+    private let functions: GoFunctions?
+
+    /// The candidates of a point that work on a member; at least one.
+    ///
+    /// - Throws: `ChaosError` with the obstacle if none does.
+    @concurrent
+    static func find(
+        _ point: CrashPoint,
+        of fault: Fault,
+        in member: String,
+        units: any UnitControl
+    ) async throws -> [Found] {
+        guard let launcher = units as? ProcessLauncher else {
+            throw ChaosError(.unusable, "\(fault)", ResolvedCluster.tracingNeedsProcesses)
+        }
+        guard let process = await launcher.tracedProcess(of: member) else {
+            throw FaultNotReady("\(fault): \(member) has no process")
+        }
+        let finder = CrashPointFinder(
+            fault: fault,
+            member: member,
+            process: process,
+            disk: await launcher.disk(of: member),
+            functions: point.fileCall == nil ? try GoFunctions(of: process) : nil
+        )
+        let results = point.candidates.map { point in Result { try finder.find(point) } }
+        let found = results.compactMap { try? $0.get() }
+        // The last point of a group is a file call, whose obstacle the user can remove.
+        return found.isEmpty ? try results.suffix(1).map { try $0.get() } : found
+    }
+
+    private func find(_ point: CrashPoint) throws -> Found {
+        switch point {
+        case .function(let name, let count):
+            let address = try self.address(of: name)
+            return (point, { [process] in Breakpoint(in: process, at: address, count: count) })
+        case .file(let call, let pattern, let count):
+            guard let disk = self.disk, disk.interception == .writes || call == .sync else {
+                throw ChaosError.notIntercepted(self.fault)
+            }
+            return (point, { disk.arm(FileCallTrap(call, pattern: pattern, count: count)) })
+        case .group: preconditionFailure("\(point) is not a single point")
+        }
+    }
+
+    private func address(of name: String) throws -> Int {
+        if let obstacle = TracedProcess.obstacle { throw self.refusal(obstacle) }
+        guard let matches = self.functions?.matching(name) else {
+            throw self.refusal(
+                "\(self.member) does not run a program of Go 1.16 or newer; use a file call such as sync:*.wal"
+            )
+        }
+        guard let match = matches.first else {
+            throw self.refusal(
+                "the program of \(self.member) has no such function, or it is inlined everywhere"
+            )
+        }
+        guard matches.count == 1 else {
+            throw self.refusal(
+                "the name is ambiguous: it matches \(match.name) and \(matches[1].name)"
+            )
+        }
+        return match.address
+    }
+
+    private func refusal(_ reason: String) -> ChaosError {
+        ChaosError(.unusable, "\(self.fault)", reason)
+    }
+}

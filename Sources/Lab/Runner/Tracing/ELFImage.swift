@@ -1,0 +1,86 @@
+import Foundation
+import Platform
+
+/// The sections and dynamic symbols of a 64-bit little-endian ELF file (elf(5)).
+struct ELFImage {
+    struct Section {
+        var address: Int
+        var bytes: Range<Int>
+    }
+
+    private static let malformed = PlatformError(
+        "reading",
+        "an ELF file",
+        reason: "it is malformed"
+    )
+    private static let sectionHeaderBytes = 64
+    private static let symbolBytes = 24
+
+    let data: Data
+
+    /// An offset, size or address, which must be small enough to compute with.
+    func number(at offset: Int, bytes: Int = 8) throws -> Int {
+        guard offset >= 0, offset + bytes <= self.data.count else { throw Self.malformed }
+        var value: UInt64 = 0
+        withUnsafeMutableBytes(of: &value) {
+            _ = self.data.copyBytes(to: $0, from: offset..<offset + bytes)
+        }
+        guard value < 1 << 48 else { throw Self.malformed }
+        return Int(value)
+    }
+
+    func string(at offset: Int) throws -> String {
+        guard offset < self.data.count,
+            let end = self.data.range(of: Data([0]), in: offset..<self.data.count)
+        else { throw Self.malformed }
+        return String(decoding: self.data[offset..<end.lowerBound], as: UTF8.self)
+    }
+
+    /// Whether its addresses are relative to the place where it is loaded (ET_DYN).
+    var isPositionIndependent: Bool { get throws { try self.number(at: 16, bytes: 2) == 3 } }
+
+    /// The address of the file's first byte: that of the first segment, less the segment's offset.
+    var baseAddress: Int {
+        get throws {
+            let segment = try self.number(at: 32)
+            return try self.number(at: segment + 16) - self.number(at: segment + 8)
+        }
+    }
+
+    /// The section headers, which come last in the file.
+    var sectionHeaders: Range<Int> {
+        get throws {
+            let start = try self.number(at: 40)
+            return try start..<start + self.number(at: 60, bytes: 2) * Self.sectionHeaderBytes
+        }
+    }
+
+    func section(endingIn suffix: String) throws -> Section? {
+        let headers = try self.sectionHeaders
+        let namesHeader =
+            try headers.lowerBound + self.number(at: 62, bytes: 2) * Self.sectionHeaderBytes
+        for header in stride(
+            from: headers.lowerBound,
+            to: headers.upperBound,
+            by: Self.sectionHeaderBytes
+        ) {
+            let name = try self.number(at: namesHeader + 24) + self.number(at: header, bytes: 4)
+            guard try self.string(at: name).hasSuffix(suffix) else { continue }
+            let offset = try self.number(at: header + 24)
+            return try Section(
+                address: self.number(at: header + 16),
+                bytes: offset..<offset + self.number(at: header + 32)
+            )
+        }
+        return nil
+    }
+
+    func address(ofSymbol name: String) throws -> Int? {
+        guard let symbols = try self.section(endingIn: ".dynsym")?.bytes,
+            let names = try self.section(endingIn: ".dynstr")?.bytes.lowerBound
+        else { return nil }
+        return try stride(from: symbols.lowerBound, to: symbols.upperBound, by: Self.symbolBytes)
+            .first { try self.string(at: names + self.number(at: $0, bytes: 4)) == name }
+            .map { try self.number(at: $0 + 8) }
+    }
+}

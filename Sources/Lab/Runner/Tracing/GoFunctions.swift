@@ -1,0 +1,87 @@
+import Foundation
+import Platform
+
+/// The functions of a running Go program, from the table `.gopclntab`, which survives stripping.
+///
+/// The table's header consists of 8-byte words. Its offsets are relative to the table.
+///
+///     Go 1.16, 1.17:  magic, count, files, names, _, _, _, index
+///     Go 1.18 on:     magic, count, files, text, names, _, _, _, index
+///     index:          count × (entry, offset of the function's record from the index)
+///     record:         entry, 4-byte offset into the names, …
+///
+/// Until Go 1.17 the index has 8-byte fields with absolute entries. Later ones have 4 bytes, and entries
+/// count from the start of Go's code.
+package struct GoFunctions: Sendable {
+    package struct Function: Sendable {
+        package let name: String
+        package let address: Int
+    }
+
+    /// The functions by the part of their name after the last dot.
+    private var functions: [String: [Function]] = [:]
+
+    /// Nil unless the program was built with Go 1.16 or newer.
+    package init?(of process: TracedProcess) throws {
+        let file = process.path("exe")
+        let image = ELFImage(
+            data: try Data(contentsOf: URL(filePath: file), options: .alwaysMapped)
+        )
+        guard let section = try image.section(endingIn: ".gopclntab") else { return nil }
+        let table = section.bytes.lowerBound
+        let magic = try image.number(at: table, bytes: 4)
+        guard [0xFFFF_FFFA, 0xFFFF_FFF0, 0xFFFF_FFF1].contains(magic) else { return nil }
+        let isAbsolute = magic == 0xFFFF_FFFA
+        let (width, namesWord) = isAbsolute ? (8, 3) : (4, 4)
+        let names = try image.number(at: table + 8 * namesWord)
+        let index = try table + image.number(at: table + 8 * (namesWord + 4))
+        var base = isAbsolute ? 0 : try Self.codeStart(in: image, table: section, names: names)
+        if try image.isPositionIndependent {
+            let mapping = try process.mapping(named: Files.destination(ofLink: file))
+            base += try mapping.lowerBound - image.baseAddress
+        }
+        for position in try 0..<image.number(at: table + 8) {
+            let row = index + 2 * width * position
+            let record = try index + image.number(at: row + width, bytes: width)
+            let name = try image.string(
+                at: table + names + image.number(at: record + width, bytes: 4)
+            )
+            let address = try base + image.number(at: row, bytes: width)
+            self.functions[Self.key(name), default: []].append(
+                Function(name: name, address: address)
+            )
+        }
+    }
+
+    /// Go 1.26 leaves the start out of the table's header.
+    ///
+    /// It is also word 22 of the module data, which begins with the addresses of the table and its names.
+    private static func codeStart(
+        in image: ELFImage,
+        table: ELFImage.Section,
+        names: Int
+    ) throws -> Int {
+        let start = try image.number(at: table.bytes.lowerBound + 24)
+        guard start == 0 else { return start }
+        let head = [table.address, table.address + names].withUnsafeBytes { Data($0) }
+        guard let module = image.data.range(of: head) else {
+            throw PlatformError("reading", "a Go program", reason: "its module data was not found")
+        }
+        return try image.number(at: module.lowerBound + 8 * 22)
+    }
+
+    private static func key(_ name: String) -> String {
+        name.utf8.lastIndex(of: UInt8(ascii: ".")).map { String(name[$0...]) } ?? name
+    }
+
+    /// The functions whose names end with these components; `WAL.Save` also matches `(*WAL).Save`.
+    package func matching(_ suffix: String) -> [Function] {
+        func matches(_ name: String) -> Bool {
+            name == suffix || name.hasSuffix(".\(suffix)") || name.hasSuffix("/\(suffix)")
+        }
+        let candidates = self.functions[Self.key(suffix)] ?? []
+        let exact = candidates.filter { matches($0.name) }
+        return exact.isEmpty
+            ? candidates.filter { matches($0.name.filter { !"(*)".contains($0) }) } : exact
+    }
+}

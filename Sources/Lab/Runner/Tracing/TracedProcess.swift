@@ -1,0 +1,80 @@
+import CTracing
+import Foundation
+package import Platform
+
+/// A child of the lab, as `/proc` exposes its threads and memory.
+package struct TracedProcess: Sendable {
+    package let pid: Int32
+
+    package init(_ process: ProcessIdentity) {
+        self.pid = process.pid
+    }
+
+    /// The reason why this machine allows neither breakpoints nor clock faults; nil if there is none.
+    package static var obstacle: String? {
+        #if arch(x86_64)
+        self.isPermitted ? nil : "kernel.yama.ptrace_scope forbids tracing the members"
+        #else
+        "clock faults and crash points in functions need x86-64"
+        #endif
+    }
+
+    /// Whether Yama lets this process trace its children.
+    package static var isPermitted: Bool {
+        let scope = (try? Files.readText("/proc/sys/kernel/yama/ptrace_scope"))?.first
+        return scope != "3" && (scope != "2" || geteuid() == 0)
+    }
+
+    func path(_ name: String) -> String { "/proc/\(self.pid)/\(name)" }
+
+    var threads: [Int32] { ((try? Files.list(self.path("task"))) ?? []).compactMap { Int32($0) } }
+
+    /// Sends SIGSTOP to each thread.
+    ///
+    /// The kernel may assign a signal for the whole process to a thread whose call a fault holds.
+    package func stopThreads() {
+        for thread in self.threads { tern_stop_thread(self.pid, thread) }
+    }
+
+    /// Whether a thread of the stopped process will resume within these addresses, or still runs.
+    func hasThread(in code: Range<Int>) -> Bool {
+        self.threads.contains { thread in
+            // The last word is the program counter, or "running".
+            let text = try? Files.readText(self.path("task/\(thread)/syscall"))
+            guard let word = text?.split(whereSeparator: \.isWhitespace).last else { return false }
+            return Int(word.dropFirst(2), radix: 16).map(code.contains) ?? true
+        }
+    }
+
+    /// The first mapping with this name, such as `[vdso]`.
+    func mapping(named name: String) throws -> Range<Int> {
+        let lines = try Files.readText(self.path("maps")).split(separator: "\n")
+        let ends = lines.first { $0.hasSuffix(name) }?.prefix { $0 != " " }.split(separator: "-")
+        guard let ends = ends?.compactMap({ Int($0, radix: 16) }), ends.count == 2 else {
+            throw PlatformError("reading", self.path("maps"), reason: "\(name) is not mapped")
+        }
+        return ends[0]..<ends[1]
+    }
+
+    func read(_ range: Range<Int>) throws -> Data {
+        var bytes = [UInt8](repeating: 0, count: range.count)
+        try self.withMemory("reading") {
+            pread($0, &bytes, range.count, range.lowerBound) == range.count
+        }
+        return Data(bytes)
+    }
+
+    /// Writes also to read-only pages, which then become private to the process.
+    func write(_ bytes: Data, at address: Int) throws {
+        try self.withMemory("writing") {
+            pwrite($0, [UInt8](bytes), bytes.count, address) == bytes.count
+        }
+    }
+
+    private func withMemory(_ operation: String, _ body: (Int32) -> Bool) throws {
+        let path = self.path("mem")
+        let descriptor = open(path, O_RDWR | O_CLOEXEC)
+        defer { if descriptor >= 0 { close(descriptor) } }
+        guard descriptor >= 0, body(descriptor) else { throw PlatformError(operation, path) }
+    }
+}
