@@ -30,10 +30,17 @@ struct ELFImage {
     }
 
     func string(at offset: Int) throws -> String {
-        guard offset < self.data.count,
-            let end = self.data.range(of: Data([0]), in: offset..<self.data.count)
-        else { throw Self.malformed }
-        return String(decoding: self.data[offset..<end.lowerBound], as: UTF8.self)
+        try self.data.withUnsafeBytes { bytes in
+            guard offset < bytes.count, let start = bytes.baseAddress else { throw Self.malformed }
+            let length = strnlen(
+                (start + offset).assumingMemoryBound(to: CChar.self),
+                bytes.count - offset
+            )
+            return String(
+                decoding: UnsafeRawBufferPointer(start: start + offset, count: length),
+                as: UTF8.self
+            )
+        }
     }
 
     /// Whether its addresses are relative to the place where it is loaded (ET_DYN).
