@@ -95,6 +95,7 @@ let package = Package(
         .target(name: "CChecksum", path: "Sources/Shared/C/CChecksum"),
         .target(name: "CDiskCalls", path: "Sources/Lab/Runner/CDiskCalls"),
         .target(name: "CTracing", path: "Sources/Lab/Runner/CTracing"),
+        .target(name: "CNamespaces", path: "Sources/Lab/Runner/CNamespaces"),
         .target(name: "CPlatform", path: "Sources/Shared/C/CPlatform"),
         .target(
             name: "CResolver",
@@ -212,8 +213,9 @@ let package = Package(
         edge(
             "Lab/Runner/Clusters",
             [
-                "Basics", "CBus", "Disks", "EtcdAPI", "EtcdClient", "Faults", "GRPCTransport",
-                "LabPlatform", "Platform", "TerminalText", "TLS", "Tracing", "YAMLChecks", yams,
+                "Basics", "CBus", "CNamespaces", "Disks", "EtcdAPI", "EtcdClient", "Faults",
+                "GRPCTransport", "LabPlatform", "Platform", "TerminalText", "TLS", "Tracing",
+                "YAMLChecks", yams,
             ] + nio
         ),
         edge(

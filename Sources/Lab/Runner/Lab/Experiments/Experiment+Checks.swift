@@ -1,5 +1,4 @@
 import Basics
-import Chaos
 import Clusters
 import Faults
 import Workloads
@@ -24,7 +23,7 @@ extension Experiment {
             let obstacle =
                 step.fault.disk != nil
                 ? cluster.obstacleToDiskFaults
-                : cluster.filtersPackets ? PacketFaultDriver.obstacle(to: step.fault) : nil
+                : cluster.obstacle(toLinkFault: step.fault)
             guard let obstacle = obstacle ?? cluster.obstacleToTracing(for: step.fault) else {
                 continue
             }
