@@ -116,6 +116,7 @@ TERN = below(
     Step("pki explain", "$(tern exec -- printenv ETCDCTL_ENDPOINTS | cut -d, -f1) $(tern exec -- bash -c"
          " 'echo --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY')", before="tern up secure --store tern"),
     "down: --volumes",
+    Step("lossy", "n1 n2 20%", before="tern up netns --store tern"), "down: --volumes",
     # On a busy machine a run is inconclusive.
     Step("run", "quick --store tern", statuses=(0, 2)), "ls", Step("check", ".tern/runs/latest", statuses=(0, 2)),
     "report: latest", "sim: --seeds 2 --first 8 --seconds 2 --operations 100",

@@ -37,7 +37,9 @@ import Testing
     @Test(arguments: 1...20 as ClosedRange<UInt64>)
     func `a nemesis names only members and backups that exist at the time`(_ seed: UInt64) {
         var roster = PlannedRoster(members: ["n1", "n2", "n3"])
-        let nemesis = Nemesis(choices: FaultKind.allCases.map { .init($0, weight: 1) })
+        let nemesis = Nemesis(
+            choices: FaultKind.allCases.map { .init($0, weight: $0 == .add ? 5 : 1) }
+        )
         let steps = nemesis.schedule(members: roster.members, length: 600_000_000_000, seed: seed)
             .steps
         for step in steps {

@@ -40,6 +40,8 @@ import Testing
         ("kill --signal kill n1", "kill n1"),
         ("cut --one-way n1 n2", "cut n1 n2 --one-way"),
         ("throttle n1 n2 1mbit", "throttle n1 n2 125kB/s"),
+        ("lossy n1 n2 20.0%", "lossy n1 n2 20%"),
+        ("lossy --one-way n1 c3 0.5%", "lossy n1 c3 0.5% --one-way"),
         ("throttle n1 n2 1500B/s", "throttle n1 n2 1500B/s"),
         ("  pause   n1 ", "pause n1"),
         ("pause n1,@leader n3", "pause n1 @leader n3"),

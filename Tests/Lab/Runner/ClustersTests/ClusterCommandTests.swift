@@ -41,7 +41,7 @@ import Testing
         #expect(
             result.errors == """
                 tern: lab.yaml:4:1: unknown key "memebers" in cluster; did you mean "members"?
-                tern: lab.yaml:5:8: expected "proxy" or "direct", found "on"
+                tern: lab.yaml:5:8: expected "proxy", "direct" or "netns", found "on"
 
                 """
         )

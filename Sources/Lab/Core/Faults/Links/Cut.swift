@@ -11,8 +11,8 @@ extension FaultKind {
         example: "n1 n2 --one-way --for 10s",
         summary: "Block all traffic between members or clients.",
         details: """
-            Data is buffered and delivered when the cut is healed. Connections whose sender timed out in \
-            the meantime are reset.
+            Behind proxies, data is buffered and delivered when the cut is healed, and connections whose \
+            sender timed out are reset. With links: netns and between hosts, packets are dropped.
             """
     ) { words throws(FaultSyntaxError) in
         let oneWay = words.flag("--one-way")

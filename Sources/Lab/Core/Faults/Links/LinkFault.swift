@@ -9,6 +9,8 @@ public enum LinkEffect: Hashable, Sendable {
     case limit(bytesPerSecond: Int)
     /// They are lost with their connection, once.
     case reset
+    /// Each packet is dropped with this probability, in thousandths.
+    case lose(permille: Int)
 
     public var blocks: Bool { self == .hold || self == .swallow }
 }
@@ -16,7 +18,7 @@ public enum LinkEffect: Hashable, Sendable {
 /// A fault that blocks, delays or resets the traffic on links.
 public struct LinkFault: FaultClass, Hashable {
     public static let kinds: [FaultKind] = [
-        .cut, .isolate, .split, .bridge, .ring, .blackhole, .slow, .throttle, .reset,
+        .cut, .isolate, .split, .bridge, .ring, .blackhole, .slow, .throttle, .reset, .lossy,
     ]
 
     public let effect: LinkEffect
@@ -95,6 +97,8 @@ extension LinkEffect {
         case .delay(let latency, let jitter):
             [SpanText.print(latency) + (jitter > 0 ? "±\(SpanText.print(jitter))" : "")]
         case .limit(let rate): [Rate.print(rate)]
+        case .lose(let permille):
+            ["\(permille / 10)\(permille % 10 == 0 ? "" : ".\(permille % 10)")%"]
         }
     }
 }

@@ -14,6 +14,6 @@ extension SimulatedKind {
 extension FaultKind {
     /// The kinds in the simulator's schedules.
     ///
-    /// A change to this list changes the run of every seed.
-    package static let simulated = ProcessFault.kinds + LinkFault.kinds
+    /// A change to this list changes the run of every seed. Its links have no packets to lose.
+    package static let simulated = ProcessFault.kinds + LinkFault.kinds.filter { $0 != .lossy }
 }

@@ -25,6 +25,13 @@ extension FaultInjector {
         return nil
     }
 
+    /// Another fault on this direction of a link.
+    func linkFault(on link: Link, besides id: Int) -> ActiveFault? {
+        self.active.first { fault in
+            fault.id != id && !fault.isUndone && fault.action.links.contains { $0.covers(link) }
+        }
+    }
+
     /// Another fault that works on a link, its way back, or a process at its ends.
     private func obstacle(on link: Link, besides id: Int) -> ActiveFault? {
         self.active.first { fault in

@@ -1,8 +1,16 @@
 import Basics
+import Clusters
 package import Faults
 
+/// A driver of link faults that can also reset its links.
+package protocol LinkDriver: FaultDriver {
+    /// Resets the connections on links, which discards the bytes that they hold; returns their number.
+    @discardableResult
+    func reset(_ links: [Link]) async throws -> Int
+}
+
 /// Blocks, delays, throttles or resets links through the proxies.
-package actor LinkFaultDriver: FaultDriver {
+package actor LinkFaultDriver: LinkDriver {
     let effect: LinkEffect
     let injector: FaultInjector
     /// The round trip times before the fault.
@@ -22,6 +30,9 @@ package actor LinkFaultDriver: FaultDriver {
     nonisolated var limits: ProbeLimits { self.injector.limits }
 
     package func check(_ fault: Fault, _ action: FaultAction) async throws {
+        if case .lose = self.effect {
+            throw ChaosError(.unusable, "\(fault)", ResolvedCluster.lossNeedsNamespaces)
+        }
         for link in action.links {
             guard case .member(let name) = self.answerer(of: link),
                 let member = await self.injector.member(name)
@@ -45,7 +56,6 @@ package actor LinkFaultDriver: FaultDriver {
         self.resets = await self.reset(fault.action.links)
     }
 
-    /// Resets the connections on links, which discards the bytes that they hold; returns their number.
     @discardableResult
     package func reset(_ links: [Link]) async -> Int {
         var count = 0

@@ -2,36 +2,37 @@ import Basics
 package import Clusters
 package import Faults
 
-/// Blocks or resets links between hosts with nftables rules.
-package actor PacketFaultDriver: FaultDriver {
+/// Drops packets with nftables rules, or resets connections, between hosts or network namespaces.
+package actor PacketFaultDriver: LinkDriver {
     /// How long the rules of a reset stay: several heartbeats, so that every stream meets them.
     private static let resetTime = Duration.milliseconds(400)
 
     private let effect: LinkEffect
-    private let host: SystemdHost
+    private let network: any PacketNetwork
     private let injector: FaultInjector
-    /// A member of each host that has rules of this fault.
-    private var filtered: [ResolvedMember] = []
-    private var resetPackets = 0
+    /// A member of each host or namespace that has rules of this fault; nil for the clients' namespace.
+    private var filtered: [ResolvedMember?] = []
+    private var resets = 0
 
     package init?(_ fault: Fault, host: SystemdHost, injector: FaultInjector) {
+        self.init(fault, host, injector)
+    }
+
+    package init?(_ fault: Fault, namespaces: ClusterNetwork, injector: FaultInjector) {
+        self.init(fault, namespaces, injector)
+    }
+
+    private init?(_ fault: Fault, _ network: any PacketNetwork, _ injector: FaultInjector) {
         guard let effect = fault.link?.effect else { return nil }
         self.effect = effect
-        self.host = host
+        self.network = network
         self.injector = injector
     }
 
-    /// The reason why nftables cannot inject a fault; nil if it can, or if it is no link fault.
-    package static func obstacle(to fault: Fault) -> String? {
-        guard let effect = fault.link?.effect else { return nil }
-        if fault.endsAtSnapshot {
-            return "--until snapshot needs links: proxy, with all members on this machine"
-        }
-        return effect.blocks || effect == .reset
-            ? nil : "links between hosts can be cut or reset, but not delayed or throttled"
+    private var namespaces: ClusterNetwork? { self.network as? ClusterNetwork }
+    private var rules: PacketRules {
+        get async { PacketRules(cluster: await self.network.cluster) }
     }
-
-    private var rules: PacketRules { get async { PacketRules(cluster: await self.host.cluster) } }
 
     package func widen(_ action: FaultAction) async -> FaultAction {
         var action = action
@@ -40,9 +41,10 @@ package actor PacketFaultDriver: FaultDriver {
     }
 
     package func check(_ fault: Fault, _ action: FaultAction) async throws {
-        if let obstacle = Self.obstacle(to: fault) {
+        if let obstacle = await self.network.cluster.obstacle(toLinkFault: fault) {
             throw ChaosError(.unusable, "\(fault)", obstacle)
         }
+        guard self.namespaces == nil else { return }
         for case .client(let number) in action.links.flatMap({ [$0.source, $0.target] }) {
             throw ChaosError(
                 .unusable,
@@ -50,21 +52,25 @@ package actor PacketFaultDriver: FaultDriver {
                 "other hosts cannot tell c\(number) from the other clients; use @clients"
             )
         }
-        try await Self.each(self.matches(for: action.links)) { [host] in
-            try await host.packetFilter(of: $0.0).check()
+        try await Self.each(self.matches(for: action.links)) { [network] in
+            try await network.filter(at: $0.0).check()
         }
     }
 
     /// The rules for each host, with one of its members.
-    private func matches(for links: [Link]) async -> [(ResolvedMember, [PacketMatch])] {
+    private func matches(for links: [Link]) async -> [(ResolvedMember?, [PacketMatch])] {
         let rules = await self.rules
-        var hosts: [(ResolvedMember, [PacketMatch])] = []
-        for link in links {
-            let isOneWay = !links.contains(link.reversed)
+        var hosts: [(ResolvedMember?, [PacketMatch])] = []
+        // A second rule for the same packets would raise their loss.
+        for link in links where !links.contains(where: { $0 != link && $0.covers(link) }) {
+            let isOneWay = self.effect.blocks && !links.contains(link.reversed)
             guard let (member, matches) = rules.matches(for: link, isOneWay: isOneWay) else {
                 continue
             }
-            if let index = hosts.firstIndex(where: { $0.0.remoteHost == member.remoteHost }) {
+            if let index = hosts.firstIndex(where: {
+                $0.0?.remoteHost == member?.remoteHost
+                    && $0.0?.networkNumber == member?.networkNumber
+            }) {
                 hosts[index].1 += matches.filter { !hosts[index].1.contains($0) }
             } else {
                 hosts.append((member, matches))
@@ -74,25 +80,35 @@ package actor PacketFaultDriver: FaultDriver {
     }
 
     package func apply(_ fault: ActiveFault) async throws {
+        if self.effect == .reset, self.namespaces != nil {
+            self.resets = try await self.reset(fault.action.links)
+            return
+        }
         let hosts = await self.matches(for: fault.action.links)
         self.filtered = hosts.map(\.0)
-        let resets = self.effect == .reset
-        try await Self.each(hosts) { [host] in
-            try await host.packetFilter(of: $0.0).add($0.1, resets: resets, for: fault.id)
+        try await Self.each(hosts) { [network, effect] in
+            try await network.filter(at: $0.0).add($0.1, effect: effect, for: fault.id)
         }
-        guard resets else { return }
+        guard self.effect == .reset else { return }
         try await Task.sleep(for: Self.resetTime)
         for member in self.filtered {
-            self.resetPackets +=
-                try await self.host.packetFilter(of: member).matchedPackets(for: fault.id) ?? 0
+            self.resets +=
+                try await self.network.filter(at: member).matchedPackets(for: fault.id) ?? 0
         }
+    }
+
+    /// Only namespaces can do this.
+    ///
+    /// On hosts, a reset is a rule.
+    package func reset(_ links: [Link]) async throws -> Int {
+        try await self.namespaces?.reset(links) ?? 0
     }
 
     package func awaitEnd(of fault: ActiveFault) -> Bool { false }
 
     package func undo(_ fault: ActiveFault) async throws {
-        try await Self.each(self.filtered) { [host] in
-            try await host.packetFilter(of: $0).remove(for: fault.id)
+        try await Self.each(self.filtered) { [network] in
+            try await network.filter(at: $0).remove(for: fault.id)
         }
     }
 
@@ -109,10 +125,19 @@ package actor PacketFaultDriver: FaultDriver {
     package func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
         guard phase != .during || self.effect != .reset else {
             let name = "link " + fault.action.links.pairs.map(\.description).joined(separator: " ")
-            let detail = "\(self.resetPackets) packets were answered with a reset"
+            let detail =
+                "\(self.resets) "
+                + (self.namespaces == nil
+                    ? "packets were answered with a reset" : "connections were reset")
             return [
-                ProbeResult(phase: phase, name: name, passed: self.resetPackets > 0, detail: detail)
+                ProbeResult(phase: phase, name: name, passed: self.resets > 0, detail: detail)
             ]
+        }
+        if case .lose(let permille) = self.effect {
+            let probe = LossProbe(permille: permille)
+            return await fault.action.links.probeEach {
+                [await self.measure($0, with: probe, phase, fault)]
+            }
         }
         // A request needs both directions, so one probe serves a pair.
         return await fault.action.links.pairs.probeEach { [await self.look(at: $0, phase, fault)] }
@@ -130,7 +155,9 @@ package actor PacketFaultDriver: FaultDriver {
         while true {
             let limit = phase == .during ? fault.silence(self.injector.limits) : .seconds(1)
             let reply: PacketFilter.Reply
-            do { reply = try await self.request(over: link, within: limit) } catch {
+            do {
+                reply = try await self.network.request(over: link, of: self.injector, within: limit)
+            } catch {
                 return result(false, "\(error)")
             }
             let seen =
@@ -139,10 +166,14 @@ package actor PacketFaultDriver: FaultDriver {
                     ? "was answered" : reply == .refused ? "was refused" : "timed out")
             let other = await self.interference(on: link, besides: fault.id)
             if phase == .during {
-                let packets = await self.droppedPackets(on: link, by: fault)
+                var packets = await self.droppedPackets(on: link, by: fault)
+                // A client's request meets the rules of the other direction first.
+                if packets == 0, fault.action.links.contains(link.reversed) {
+                    packets = await self.droppedPackets(on: link.reversed, by: fault)
+                }
                 let rules =
-                    packets.map { "the rules on its host have dropped \($0) packets" }
-                    ?? "its host has no rules"
+                    packets.map { "its rules have dropped \($0) packets" }
+                    ?? "the fault has no rules"
                 let isBlocked =
                     reply == .silent && packets ?? 0 > 0 || reply != .answered && other != nil
                 return result(packets != nil && isBlocked, "\(seen); \(rules)")
@@ -159,29 +190,47 @@ package actor PacketFaultDriver: FaultDriver {
         return await self.injector.startingEnd(of: link, besides: id)
     }
 
-    /// Sends a request from the host of a link's source; for clients, from this machine.
-    private func request(over link: Link, within limit: Duration) async throws -> PacketFilter.Reply
-    {
-        let rules = await self.rules
-        let ends = [link.source, link.target].compactMap(rules.member)
-        if ends.count == 2 {
-            return try await self.host.packetFilter(of: ends[0]).request(
-                to: ends[1].advertisePeerURL,
-                within: limit
-            )
+    private func measure(
+        _ link: Link,
+        with probe: LossProbe,
+        _ phase: ProbeResult.Phase,
+        _ fault: ActiveFault
+    ) async -> ProbeResult {
+        func result(_ passed: Bool, _ detail: String) -> ProbeResult {
+            ProbeResult(phase: phase, name: "link \(link)", passed: passed, detail: detail)
         }
-        guard let name = ends.first?.name, let member = await self.injector.member(name) else {
-            return .refused
+        let expected = phase == .during ? probe.expected : 0...0
+        let deadline = ContinuousClock.now + self.injector.limits.working
+        while true {
+            let lost: Int?
+            do {
+                lost = try await self.namespaces?.lostDatagrams(of: probe.count, over: link)
+            } catch {
+                return result(false, "\(error)")
+            }
+            guard let lost else {
+                return result(true, ProbeResult.notAsked + "a member was removed")
+            }
+            let seen = "\(lost) of \(probe.count) test packets were lost"
+            if lost < expected.lowerBound { return result(false, seen) }
+            if phase == .during, await self.droppedPackets(on: link, by: fault) == nil {
+                return result(false, "\(seen), but the fault has no rules")
+            }
+            if lost <= expected.upperBound { return result(true, seen) }
+            if let other = await self.injector.linkFault(on: link, besides: fault.id) {
+                return result(true, "\(seen); \(other.title) interferes")
+            }
+            // The rules of a fault that was just healed may still be there.
+            guard ContinuousClock.now < deadline else { return result(false, seen) }
+            try? await Task.sleep(for: .milliseconds(50))
         }
-        let answer = await self.injector.fabric.ask(member, limit: limit)
-        return answer.answered ? .answered : answer.refused ? .refused : .silent
     }
 
     private func droppedPackets(on link: Link, by fault: ActiveFault) async -> Int? {
-        guard let member = await self.rules.matches(for: link, isOneWay: false)?.member else {
+        guard let (member, _) = await self.rules.matches(for: link, isOneWay: false) else {
             // A member was removed meanwhile.
             return self.filtered.isEmpty ? nil : 0
         }
-        return await (try? self.host.packetFilter(of: member))?.matchedPackets(for: fault.id)
+        return await (try? self.network.filter(at: member))?.matchedPackets(for: fault.id)
     }
 }

@@ -2,7 +2,7 @@ import Basics
 import Clusters
 import Faults
 
-/// The translation of links between members on several hosts into packet matches.
+/// The translation of links between hosts or network namespaces into packet matches.
 struct PacketRules {
     let cluster: ResolvedCluster
 
@@ -36,13 +36,40 @@ struct PacketRules {
         return widened
     }
 
+    /// The addresses of an end with `links: netns`, the first of which probes use; none for a removed member.
+    func addresses(inNamespaceOf end: LinkEnd) -> [String] {
+        switch end {
+        case .member(let name): self.cluster[name].map { [$0.host] } ?? []
+        case .client(let number): [ClusterNetwork.address(ofClient: number)]
+        case .clients: [ClusterNetwork.hubAddress, ClusterNetwork.clientAddresses]
+        }
+    }
+
+    /// The receiver drops the packets, because a sender's kernel would tell TCP about the drop.
+    private func namespaceMatches(
+        for link: Link,
+        isOneWay: Bool
+    ) -> (member: ResolvedMember?, matches: [PacketMatch])? {
+        let matches = self.addresses(inNamespaceOf: link.source).flatMap { source in
+            self.addresses(inNamespaceOf: link.target).map { target in
+                var match = PacketMatch(isInbound: true, source: source, destination: target)
+                match.sparesAcknowledgements = isOneWay
+                return match
+            }
+        }
+        return matches.isEmpty ? nil : (self.member(link.target), matches)
+    }
+
     /// The matches for a link, and the member on whose host they belong.
     ///
     /// Either member may have dialled, so a peer link has a match for requests and one for responses.
     func matches(
         for link: Link,
         isOneWay: Bool
-    ) -> (member: ResolvedMember, matches: [PacketMatch])? {
+    ) -> (member: ResolvedMember?, matches: [PacketMatch])? {
+        if self.cluster.links == .netns {
+            return self.namespaceMatches(for: link, isOneWay: isOneWay)
+        }
         func match(
             _ source: String?,
             _ destination: String?,

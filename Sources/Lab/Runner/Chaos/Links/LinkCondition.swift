@@ -45,6 +45,7 @@ package struct LinkCondition: Hashable, Sendable {
         case .delay(let latency, let jitter): self.init(latency: latency, jitter: jitter)
         case .limit(let rate): self.init(bytesPerSecond: max(1, rate))
         case .reset: self.init()
+        case .lose: preconditionFailure("a proxy cannot drop packets")
         }
     }
 

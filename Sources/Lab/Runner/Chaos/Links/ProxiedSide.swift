@@ -41,7 +41,9 @@ extension FabricMember {
     package init(_ member: ResolvedMember, _ access: ClusterAccess) {
         func side(_ advertised: MemberURL, _ own: MemberURL) -> ProxiedSide? {
             let cluster = access.cluster
-            guard advertised != own, cluster.links == .proxy || !cluster.usesSystemd else {
+            guard advertised != own, cluster.links != .netns,
+                cluster.links == .proxy || !cluster.usesSystemd
+            else {
                 return nil
             }
             return ProxiedSide(listen: LinkAddress(advertised), target: LinkAddress(own))

@@ -1,3 +1,4 @@
+import Clusters
 import LabPlatform
 import Platform
 import TLS
@@ -35,6 +36,7 @@ final class VersionProbe: SocketUser {
     /// - Parameters:
     ///   - target: Whom to ask.
     ///   - source: The local address; loopback by default.
+    ///   - namespace: The network namespace of that address; nil for that of this process.
     ///   - tls: What to speak; nil for plain text.
     ///   - padding: Further bytes in the request, to measure a rate.
     ///   - limit: How long to wait for the answer.
@@ -44,20 +46,24 @@ final class VersionProbe: SocketUser {
     static func ask(
         _ target: SocketEnd,
         from source: SocketEnd? = nil,
+        in namespace: NetworkNamespace? = nil,
         tls: TLSContext?,
         padding: Int = 0,
         limit: Duration,
         dialling: (Int) -> Void = { _ in },
         traffic: @escaping () -> ConnectionTraffic = { ConnectionTraffic() }
     ) async -> VersionAnswer {
-        guard
-            let socket = try? TCPSocket.dial(
+        func dial() throws -> TCPSocket {
+            try TCPSocket.dial(
                 target,
                 from: source ?? .loopback(like: target),
                 receiveBuffer: Proxy.receiveBuffer,
                 bound: { dialling($0.port) }
             )
-        else { return VersionAnswer(refused: true) }
+        }
+        guard let socket = try? namespace?.enter(dial) ?? dial() else {
+            return VersionAnswer(refused: true)
+        }
         let session = tls.flatMap {
             try? DialledSession($0, host: target.hostText, protocols: ["http/1.1"])
         }

@@ -94,7 +94,8 @@ package enum ClusterDescription {
             YAMLField(
                 "links",
                 .choice(LinkMode.allCases.map(\.rawValue)),
-                "Whether traffic passes through the lab's proxies, so that links can be cut."
+                "The path of the traffic: through the lab's proxies, which can cut and delay it, direct, or"
+                    + " between network namespaces, which can drop packets."
                     + " Default: proxy when all members are on this machine, otherwise direct."
             ),
             YAMLField(

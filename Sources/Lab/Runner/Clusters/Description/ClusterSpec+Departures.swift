@@ -24,6 +24,11 @@ extension ClusterSpec {
                 + " \(advice)"
             return [YAMLProblem(.none(in: self.file), message)]
         }
+        if (cluster.links == .netns) != (previous.links == .netns) {
+            let message =
+                "cluster \(cluster.name) has data for the addresses of links: \(previous.links.rawValue); \(advice)"
+            return [YAMLProblem(self.positions["links"] ?? .none(in: self.file), message)]
+        }
         let names = previous.members.map(\.name)
         guard cluster.members.map(\.name) == names else {
             let message =

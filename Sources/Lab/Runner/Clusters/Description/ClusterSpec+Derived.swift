@@ -54,7 +54,7 @@ extension ClusterSpec {
                     continue
                 }
                 // Unproxied, a member's process itself listens where the member is reached.
-                let isSame = cluster.links == .direct && other.isReachedAs(use)
+                let isSame = cluster.links != .proxy && other.isReachedAs(use)
                 guard !isSame else { continue }
                 let message =
                     "port \(use.url.port) of \(use.host) is used twice: for \(other.what) and for"
@@ -79,6 +79,7 @@ extension ClusterSpec {
     }
 
     private func linkProblems(_ cluster: ResolvedCluster) -> [YAMLProblem] {
+        if cluster.links == .netns { return self.namespaceProblems(in: cluster) }
         guard cluster.links == .proxy, let member = cluster.members.first(where: { !$0.isLocal })
         else { return [] }
         let message =

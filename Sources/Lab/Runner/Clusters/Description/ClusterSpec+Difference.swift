@@ -31,7 +31,8 @@ extension ClusterSpec {
             keys.append(key)
         }
         let list = keys.joined(separator: ", ")
-        return Difference(phrase: "with other settings (\(list))", fitsData: true)
+        let keepsAddresses = (asked.links == .netns) == (running.links == .netns)
+        return Difference(phrase: "with other settings (\(list))", fitsData: keepsAddresses)
     }
 
     /// Resolves the file, taking from a running cluster what depends on the caller's shell.
@@ -47,7 +48,8 @@ extension ClusterSpec {
         // Other links bring other ports and defaults, which are not differences of their own.
         same.links = running.links
         var asked = try self.resolve(same)
-        asked.links = self.effectiveLinks(options)
+        same.links = options.links
+        asked.links = self.effectiveLinks(same)
         asked.openFilesCeiling = running.openFilesCeiling
         asked.isInstalled = running.isInstalled
         asked.diskInterception = running.diskInterception

@@ -67,7 +67,7 @@ extension ClusterSpec {
             isLocal: self.copiesBinary || members.contains(where: \.isLocal)
         )
         let settings = SystemdSettings.defaults(
-            forLab: links == .proxy,
+            forLab: links != .direct,
             openFilesCeiling: members.contains(where: \.isLocal) ? options.openFilesMax : .max
         )
         var cluster = ResolvedCluster(
@@ -126,7 +126,9 @@ extension ClusterSpec {
     func effectiveLinks(_ options: ResolutionOptions) -> LinkMode {
         let areAllLocal = self.members.allSatisfy { self.isLocal($0, options) }
         let isProxied = areAllLocal && !self.hasForeignUnits
-        return options.links ?? self.links ?? (isProxied ? .proxy : .direct)
+        // The data of such a cluster is bound to the addresses of its namespaces.
+        let kept: LinkMode? = options.previous?.links == .netns ? .netns : nil
+        return options.links ?? self.links ?? kept ?? (isProxied ? .proxy : .direct)
     }
 
     func effectiveStateDirectory(_ options: ResolutionOptions) -> String {
@@ -248,6 +250,7 @@ extension ClusterSpec {
             client: urls.listenClient.isSecure ? self.clientFiles(for: member) : nil
         )
         resolved.unit = member.unit
+        if links == .netns { resolved.place(inNamespace: index + 1) }
         if let store = member.store {
             let found = try self.binary(
                 store,

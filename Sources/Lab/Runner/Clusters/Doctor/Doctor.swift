@@ -41,6 +41,7 @@ package enum Doctor {
             Self.stateDirectory(environment), Self.ports(),
             Self.loopback(), Self.openFiles(), Self.kernel(), Self.processTable(),
             Self.userNamespaces(environment), Self.cgroup(), Self.systemd(environment),
+            Self.networkNamespaces(),
             Self.faults(
                 "disk faults",
                 DiskInterception.obstacle,
@@ -223,6 +224,18 @@ extension Doctor {
         let line = String(answer.prefix { !$0.isNewline })
         return line == "allowed"
             ? Finding(name, .ok, "allowed") : Finding(name, .warn, line, advice: advice)
+    }
+
+    private static func networkNamespaces() -> Finding {
+        guard let (reason, remedy) = NetworkHub.obstacle else {
+            return Finding("netns links", .ok, "network namespaces, veth and nftables work")
+        }
+        return Finding(
+            "netns links",
+            .warn,
+            reason,
+            advice: "for links: netns and lossy, \(remedy)"
+        )
     }
 
     private static func cgroup() -> Finding {

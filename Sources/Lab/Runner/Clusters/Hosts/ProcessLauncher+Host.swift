@@ -15,14 +15,20 @@ extension ProcessLauncher: Host {
         return state == .stopped || state == .failed ? state.rawValue : nil
     }
 
-    package func install(_ cluster: ResolvedCluster, from unitDirectory: String) throws {
+    package func install(_ cluster: ResolvedCluster, from unitDirectory: String) async throws {
+        if cluster.links == .netns, self.network == nil {
+            self.network = try await ClusterNetwork(cluster)
+        }
+        try await self.network?.follow(cluster)
         for member in cluster.localMembers {
+            let namespace = try await self.network?.namespace(of: member)
             let unit = cluster.unitName(of: member)
             let text = try Files.readText(
                 "\(unitDirectory)/\(unit)",
                 bytesMax: Files.smallFileBytesMax
             )
             try self.install(MemberService(member: member.name, unitName: unit, text: text))
+            self.members[member.name]?.namespace = namespace
             guard let interception = cluster.diskInterception else { continue }
             let disk = self.disk(of: member.name) ?? MemberDisk(interception)
             self.members[member.name]?.storage = (disk, cluster.storage(of: member))

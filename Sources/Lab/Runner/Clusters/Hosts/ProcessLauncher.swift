@@ -12,6 +12,7 @@ package actor ProcessLauncher {
     struct Managed {
         var service: MemberService
         let log: MemberLog
+        var namespace: NetworkNamespace?
         var state = MemberState.stopped
         var child: ChildProcess?
         /// Its disk and the directories on it, if the lab intercepts its calls.
@@ -38,10 +39,14 @@ package actor ProcessLauncher {
     }
 
     var members: [String: Managed] = [:]
+    /// The members' network namespaces; nil for other links.
+    package internal(set) var network: ClusterNetwork?
     /// The members' names, in order of installation.
     private var names: [String] = []
     private nonisolated let broadcast = Broadcast<MemberEvent>()
     private let notifyDirectory: String
+    /// A descriptor of that directory, which gives its sockets short paths.
+    private var notifyDescriptor: Int32?
     private let logDirectory: String
     private let masksTokens: Bool
     private var notifySockets: [String: NotifySocket] = [:]
@@ -207,6 +212,7 @@ extension ProcessLauncher {
                 try await ChildProcess.start(plan)
             }
         self.guardian?.watch(group: child.pid)
+        if managed.namespace != nil { await NetworkNamespace.awaitProgram(of: child) }
         self.members[name]?.child = child
         let detail = managed.isRestarting ? "restart \(managed.restarts)" : nil
         var started = MemberEvent(.started, member: name, pid: child.pid, detail: detail)
@@ -254,12 +260,23 @@ extension ProcessLauncher {
         plan.standardOutput = .descriptor(output)
         plan.standardError = .descriptor(output)
         plan.openFilesMax = unit.openFilesMax.map { UInt64($0) }
-        return plan
+        guard let namespace = self.members[service.member]?.namespace else { return plan }
+        guard let program = Executables.find(plan.executable) else {
+            throw PlatformError("executing", plan.executable, code: ENOENT)
+        }
+        plan.executable = program
+        return namespace.placing(plan)
     }
 
     private func notifySocket(_ name: String) throws -> NotifySocket {
         if let socket = self.notifySockets[name] { return socket }
-        let path = "\(self.notifyDirectory)/\(name).notify"
+        var path = "\(self.notifyDirectory)/\(name).notify"
+        // An abstract address does not reach into another network namespace.
+        if self.network != nil, path.utf8.count > UnixAddress.pathBytesMax {
+            let directory = try self.notifyDescriptor ?? Files.openDirectory(self.notifyDirectory)
+            self.notifyDescriptor = directory
+            path = "/proc/\(getpid())/fd/\(directory)/\(name).notify"
+        }
         let isShort = path.utf8.count <= UnixAddress.pathBytesMax
         let address = isShort ? path : "@tern/\(getpid())/\(MonotonicClock.now())/\(name)"
         let socket = try NotifySocket(address: address) { notification in
@@ -353,6 +370,7 @@ extension ProcessLauncher {
         await self.stopAll(self.names, isOrderly: isOrderly, leader: leader)
         for socket in self.notifySockets.values { socket.close() }
         self.notifySockets = [:]
+        if let directory = self.notifyDescriptor.take() { close(directory) }
         self.broadcast.finish()
     }
 }

@@ -47,12 +47,18 @@ extension ResolvedMember {
             ("listenPeer", .string("\(self.listenPeerURL)")),
             ("advertisePeer", .string("\(self.advertisePeerURL)")),
         ]
-        var members: [(String, JSONText)] = [
-            ("name", .string(self.name)),
-            ("host", .string(self.host)),
-            ("urls", .object(urls)),
-            ("dataDirectory", .string(self.dataDirectory)),
-        ]
+        var members: [(String, JSONText)] = [("name", .string(self.name))]
+        if self.networkNumber == nil {
+            members += [("host", .string(self.host)), ("urls", .object(urls))]
+        } else {
+            // A file with links: netns cannot give addresses.
+            let ports: [(String, JSONText)] = [
+                ("client", .integer(self.advertiseClientURL.port)),
+                ("peer", .integer(self.advertisePeerURL.port)),
+            ]
+            members.append(("ports", .object(ports)))
+        }
+        members.append(("dataDirectory", .string(self.dataDirectory)))
         if let unit = self.unit { members.append(("unit", .string(unit))) }
         if let store = self.store { members.append(("store", store.document)) }
         if !self.extraFlags.isEmpty {

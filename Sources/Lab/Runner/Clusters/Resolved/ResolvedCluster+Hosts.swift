@@ -14,9 +14,12 @@ extension ResolvedMember {
     /// The ssh destination of its host; nil for this machine.
     package var remoteHost: String? { self.isLocal ? nil : self.host }
 
-    /// The URL at which the lab reaches its process, past any proxy.
+    /// The URL at which the lab reaches its process, past the link faults of this machine.
     package var directClientURL: MemberURL {
-        self.isLocal ? self.listenClientURL : self.advertiseClientURL
+        if let address = self.networkNumber.map(ClusterNetwork.managementAddress(ofMember:)) {
+            return MemberURL(self.listenClientURL.scheme, address, self.listenClientURL.port)
+        }
+        return self.isLocal ? self.listenClientURL : self.advertiseClientURL
     }
 }
 

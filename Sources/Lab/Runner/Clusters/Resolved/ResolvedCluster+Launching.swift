@@ -2,6 +2,7 @@ extension ResolvedCluster {
     /// Throws one sentence when the lab cannot launch and watch this cluster from here.
     package func checkIsLaunchable() throws(ClustersError) {
         let operation = "starting cluster \(self.name)"
+        if self.links == .netns { try NetworkHub.check() }
         if self.usesSystemd { try self.checkIsNoExample() }
         guard !self.launchedMembers.isEmpty else {
             let hosts = self.members.map(\.host).joined(separator: ", ")

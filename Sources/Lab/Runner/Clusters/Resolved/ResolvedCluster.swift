@@ -121,6 +121,8 @@ package struct ResolvedMember: Codable, Hashable, Sendable {
     package var isLearner: Bool?
     /// The name of an existing unit, which the lab controls but never writes.
     package var unit: String?
+    /// The number in its addresses with `links: netns`.
+    package var networkNumber: Int?
 
     package init(
         name: String,
@@ -155,11 +157,13 @@ package enum StoreKind: String, Codable, Sendable, CaseIterable {
     case tern
 }
 
-/// Whether the lab's proxies carry a cluster's traffic.
+/// The path of a cluster's traffic.
 package enum LinkMode: String, Codable, Sendable, CaseIterable {
     /// Every link passes through a proxy of the lab, which can then cut or slow it.
     case proxy
     case direct
+    /// Every member has a network namespace, in which faults drop packets.
+    case netns
 }
 
 /// `--initial-cluster-state`.

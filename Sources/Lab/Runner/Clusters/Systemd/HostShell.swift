@@ -16,6 +16,8 @@ package struct HostShell: Sendable {
     ///
     /// It is relative, because a socket's path is limited to 107 bytes.
     var socketName = "ssh"
+    /// The network namespace of this machine in which scripts run; nil for that of this process.
+    var namespace: NetworkNamespace?
 
     /// The host's name in messages.
     package var name: String { self.host ?? "this machine" }
@@ -47,7 +49,10 @@ package struct HostShell: Sendable {
     /// With `isMaster`, later sessions share its ssh connection.
     func plan(_ script: String, isMaster: Bool = false) -> ProcessPlan {
         let script = self.preamble + script
-        guard let host = self.host else { return ProcessPlan("/bin/sh", ["-c", script]) }
+        guard let host = self.host else {
+            let plan = ProcessPlan("/bin/sh", ["-c", script])
+            return self.namespace?.placing(plan) ?? plan
+        }
         // Nothing may prompt, and a host that is silent for eight seconds counts as lost.
         var options = [
             "BatchMode=yes", "ConnectTimeout=10", "ServerAliveInterval=2", "ServerAliveCountMax=3",

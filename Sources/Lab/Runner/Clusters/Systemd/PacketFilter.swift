@@ -1,13 +1,15 @@
 package import Basics
+package import Faults
 
-/// The TCP packets that one rule matches at one host.
+/// The packets that one rule matches at one host.
 package struct PacketMatch: Hashable, Sendable {
     /// Whether the packets arrive at the host, or leave it.
     package var isInbound: Bool
     /// The addresses; nil for any.
     package var source: String?
     package var destination: String?
-    package var port: Int
+    /// The TCP port; nil for all packets of any protocol.
+    package var port: Int?
     /// Whether `port` is the packets' source port, as in a server's responses.
     package var isSourcePort: Bool
     /// Whether packets without data pass, so that the other direction of a connection keeps working.
@@ -17,8 +19,8 @@ package struct PacketMatch: Hashable, Sendable {
         isInbound: Bool,
         source: String?,
         destination: String?,
-        port: Int,
-        isSourcePort: Bool
+        port: Int? = nil,
+        isSourcePort: Bool = false
     ) {
         self.isInbound = isInbound
         self.source = source
@@ -32,16 +34,18 @@ package struct PacketMatch: Hashable, Sendable {
             key,
             address in
             address.map {
-                "\($0.contains(":") ? "ip6" : "ip") \(key) \($0.contains(":") ? $0 : "\"\($0)\"")"
+                "\($0.contains(":") ? "ip6" : "ip") \(key) \($0.contains(where: ":/".contains) ? $0 : "\"\($0)\"")"
             }
         }
         let flags = self.sparesAcknowledgements ? ["tcp flags & psh == psh"] : []
-        return (addresses + ["tcp \(self.isSourcePort ? "sport" : "dport") \(self.port)"] + flags)
-            .joined(separator: " ")
+        let port = self.port.map { ["tcp \(self.isSourcePort ? "sport" : "dport") \($0)"] } ?? []
+        return (addresses + port + flags).joined(separator: " ")
     }
 }
 
-/// The nftables rules of one host: a table for each fault, which the host's lease deletes at the latest.
+/// The nftables rules of one host or namespace: a table for each fault.
+///
+/// A host's lease deletes them at the latest.
 package struct PacketFilter: Sendable {
     package enum Reply: Sendable {
         case answered
@@ -67,12 +71,18 @@ package struct PacketFilter: Sendable {
         )
     }
 
-    /// Drops the matching packets, or answers them with a TCP reset.
-    package func add(_ matches: [PacketMatch], resets: Bool, for fault: Int) async throws {
-        let verdict = resets ? "reject with tcp reset" : "drop"
+    /// Drops the matching packets or a share of them, or answers them with a TCP reset.
+    package func add(_ matches: [PacketMatch], effect: LinkEffect, for fault: Int) async throws {
+        let verdict =
+            switch effect {
+            case .hold, .swallow: "counter drop"
+            case .lose(let permille): "numgen random mod 1000 < \(permille) counter drop"
+            case .reset: "counter reject with tcp reset"
+            case .delay, .limit: preconditionFailure("nftables has no rule for \(effect)")
+            }
         let chains = [("input", true), ("output", false)].map { hook, isInbound in
             let rules = matches.filter { $0.isInbound == isInbound }
-                .map { "\($0.expression) counter \(verdict)\n" }
+                .map { "\($0.expression) \(verdict)\n" }
             return "chain \(hook) {\ntype filter hook \(hook) priority -10\n\(rules.joined())}\n"
         }
         let text = ShellWord.quoted("\(self.table(fault)) {\n\(chains.joined())}")

@@ -150,6 +150,9 @@ package struct UnitRenderer: Sendable {
     }
 
     private func linkNote(_ member: ResolvedMember) -> [String] {
+        if self.cluster.links == .netns {
+            return ["#", "# The lab runs this member in a network namespace of its own."]
+        }
         guard self.cluster.links == .proxy else { return [] }
         return [
             "#",

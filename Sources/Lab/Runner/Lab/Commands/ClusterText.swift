@@ -25,7 +25,7 @@ package enum ClusterText {
             \(self.count(status.members.count)) of \(store)
 
             \(TextTable.lay(["MEMBER", "ROLE", "PID", "CLIENT URL"], rows))
-            \(security)
+            \(security)\(self.network(status).map { "\n\($0)" } ?? "")
             use it:   \(ClientSettings(of: status).greeting)
             next:     tern status \(status.name)   or   tern down \(status.name)
             """
@@ -60,6 +60,11 @@ package enum ClusterText {
 
     private static func security(_ status: ClusterStatus) -> String? {
         status.security == ResolvedCluster.noSecurity ? nil : status.security
+    }
+
+    private static func network(_ status: ClusterStatus) -> String? {
+        status.links == .netns
+            ? "links:    netns; clients reach the members through tern exec" : nil
     }
 
     static func count(_ members: Int) -> String { "\(members) member\(members == 1 ? "" : "s")" }
@@ -152,7 +157,7 @@ package enum ClusterText {
             [self.addressTable(status.members, isVerbose: isVerbose)],
             isVerbose ? messages : [],
             [ignored.map { TextWrap.wrapped($0) }],
-            [entrance],
+            [self.network(status), entrance],
         ]
         return sections.map { $0.compactMap(\.self).joined(separator: "\n") }
             .filter { !$0.isEmpty }.joined(separator: "\n\n")

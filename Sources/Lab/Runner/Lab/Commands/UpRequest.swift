@@ -180,6 +180,14 @@ package struct UpRequest: Sendable {
         let directory = try self.directory(in: catalog)
         let previous = try? directory.cluster()
         let isKept = previous?.isInstalled == true || directory.isSupervised
+        let isFixed =
+            if case .known = self.definition { true } else { previous?.isInstalled == true }
+        if isFixed, let previous, let links = self.links, links != previous.links {
+            throw ControlError(
+                "cluster \(previous.name) has links: \(previous.links.rawValue); use --links with a cluster file and another --name",
+                exitCode: 64
+            )
+        }
         guard case .spec(let spec) = self.definition else {
             guard launcher == nil || launcher == previous?.launcher ?? .process else {
                 throw ControlError(

@@ -27,6 +27,8 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case delays
     /// Wait for the operation that an earlier supervisor left unfinished; answered by `done`.
     case resume
+    /// Wait until these members serve, for a caller outside their network; answered by `done`.
+    case awaitReady(members: [String], limit: Duration, advice: String)
     /// What happens from now on; answered by `event` until the connection is closed.
     case events
     /// End everything; answered by `done` when it has ended. With `isOrderly` false by SIGKILL.

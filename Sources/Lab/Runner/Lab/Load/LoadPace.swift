@@ -1,3 +1,5 @@
+import Clusters
+
 /// When a client of the load begins operations, in nanoseconds of the run's clock.
 package struct LoadPace: Sendable, Hashable {
     package var start: Int64
@@ -23,6 +25,6 @@ package struct LoadPace: Sendable, Hashable {
 
     /// The address that a client connects from: 127.1.0.1 for number 0.
     package static func address(of number: Int) -> String {
-        "127.1.\((number + 1) / 256).\((number + 1) % 256)"
+        ClusterNetwork.address(ofClient: number + 1)
     }
 }

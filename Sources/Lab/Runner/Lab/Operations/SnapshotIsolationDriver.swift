@@ -17,18 +17,15 @@ actor SnapshotIsolationDriver: FaultDriver {
     /// Skipping that lasts longer is due to a snapshot that waits for the partition to heal.
     private static let skippingMax = Duration.seconds(45)
 
-    private let links: LinkFaultDriver
+    private let links: any LinkDriver
     private let admin: ClusterAdmin
     private var members: [String] = []
     /// The snapshot lines that the members had logged before.
     private var oldLines: Set<String> = []
     private var failure: String?
 
-    init?(_ fault: Fault, admin: ClusterAdmin) {
-        guard fault.endsAtSnapshot, let links = LinkFaultDriver(fault, injector: admin.injector)
-        else {
-            return nil
-        }
+    init?(_ fault: Fault, links: (any LinkDriver)?, admin: ClusterAdmin) {
+        guard fault.endsAtSnapshot, let links else { return nil }
         self.links = links
         self.admin = admin
     }
@@ -58,9 +55,9 @@ actor SnapshotIsolationDriver: FaultDriver {
             && outputs.contains { ["default", "stderr", "stdout"].contains($0) }
     }
 
-    func apply(_ fault: ActiveFault) async {
+    func apply(_ fault: ActiveFault) async throws {
         for member in self.members { self.oldLines.formUnion(await self.snapshotLines(of: member)) }
-        await self.links.apply(fault)
+        try await self.links.apply(fault)
     }
 
     func awaitEnd(of fault: ActiveFault) async throws -> Bool {
@@ -74,9 +71,9 @@ actor SnapshotIsolationDriver: FaultDriver {
     }
 
     /// Held messages would deliver old entries, so their connections are reset first.
-    func undo(_ fault: ActiveFault) async {
-        await self.links.reset(fault.action.links)
-        await self.links.undo(fault)
+    func undo(_ fault: ActiveFault) async throws {
+        _ = try? await self.links.reset(fault.action.links)
+        try await self.links.undo(fault)
     }
 
     func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {

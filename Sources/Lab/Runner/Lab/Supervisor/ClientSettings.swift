@@ -8,6 +8,8 @@ package struct ClientSettings {
     private let cluster: String
     private var flags: [(name: String, value: String)]
     private var passwordFile: String?
+    /// The words that run a client in the members' network; none if this process reaches them.
+    package let entry: [String]
 
     /// All that may be set; what another cluster left in the environment would be in the way.
     private static let names = [
@@ -32,6 +34,8 @@ package struct ClientSettings {
             if cluster.users != nil { self.passwordFile = ClusterSecrets(cluster).passwordFile }
         }
         self.cluster = status.name
+        self.entry =
+            status.links == .netns ? NetworkHub.entry(toSupervisor: status.supervisor.pid) : []
         self.flags = [("endpoints", members.map(\.clientURL).joined(separator: ","))] + flags
     }
 
@@ -60,6 +64,14 @@ package struct ClientSettings {
             .joined(separator: "\n")
     }
 
+    /// A sentence for clients that cannot reach the members from here; nil if they can.
+    package var networkNote: String? {
+        self.entry.isEmpty
+            ? nil : "the members are in network namespaces; run clients with \(self.exec) COMMAND"
+    }
+
+    private var exec: String { "tern exec --cluster \(self.cluster) --" }
+
     /// A put into the cluster that can be pasted.
     ///
     /// It has no options if the cluster needs no credentials and `ternctl` finds it.
@@ -71,6 +83,7 @@ package struct ClientSettings {
         if self.flags.count == 1, self.passwordFile == nil, client != "etcdctl", self.isDefault {
             return "\(client) put greeting hello"
         }
+        guard self.entry.isEmpty else { return "\(self.exec) \(client) put greeting hello" }
         let flags = self.flags.map { ShellWord.quoted("--\($0.name)=\($0.value)") }
         return (self.login + [client] + flags + ["put greeting hello"]).joined(separator: " ")
     }

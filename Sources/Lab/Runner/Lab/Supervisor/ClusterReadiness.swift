@@ -36,6 +36,18 @@ package struct ClusterReadiness: Sendable {
         if let names { status.members.removeAll { !names.contains($0.process.member) } }
         let members = status.members
         guard !members.isEmpty else { return }
+        if status.links == .netns, status.supervisor != ProcessIdentity.current {
+            let names = members.map(\.process.member)
+            do {
+                try await self.client.send(
+                    .awaitReady(members: names, limit: limit, advice: advice)
+                )
+            } catch {
+                try Task.checkCancellation()
+                throw error
+            }
+            return
+        }
         guard let cluster = try ClusterDirectory(path: status.directory).cluster() else {
             throw ControlError("\(status.directory) is not a cluster directory")
         }

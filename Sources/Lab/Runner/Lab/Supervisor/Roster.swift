@@ -35,6 +35,9 @@ actor Roster {
         self.fabric = try await LinkFabric.start(members: access.fabricMembers, seed: 0)
     }
 
+    /// The members' network namespaces; nil for other links.
+    var network: ClusterNetwork? { get async { await (self.host as? ProcessLauncher)?.network } }
+
     /// Makes an injector follow the roster too.
     func attach(_ injector: FaultInjector) {
         self.injector = injector
@@ -45,13 +48,15 @@ actor Roster {
     }
 
     /// A member that is not in the roster yet, with its ports reserved.
-    func newMember(_ name: String, isLearner: Bool) throws -> ResolvedMember {
+    func newMember(_ name: String, isLearner: Bool) async throws -> ResolvedMember {
         guard self.cluster.model.isLocal else {
             return self.cluster.newMember(name, isLearner: isLearner, ports: nil)
         }
         let ports = try PortReservation(count: 4, for: "\(self.cluster.name)/\(name)")
         self.reservations.append(ports)
-        return self.cluster.newMember(name, isLearner: isLearner, ports: ports)
+        var member = self.cluster.newMember(name, isLearner: isLearner, ports: ports)
+        if let number = await self.network?.unusedNumber { member.place(inNamespace: number) }
+        return member
     }
 
     /// Changes the cluster's record atomically, and then everything that depends on it.

@@ -25,6 +25,15 @@ enum SupervisedFaults {
             ClusterAdmin(roster: roster, injector: injector, isOwnedByRun: isOwnedByRun)
         }
         let filtersPackets = await roster.cluster.filtersPackets
+        let hosts = filtersPackets ? roster.host as? SystemdHost : nil
+        let network = await roster.network
+        @Sendable func links(_ fault: Fault, _ injector: FaultInjector) -> (any LinkDriver)? {
+            if let hosts { return PacketFaultDriver(fault, host: hosts, injector: injector) }
+            if let network {
+                return PacketFaultDriver(fault, namespaces: network, injector: injector)
+            }
+            return LinkFaultDriver(fault, injector: injector)
+        }
         let injector = FaultInjector(
             members: roster.clients.access.fabricMembers,
             fabric: roster.fabric,
@@ -32,15 +41,10 @@ enum SupervisedFaults {
             observation: roster.observer,
             drivers: [
                 { OperationDriver($0, admin: admin($1)) },
-                { fault, injector in
-                    guard filtersPackets else { return nil }
-                    return (roster.host as? SystemdHost).flatMap {
-                        PacketFaultDriver(fault, host: $0, injector: injector)
-                    }
-                },
                 { CrashPointDriver($0, injector: $1, provoke: admin($1).provoke) },
                 { DiskFaultDriver($0, injector: $1, propose: admin($1).proposeFiller) },
-                { SnapshotIsolationDriver($0, admin: admin($1)) },
+                { SnapshotIsolationDriver($0, links: links($0, $1), admin: admin($1)) },
+                { links($0, $1) },
             ],
             sabotaged: try FaultInjector.sabotage(parsing: Environment.get("TERN_SABOTAGE"))
         ) { event in

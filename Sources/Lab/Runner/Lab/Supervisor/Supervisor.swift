@@ -226,6 +226,12 @@ extension Supervisor {
             return .faults(await self.faults.records)
         case .delays:
             return .delays(await self.roster.fabric.delays.delays + self.observer.delays)
+        case .awaitReady(let members, let limit, let advice):
+            try await ClusterReadiness(client: self.directory.client).wait(
+                for: members,
+                within: limit,
+                advice: advice
+            )
         case .resume:
             try await self.resumption?.value
         case .events, .down:

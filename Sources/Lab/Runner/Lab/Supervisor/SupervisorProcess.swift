@@ -39,11 +39,18 @@ package final class SupervisorProcess: Sendable {
         reservation: PortReservation? = nil,
         executable: String? = nil
     ) async throws -> SupervisorProcess {
+        // A run is in the hub already, with its clients.
+        let needsHub = ownership == .detached && (try? directory.cluster())?.links == .netns
+        let hub = needsHub ? NetworkHub.creation : []
         let report = try Pipe.open()
         let lifeline = try Pipe.open()
         let log = try Files.openForAppending(directory.supervisorLogPath)
-        var plan = ProcessPlan(try executable ?? Executables.current())
-        plan.arguments = ["supervise", directory.path, "--report", "3"]
+        let command =
+            hub + [
+                try executable ?? Executables.current(), "supervise", directory.path, "--report",
+                "3",
+            ]
+        var plan = ProcessPlan(command[0], Array(command.dropFirst()))
         plan.inherited = [report.write]
         if ownership == .owned {
             plan.arguments += ["--lifeline", "4"]

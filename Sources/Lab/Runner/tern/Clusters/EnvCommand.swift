@@ -27,6 +27,7 @@ struct EnvCommand: AsyncParsableCommand {
     func run() async throws {
         let directory = try ClusterCatalog().find(self.cluster.name, advice: "tern env NAME")
         let client = ClientSettings(of: try await directory.runningClient().status())
+        if let sentence = client.networkNote { note("note: \(sentence)") }
         guard self.options.output == .json else { return print(client.script) }
         var settings = Settings()
         // ETCDCTL_USER contains the password.

@@ -9,7 +9,8 @@ struct ExecCommand: AsyncParsableCommand {
         abstract: "Run a command with a cluster's client settings.",
         discussion: """
             Passes the endpoints, certificates and user in etcdctl's environment variables, as \
-            tern env prints them. Exits with the command's exit code, or 127 if it cannot be run.
+            tern env prints them. With links: netns, the command runs in the cluster's network. \
+            Exits with the command's exit code, or 127 if it cannot be run.
             """,
         example: "tern exec -- etcdctl member list"
     )
@@ -26,9 +27,12 @@ struct ExecCommand: AsyncParsableCommand {
         let directory = try ClusterCatalog()
             .find(self.cluster.cluster, advice: "tern exec --cluster NAME -- COMMAND")
         let settings = ClientSettings(of: try await directory.runningClient().status())
+        // Otherwise nsenter would report it, in its own words.
+        let isMissing = Executables.find(words[words.startIndex]) == nil
         // As they were given: the parser has made text of them, and a key need not be.
         let failure = OwnArguments.become(
-            OwnArguments.all.suffix(words.count),
+            (isMissing ? [] : settings.entry).map { Array($0.utf8) }
+                + OwnArguments.all.suffix(words.count),
             variables: try settings.variables()
         )
         note("tern: \(failure)")

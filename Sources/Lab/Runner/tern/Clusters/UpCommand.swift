@@ -36,6 +36,9 @@ struct UpCommand: AsyncParsableCommand {
     @Option(help: "Store to run; tern selects ternd. Overrides the cluster file.")
     var store: StoreKind?
 
+    @Option(help: "Link mode; with netns, faults drop packets. Overrides the cluster file.")
+    var links: LinkMode?
+
     @OptionGroup var launcher: LauncherOption
 
     @Flag(
@@ -83,6 +86,7 @@ struct UpCommand: AsyncParsableCommand {
             catalog: catalog
         )
         request.allowsDiskFaults = self.diskFaults
+        request.links = self.links
         try request.choose(self.launcher.launcher, in: catalog)
         let up = ClusterUp(
             request,

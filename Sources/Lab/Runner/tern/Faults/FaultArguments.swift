@@ -29,7 +29,7 @@ struct FaultArguments<Verb: FaultVerb>: ParsableArguments {
     @Option(help: Verb.help("--rate", "factor", "Speed of the clocks, from 0.1 to 10."))
     var rate: String?
 
-    @Flag(help: Verb.help("--one-way", nil, "Block only the traffic from <a> to <b>."))
+    @Flag(help: Verb.help("--one-way", nil, "Affect only the traffic from <a> to <b>."))
     var oneWay = false
 
     @Option(

@@ -1,3 +1,4 @@
+import Glibc
 import Platform
 import TestSupport
 import Testing
@@ -8,6 +9,8 @@ enum TestBed: String, CaseIterable {
     case user = "systemd-user"
     /// host1 to host3, and the machine that controls them.
     case hosts
+    /// No manager: only an ordinary user with an empty home directory.
+    case unprivileged
 
     /// Whether the long tests run, as under `scripts/accept systemd`.
     static let isThorough = Environment.get("TERN_THOROUGH") != nil
@@ -45,6 +48,17 @@ enum TestBed: String, CaseIterable {
 
         """#
 
+    /// The words that run a command in this test bed.
+    private func entry(keeping path: String) -> [String] {
+        guard self != .unprivileged else {
+            let nobody = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
+            return (geteuid() == 0 ? nobody : []) + ["env", "HOME=\(path)/home"]
+        }
+        let script = self == .hosts ? "with-hosts" : "with-systemd"
+        return ["\(BuiltTool.repository())/scripts/\(script)", "--keep", path]
+            + (self == .user ? ["--user"] : [])
+    }
+
     /// Expects a script to succeed, with the built programs and etcd in its PATH.
     func run(_ script: String, sourceLocation: SourceLocation = #_sourceLocation) async throws {
         let scratch = try TemporaryDirectory()
@@ -53,16 +67,17 @@ enum TestBed: String, CaseIterable {
         let install = """
             cd "$1" && mkdir -p bin share/tern && cp -r "$2/clusters" share/tern && shift 2 &&
             for program; do ln -L "$program" bin 2>/dev/null || cp "$program" bin || exit; done &&
-            chmod a+rx . && chmod -R a+rX share
+            mkdir -m 777 home && chmod a+rx . && chmod -R a+rX share
             """
         let installed = try await BuiltTool.run(
             "/bin/sh",
             ["-c", install, "sh", scratch.path, BuiltTool.repository()] + programs
         )
         try #require(installed.status == 0, "\(installed.errors)")
+        let entry = self.entry(keeping: scratch.path)
         let result = try await BuiltTool.run(
-            "\(BuiltTool.repository())/scripts/\(self == .hosts ? "with-hosts" : "with-systemd")",
-            ["--keep", scratch.path] + (self == .user ? ["--user"] : [])
+            entry[0],
+            Array(entry.dropFirst())
                 + ["bash", "-c", Self.prelude + script, "bash", scratch.path]
                 + [self == .user ? "--user" : "--system"],
             limit: .seconds(600)

@@ -1,0 +1,43 @@
+extension FaultKind {
+    public static let lossy: FaultKind = FaultKind(
+        "lossy",
+        arguments: "A B PERCENT [--one-way]",
+        example: "n1 n2 20% --for 30s",
+        summary: "Drop a share of the packets between members or clients.",
+        details: """
+            Each packet in each direction is dropped with that probability, from 0.1% to 99.9%. The \
+            cluster needs network namespaces: start it with tern up --links netns.
+            """
+    ) { words throws(FaultSyntaxError) in
+        let oneWay = words.flag("--one-way")
+        let (one, other) = try words.pair()
+        return Fault(.lossy, LinkFault(try words.loss(), .between(one, other, oneWay: oneWay)))
+    } draw: { drawing in
+        drawing.pair.map { one, other in
+            // 5% to 50%, in steps of 5.
+            let loss = LinkEffect.lose(permille: (drawing.measure + 10) / 20 * 50)
+            return Fault(.lossy, LinkFault(loss, .between([one], [other], oneWay: false)))
+        }
+    }
+}
+
+extension FaultWords {
+    /// The percent sign is required, because 0.2 could mean 20% or 0.2%.
+    fileprivate mutating func loss() throws(FaultSyntaxError) -> LinkEffect {
+        let text = try self.word("a percentage")
+        let parts = text.dropLast().split(separator: ".", omittingEmptySubsequences: false)
+        guard text.last == "%", parts.count == 1 || parts.count == 2 && parts[1].count == 1,
+            let permille = Int(parts[0] + (parts.count == 2 ? parts[1] : "0"))
+        else {
+            throw self.error(
+                "\"\(text)\" is not a percentage with at most one decimal, such as 20% or 0.5%"
+            )
+        }
+        guard (1...999).contains(permille) else {
+            throw self.error(
+                "the loss must be from 0.1% to 99.9%, not \(text) (cut drops all packets)"
+            )
+        }
+        return .lose(permille: permille)
+    }
+}

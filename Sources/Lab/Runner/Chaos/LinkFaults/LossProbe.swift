@@ -1,0 +1,64 @@
+import Clusters
+import Glibc
+import Platform
+
+/// Measures the packet loss in one direction of a link with UDP datagrams, which are never retransmitted.
+struct LossProbe {
+    typealias Place = (namespace: NetworkNamespace, address: SocketEnd)
+
+    /// The number of datagrams to send: enough to lose 50 on average.
+    let count: Int
+    /// The plausible numbers of lost datagrams: six standard deviations around the mean, which excludes zero.
+    let expected: ClosedRange<Int>
+
+    init(permille: Int) {
+        self.count = max(500, 50_000 / permille)
+        let share = Double(permille) / 1_000
+        let mean = Double(self.count) * share
+        let margin = 6 * (mean * (1 - share)).squareRoot() + 3
+        self.expected = Int(mean - margin)...Int(mean + margin)
+    }
+
+    static func lost(of count: Int, from source: Place, to target: Place) async throws -> Int {
+        try await withCheckedThrowingContinuation { continuation in
+            DetachedThread.start {
+                continuation.resume(with: Result { try count - self.send(count, source, target) })
+            }
+        }
+    }
+
+    /// Returns the number that arrived.
+    private static func send(_ count: Int, _ source: Place, _ target: Place) throws -> Int {
+        let (sender, _) = try self.open(at: source)
+        defer { close(sender) }
+        let (receiver, address) = try self.open(at: target)
+        defer { close(receiver) }
+        var (received, byte) = (0, UInt8(0))
+        func drain() {
+            while recv(receiver, &byte, 1, Int32(MSG_DONTWAIT)) > 0 { received += 1 }
+        }
+        for _ in 0..<count {
+            guard address.withAddress({ sendto(sender, "x", 1, 0, $0, $1) }) == 1 else {
+                throw PlatformError("sending a datagram to", "\(address)")
+            }
+            drain()
+        }
+        var events = pollfd(fd: receiver, events: Int16(POLLIN), revents: 0)
+        while received < count, poll(&events, 1, 20) > 0 { drain() }
+        return received
+    }
+
+    private static func open(at place: Place) throws -> (Int32, SocketEnd) {
+        try place.namespace.enter {
+            let descriptor = socket(AF_INET, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+            guard descriptor >= 0 else { throw PlatformError("opening", "a UDP socket") }
+            guard place.address.withAddress({ bind(descriptor, $0, $1) }) == 0,
+                let address = SocketEnd({ getsockname(descriptor, $0, &$1) })
+            else {
+                defer { close(descriptor) }
+                throw PlatformError("binding", "\(place.address)")
+            }
+            return (descriptor, address)
+        }
+    }
+}
