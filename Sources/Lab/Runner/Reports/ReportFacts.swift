@@ -46,6 +46,7 @@ enum ReportFacts {
                 value: details.cluster,
                 note: report.timeline.members.map(\.name).joined(separator: ", ")
             ),
+            Fact(name: "links", value: details.links, note: LinkWords.note(on: details.links)),
             Fact(name: "workload", value: details.workload),
             Fact(
                 name: "members agree",

@@ -14,6 +14,8 @@ package struct RunDetails: Sendable, Hashable {
     package var store = ""
     /// What secured the cluster, such as `mutual TLS, users` or `none`; empty when that is not known.
     package var security = ""
+    /// The kind of links: `proxy`, `direct`, `netns` or `hosts`; empty when that is not known.
+    package var links = ""
     /// The lab's own version.
     package var lab = ""
     package var workload = ""

@@ -23,7 +23,8 @@ package struct ExperimentRun: Sendable {
             cluster: plan.cluster.name,
             store: plan.store,
             security: plan.cluster.security,
-            command: plan.command
+            command: plan.command,
+            links: plan.cluster.recordedLinks
         )
         self.session = try RunSession(
             plan.experiment,

@@ -25,6 +25,8 @@ struct RunSession: Sendable {
         var command: String
         /// The key prefix of a run in a store that has other clients.
         var prefix: String?
+        /// The kind of links; nil for a cluster that the lab did not start.
+        var links: String?
     }
 
     let experiment: Experiment
@@ -65,7 +67,8 @@ struct RunSession: Sendable {
         self.recorder = try RunRecorder(
             path: directory.history,
             clock: clock,
-            header: header + (facts.prefix.map { [.init("prefix", $0)] } ?? []),
+            header: header + (facts.prefix.map { [.init("prefix", $0)] } ?? [])
+                + (facts.links.map { [LabEvent.Field("links", $0)] } ?? []),
             members: script.members,
             workload: experiment.workload.workload(
                 clients: experiment.clients,

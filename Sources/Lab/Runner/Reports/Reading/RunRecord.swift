@@ -63,6 +63,7 @@ extension RunDetails {
         self.cluster = value("cluster")
         self.store = value("store")
         self.security = value("security")
+        self.links = value("links")
         self.lab = value("lab")
         self.workload = value("workload")
         self.startedAt = value("startedAt")

@@ -32,6 +32,7 @@ extension FaultKind {
         case .ring: nil
         case .cut, .reset: ("<a> <b>", ends)
         case .slow: ("<a> <b> <latency>", ends)
+        case .lossy: ("<a> <b> <percent>", ends)
         case .throttle: ("<a> <b> <rate>", ends)
         case .slowDisk:
             ("<members> ... <latency>", "\(members) Then a latency such as 300ms, or forever.")

@@ -108,6 +108,7 @@ struct RunCommand: AsyncParsableCommand {
             )
             try self.finish(await Interruption.whileWatching { try await run.run() }, run.directory)
         }
+        try options.enterNetwork()
         let plan = try RunPlan(options)
         Readers.endWhenGone()
         let run = try ExperimentRun(plan)
