@@ -26,6 +26,7 @@ struct WALScan<Sink: WALRecordSink> {
     private var lastEntry: UInt64 = 0
     private var lastIndex: UInt64 = 0
     private var crc: UInt32?
+    private var types = WALTypeCheck()
     private var batchStart = 0
     /// Whether the record before this one ended a batch.
     private var batchEnded = false
@@ -131,14 +132,19 @@ struct WALScan<Sink: WALRecordSink> {
             }
             self.metadata = data
         case .entry:
-            self.lastEntry = try record.decode(Entry.self, reader).index
+            let entry = try record.decode(Entry.self, reader)
+            try self.types.take(entry, at: record.offset)
+            self.lastEntry = entry.index
             try record.checkReach(of: self.lastEntry)
             self.lastIndex = self.lastEntry
         case .snapshot:
             let mark = try record.decode(WALSnapshot.self, reader)
             try record.checkReach(of: mark.index)
             self.lastIndex = max(self.lastIndex, mark.index)
-        case .state, .crc: break
+            self.types.take(mark)
+        case .state:
+            try self.types.take(try record.decode(HardState.self, reader), at: record.offset)
+        case .crc: break
         }
         try self.sink.take(record, reader)
     }
