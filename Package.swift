@@ -399,7 +399,7 @@ let package = Package(
             "Store/Server/EtcdServerTests",
             [
                 "Backends", "Basics", "DataDirectories", "EtcdAPI", "EtcdClient", "EtcdServer",
-                "GRPCTransport", "Platform", "Raft", "ReplicaCore", "Storage", "TLS",
+                "GRPCTransport", "MVCC", "Platform", "Raft", "ReplicaCore", "Storage", "TLS",
             ] + nio
         ),
         tests("Lab/Runner/ClustersTests", ["Basics", "Clusters", "LabPlatform", "Platform"]),

@@ -5,7 +5,7 @@ import Glibc
 /// LMDB maps the file and believes every number in it: a page that was damaged in place ends the process
 /// by a signal, hides rows, or has pages written over that are in use. So the two trees below the newest
 /// root, of the rows and of what is free, are walked before. That takes a hundredth of a start, which reads
-/// every row anyway. What is in the rows is for whoever reads them.
+/// every row anyway. The rows have checksums (`RowFormat`).
 ///
 /// Layouts are those of LMDB 0.9, whose numbers begin with their lowest byte:
 ///
@@ -36,7 +36,10 @@ final class DatabasePages {
         static let large: UInt16 = 0x04
         static let root: UInt16 = 0x08
         /// The bits that a page may not have beside its own.
-        static let all: UInt16 = 0x6F
+        ///
+        /// LMDB would not write back a page that has
+        /// one of its in-memory flags.
+        static let all = UInt16.max
     }
 
     /// The root of an empty tree.
@@ -93,6 +96,8 @@ final class DatabasePages {
         }
         guard root[5] >> 32 & 0x7E == 8, root[11] >> 32 & 0x7E == 0,
             trees.allSatisfy({ $0.height <= Self.heightMax }),
+            // LMDB's transactions select the root by the parity of its number.
+            root[18] & 1 == UInt64(newest),
             root[17] < root[4] / UInt64(pageBytes)
         else { throw .damaged(page: UInt64(newest)) }
         self.descriptor = descriptor

@@ -49,7 +49,7 @@ public final class LMDBBuild: @unchecked Sendable {
     public func finish() throws(LMDBError) {
         try self.flush()
         let environment = self.open
-        var code = environment.writeFormat(LMDBDatabase.format)
+        var code = environment.writeFormat(Array(environment.format.rawValue.utf8))
         if code == 0 { code = environment.endBuild() }
         guard code == 0 else { throw LMDBError("writing \(self.file.path)", code: code) }
         self.isFinished = true

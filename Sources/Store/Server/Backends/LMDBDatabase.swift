@@ -11,9 +11,6 @@ import Synchronization
 /// commit left it, or the next one if the machine stopped between its durability and our learning
 /// of it; never anything between, and never one batch without those before.
 public final class LMDBDatabase: Sendable {
-    /// What stands in the row that says what the file is: this release's way to lay out rows.
-    static let format = Array("tern rows 1".utf8)
-
     struct Current {
         var environment: LMDBEnvironment
         /// Counts the contents that were installed; batches of another one are never committed.
@@ -46,6 +43,8 @@ public final class LMDBDatabase: Sendable {
     }
 
     /// Opens the database at `path`, or makes an empty one when there is none.
+    ///
+    /// A file of an earlier format is rewritten in the current one, as by `defragment`.
     public static func open(
         _ path: String,
         _ options: LMDBOptions = LMDBOptions()
@@ -59,7 +58,9 @@ public final class LMDBDatabase: Sendable {
             try build.finish()
             return LMDBDatabase(file, options, try build.replace(file))
         }
-        return try Self.open(inspected: path, options)
+        let database = try Self.open(inspected: path, options)
+        if database.current.environment.format != .current { try database.defragment() }
+        return database
     }
 
     /// Opens a database that is there, and leaves alone what stands beside it: that may be the work of
@@ -69,7 +70,8 @@ public final class LMDBDatabase: Sendable {
         _ options: LMDBOptions = LMDBOptions()
     ) throws(LMDBError) -> LMDBDatabase {
         let environment = try LMDBEnvironment(path, mapBytes: options.mapBytes)
-        try Self.checkFormat(environment, path)
+        environment.format = try Self.format(of: environment, path)
+        try environment.verifyRows("opening \(path)")
         return LMDBDatabase(DatabaseFile(path: path), options, environment)
     }
 
@@ -78,26 +80,28 @@ public final class LMDBDatabase: Sendable {
         DatabaseFile(path: path).removeLeftovers()
     }
 
-    private static func checkFormat(
-        _ environment: LMDBEnvironment,
+    private static func format(
+        of environment: LMDBEnvironment,
         _ path: String
-    ) throws(LMDBError) {
+    ) throws(LMDBError) -> RowFormat {
         let operation = "opening \(path)"
-        guard let format = try environment.readFormat() else {
+        guard let bytes = try environment.readFormat() else {
             throw LMDBError(
                 .notADatabase,
                 operation,
                 "the file is a database of another program; use another data directory"
             )
         }
-        guard format == Self.format else {
+        let name = String(decoding: bytes, as: UTF8.self)
+        guard let format = RowFormat(rawValue: name) else {
             throw LMDBError(
                 .newerFormat,
                 operation,
-                "its format is \"\(String(decoding: format, as: UTF8.self))\", which this "
+                "its format is \"\(name)\", which this "
                     + "release does not support; run the release that wrote it"
             )
         }
+        return format
     }
 
     /// Makes a batch durable.

@@ -18,6 +18,8 @@ final class LMDBEnvironment: @unchecked Sendable {
     private(set) var tree: MDB_dbi
     /// How often it was opened: a transaction of an earlier opening is void.
     private(set) var openings = 1
+    /// Set from the file before the environment is shared.
+    var format = RowFormat.current
     let gate = ReadGate()
     let pages = MappedPages()
     /// The writer's: how long the file was the last two times that it let go of pages, the earlier first.

@@ -75,15 +75,14 @@ final class ReadTransaction {
     func read(_ bucket: Bucket, _ key: Span<UInt8>, _ body: (Span<UInt8>) -> Void) -> Bool {
         self.begin()
         defer { self.end() }
-        var value = MDB_val()
-        let code = RowKey.with(bucket, key) {
-            mdb_get(self.transaction, self.environment.tree, &$0, &value)
+        let value = RowKey.with(bucket, key) { key -> UnsafeBufferPointer<UInt8>? in
+            var row = MDB_val()
+            let code = mdb_get(self.transaction, self.environment.tree, &key, &row)
+            guard code == 0 || code == MDB_NOTFOUND else { Self.fail(code) }
+            return code == 0 ? self.environment.format.value(of: row, key: key) : nil
         }
-        switch code {
-        case 0: body(value.buffer.span)
-        case MDB_NOTFOUND: return false
-        default: Self.fail(code)
-        }
+        guard let value else { return false }
+        body(value.span)
         return true
     }
 
@@ -115,7 +114,7 @@ final class ReadTransaction {
         from start: Span<UInt8>,
         _ body: (inout RowWalk) -> Void
     ) {
-        var walk = RowWalk(cursor, bucket, from: start)
+        var walk = RowWalk(cursor, bucket, from: start, format: self.environment.format)
         body(&walk)
         // Within the transaction: between two the map may be made anew elsewhere, and what lies at its
         // old addresses belongs to others.
@@ -168,13 +167,15 @@ final class ReadTransaction {
 struct RowWalk: ~Copyable {
     private let cursor: OpaquePointer
     private let mark: UInt8
+    private let format: RowFormat
     /// The row's key behind the mark; meaningless at the end.
     private(set) var key = UnsafeBufferPointer<UInt8>(start: nil, count: 0)
     private(set) var value = UnsafeBufferPointer<UInt8>(start: nil, count: 0)
     private(set) var isAtEnd = false
     private(set) var walked = WalkedPages()
 
-    init(_ cursor: OpaquePointer, _ bucket: Bucket, from start: Span<UInt8>) {
+    init(_ cursor: OpaquePointer, _ bucket: Bucket, from start: Span<UInt8>, format: RowFormat) {
+        self.format = format
         self.cursor = cursor
         self.mark = RowKey.mark(bucket)
         var value = MDB_val()
@@ -200,7 +201,7 @@ struct RowWalk: ~Copyable {
             return
         }
         self.key = key.keyInBucket
-        self.value = value.buffer
+        self.value = self.format.value(of: value, key: key)
         self.walked.add(self.value)
     }
 }

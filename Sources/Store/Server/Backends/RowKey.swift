@@ -3,7 +3,7 @@ import MVCC
 
 // The file of the database, `member/snap/db`: one LMDB file without named databases.
 //
-//     0              "format" → "tern rows 1"
+//     0              "format" → the name of a `RowFormat`
 //     1 … 9   key    the rows of the buckets `meta` … `authRoles`, by the bucket's number
 //     'k'     key    the rows of the bucket `key`
 //

@@ -26,9 +26,12 @@ import Testing
         let alarm = ["memberID:\(header.memberID) alarm:NOSPACE "]
         #expect(try await member.lines("alarm list") == alarm)
         #expect(try await member.refusal("put small 2").contains(Self.full))
+        #expect(try await member.read("small") == "1")
+        #expect(try await member.lines("del page") == ["1"])
         try await member.lines("compact \(header.revision) --physical")
         try await member.lines("defrag")
         #expect(try await member.lines("alarm disarm") == alarm)
+        #expect(try await member.read("small") == "1")
         #expect(try await member.lines("put small 3") == ["OK"])
         #expect(try await member.lines("alarm list") == [])
     }

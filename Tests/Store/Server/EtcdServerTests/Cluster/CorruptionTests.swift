@@ -1,5 +1,7 @@
+import Backends
 import EtcdAPI
 import EtcdServer
+import MVCC
 import Platform
 import TestSupport
 import Testing
@@ -21,20 +23,24 @@ import Testing
         #expect(HashComparison(told, of: members).corrupt == corrupt)
     }
 
-    /// Three members, of which the last is stopped and has another value than was put.
+    /// Three members, of which the last is stopped and has another value than was put, with a valid checksum.
     private static func damaged(_ flags: [String] = []) async throws -> EtcdFixture {
         let fixture = try await ternd(3, flags: flags)
         let member = fixture.members[2]
         try await member.etcdctl.run(["put", "key", "as-it-was-put"])
         _ = member.terminate()
         let path = "\(member.dataDirectory)/member/snap/db"
-        let bytes = try Files.read(path)
+        let database = try LMDBDatabase.open(path)
+        let rows = try LMDBBackend(database)
+        let key = RevisionKey.encode(Revision(2))
+        let bytes = try #require(try database.snapshot().value(.key, key))
         let changed = bytes.replacing(
             Array("as-it-was-put".utf8),
             with: Array("as-it-was-NOT".utf8)
         )
         try #require(changed != bytes)
-        try Files.writeAtomically(changed, to: path)
+        rows.put(.key, key.span, changed.span)
+        try database.commit(rows.seal())
         return fixture
     }
 
