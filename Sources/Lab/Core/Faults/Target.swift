@@ -14,6 +14,12 @@ public enum Target: Hashable, Sendable {
     case all
     /// The clients: all of them as one end of a link.
     case clients
+    /// All instances of the user's program.
+    case apps
+    /// The instance of the user's program with the newest claim.
+    case holder
+
+    public var needsProgram: Bool { self == .apps || self == .holder }
 }
 
 extension Target: CustomStringConvertible {
@@ -27,6 +33,8 @@ extension Target: CustomStringConvertible {
         case .majority: "@majority"
         case .all: "@all"
         case .clients: "@clients"
+        case .apps: "@apps"
+        case .holder: "@holder"
         }
     }
 
@@ -36,7 +44,7 @@ extension Target: CustomStringConvertible {
     ///
     /// - Throws: `FaultSyntaxError` for an unknown role or a text that cannot be a member's name.
     public init(parsing text: some StringProtocol) throws(FaultSyntaxError) {
-        if let role = Self.roles.first(where: { $0.description == text }) {
+        if let role = (Self.roles + [.apps, .holder]).first(where: { $0.description == text }) {
             self = role
             return
         }

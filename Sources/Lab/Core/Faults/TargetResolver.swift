@@ -65,6 +65,8 @@ public struct TargetResolver: Sendable {
         case .all: return try self.someone(self.running, as: target)
         case .clients:
             throw UnfitFault("@clients is not valid here: give a member name")
+        case .apps, .holder:
+            throw UnfitFault("\(target) is valid only in a run with a program")
         }
     }
 

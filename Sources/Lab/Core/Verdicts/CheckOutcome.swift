@@ -64,7 +64,7 @@ package struct CheckOutcome: Sendable, Hashable {
     }
 }
 
-package struct ExpectationResult: Sendable, Hashable {
+package struct ExpectationResult: Sendable, Hashable, Encodable {
     /// Its name in the experiment file, such as `newLeaderWithin`.
     package var name: String
     /// What was asked for, as text: `3 s`.

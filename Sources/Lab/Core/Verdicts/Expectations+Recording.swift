@@ -18,6 +18,9 @@ extension Expectations {
             words.append("newLeaderWithin=\(SpanText.print(limit))")
         }
         if let limit = self.writeOutage { words.append("writeOutage=\(SpanText.print(limit))") }
+        words += self.percentiles.map { "\($0.name)=\(SpanText.print($0.limit))" }
+        if let status = self.exitStatus { words.append("exitStatus=\(status)") }
+        if self.exclusive { words.append("exclusive") }
         if self.serializableReadsMayBeStale { words.append("staleReads") }
         if self.clockDriftMax > 0 { words.append("clockDrift=\(self.clockDriftMax)") }
         if self.agreement { words.append("agreement") }
@@ -54,6 +57,7 @@ extension Expectations {
             case "watch": self.watch = true
             case "lease": self.lease = true
             case "users": self.users = true
+            case "exclusive": self.exclusive = true
             case "staleReads": self.serializableReadsMayBeStale = true
             case "agreement": self.agreement = true
             default: return false
@@ -80,7 +84,14 @@ extension Expectations {
         case "operations":
             guard let least = Int(value) else { return false }
             self.operationsMin = least
-        default: return false
+        case "exitStatus":
+            guard let status = Int(value) else { return false }
+            self.exitStatus = status
+        default:
+            guard let time = try? SpanText.parse(value),
+                let limit = PercentileLimit(name: name, limit: time)
+            else { return false }
+            self.percentiles.append(limit)
         }
         return true
     }

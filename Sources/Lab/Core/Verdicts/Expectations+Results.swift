@@ -21,9 +21,14 @@ extension Expectations {
         if let limit = self.lostAcks {
             results.append(Self.losses(checks.lost, limit, course.history))
         }
+        if let status = self.exitStatus {
+            results.append(course.program.result(exitStatus: status))
+        }
+        if self.exclusive { results.append(course.program.exclusivity.result) }
         var timed: [ExpectationResult] = []
         if let limit = self.newLeaderWithin { timed.append(Self.newLeader(limit, course)) }
         if let limit = self.writeOutage { timed.append(Self.outage(limit, course)) }
+        timed += self.percentiles.map { $0.result(of: course) }
         let hasLostHost = course.timeline.members.contains {
             $0.spans.contains { $0.state == .unreachable }
         }

@@ -18,6 +18,11 @@ package struct Expectations: Sendable, Hashable {
     /// The longest time without an acknowledged write around a fault, in nanoseconds; nil for no
     /// promise.
     package var writeOutage: Int64?
+    package var percentiles: [PercentileLimit] = []
+    /// The status with which the user's program must exit; nil in a run without one.
+    package var exitStatus: Int?
+    /// Whether it is a violation if a holder in the user's program acts after a later one.
+    package var exclusive = false
 
     /// Whether serializable reads only have to agree with the store as it was at their revision.
     package var serializableReadsMayBeStale = false

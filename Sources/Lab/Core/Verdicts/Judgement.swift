@@ -47,6 +47,9 @@ package struct Judgement: Sendable {
         if let complaint = course.delay?.complaint { outcome.doubt(complaint) }
         outcome.addRecorded(in: history)
         checks.add(to: &outcome)
+        if expectations.exclusive, let finding = course.program.exclusivity.finding {
+            outcome.findings.append(finding)
+        }
         if history.isTruncated, expectations.agreement {
             outcome.doubt("The last line of the history is truncated and was ignored.")
         }

@@ -21,6 +21,7 @@ package struct RunCourse: Sendable {
     /// The final comparison of the members; nil when there was none after the last restore.
     package let agreement: MemberAgreement?
     package let lateness: LabLateness
+    package let program: ProgramCourse
     let epochs: Epochs
 
     /// Works it out; the faults are those of the history's events unless others are given.
@@ -77,6 +78,7 @@ package struct RunCourse: Sendable {
         self.timeline = observed
         self.epochs = Epochs(of: history, faults: faults)
         self.agreement = MemberAgreement(in: history, after: timeline.restores.last ?? .min)
+        self.program = ProgramCourse(of: history, faults: faults)
         self.lateness = LabLateness(in: history)
     }
 

@@ -9,57 +9,16 @@ import Verdicts
 struct JUnitXML {
     private let report: RunReport
 
-    private enum Result {
-        case passed
-        case failure(String)
-        case error(String)
-        case skipped(String)
-    }
+    private typealias Result = JUnitDocument.Result
 
     static func text(_ report: RunReport) -> String {
         let junit = JUnitXML(report: report)
-        return junit.document()
-    }
-
-    private func document() -> String {
-        let expectations = self.expectations()
-        let probes = self.probes()
-        let all = expectations + probes
-        let name = Self.escape("tern \(self.report.details.experiment)")
-        let seconds = Figures.fixed(Double(self.report.duration) / 1e9, 3)
-        return """
-            <?xml version="1.0" encoding="UTF-8"?>
-            <testsuites name="\(name)" \(Self.tally(all)) time="\(seconds)">
-            \(self.suite("expectations", expectations, seconds))
-            \(self.suite("faults", probes, seconds))
-            </testsuites>
-
-            """
-    }
-
-    private func suite(_ name: String, _ cases: [(String, Result)], _ seconds: String) -> String {
-        let className = Self.escape("tern.\(self.report.details.experiment).\(name)")
-        let bodies = cases.map { title, result in
-            let head =
-                "    <testcase classname=\"\(className)\" name=\"\(Self.escape(title))\" time=\"0\""
-            switch result {
-            case .passed: return "\(head)/>"
-            case .failure(let text): return self.element(head, "failure", text)
-            case .error(let text): return self.element(head, "error", text)
-            case .skipped(let text): return self.element(head, "skipped", text)
-            }
-        }
-        let lines =
-            [
-                "  <testsuite name=\"\(name)\" \(Self.tally(cases)) skipped=\"\(Self.skipped(cases))\" time=\"\(seconds)\">"
-            ]
-            + bodies + ["  </testsuite>"]
-        return lines.joined(separator: "\n")
-    }
-
-    private func element(_ head: String, _ kind: String, _ text: String) -> String {
-        let body = Self.escape(self.report.clock.rebased(text))
-        return "\(head)>\n      <\(kind) message=\"\(body)\">\(body)</\(kind)>\n    </testcase>"
+        return JUnitDocument(
+            experiment: report.details.experiment,
+            duration: report.duration,
+            suites: [("expectations", junit.expectations()), ("faults", junit.probes())],
+            reworded: report.clock.rebased
+        ).text
     }
 
     /// The expectations; a finding that no expectation covers, or a doubt of the checkers when nothing
@@ -107,23 +66,4 @@ struct JUnitXML {
             }
         }
     }
-
-    private static func skipped(_ cases: [(String, Result)]) -> Int {
-        cases.count { if case .skipped = $0.1 { true } else { false } }
-    }
-
-    private static func tally(_ cases: [(String, Result)]) -> String {
-        var failures = 0
-        var errors = 0
-        for (_, result) in cases {
-            switch result {
-            case .passed, .skipped: continue
-            case .failure: failures += 1
-            case .error: errors += 1
-            }
-        }
-        return "tests=\"\(cases.count)\" failures=\"\(failures)\" errors=\"\(errors)\""
-    }
-
-    private static func escape(_ text: String) -> String { Markup.escape(text) }
 }

@@ -18,7 +18,11 @@ enum ReportFacts {
         let rate = Double(counts.ok) * 1e9 / Double(duration)
         let facts = [
             Fact(name: "seed", value: String(details.seed)),
-            Fact(name: "store", value: StoreName.text(details.store, release: details.lab)),
+            Fact(
+                name: "store",
+                value: StoreName.text(details.store, release: details.lab),
+                note: RunDetails.words(of: details.flags).joined(separator: "; ")
+            ),
             Fact(name: "security", value: details.security),
             Fact(
                 name: "duration",

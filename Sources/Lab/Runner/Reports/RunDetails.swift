@@ -22,7 +22,22 @@ package struct RunDetails: Sendable, Hashable {
     /// When the run began, already formatted; reports have no clock of their own.
     package var startedAt = ""
     package var members: [MemberPage] = []
+    /// The instances of the user's program, with their output.
+    package var instances: [MemberPage] = []
     package var artefacts: [Artefact] = []
+    /// The store flags that the user set.
+    ///
+    /// That of a single member is named `MEMBER:NAME`.
+    package var flags: [String: String] = [:]
+    package var electionBound: ElectionBound?
+
+    /// The start of the name of a flag's field in a history's header.
+    package static let flagPrefix = "flag."
+
+    /// Flags as `NAME=VALUE`, sorted by name.
+    package static func words(of flags: [String: String]) -> [String] {
+        flags.map { "\($0)=\($1)" }.sorted()
+    }
 
     package init() {}
 }

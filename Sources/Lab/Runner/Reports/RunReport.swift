@@ -83,9 +83,12 @@ package struct RunReport: Sendable {
         }
         guard !times.isEmpty else { return Latency() }
         times.sort()
-        // Nearest rank: the smallest value with at least that share at or below it.
-        func rank(_ percent: Int) -> Int64 { times[(times.count * percent + 99) / 100 - 1] }
-        return Latency(median: rank(50), p95: rank(95), p99: rank(99), max: times[times.count - 1])
+        return Latency(
+            median: times.percentile(50),
+            p95: times.percentile(95),
+            p99: times.percentile(99),
+            max: times[times.count - 1]
+        )
     }
 }
 

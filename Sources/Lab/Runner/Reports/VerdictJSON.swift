@@ -41,8 +41,28 @@ enum VerdictJSON {
             ("agreement", report.agreement.map(Self.agreement) ?? .null),
         ]
         let availability = report.judgement.course.availability.map(Self.availability)
-        return JSONText.object(fields + (availability.map { [("availability", $0)] } ?? []))
-            .indented()
+        return JSONText.object(
+            fields + (availability.map { [("availability", $0)] } ?? []) + Self.program(report)
+        )
+        .indented()
+    }
+
+    private static func program(_ report: RunReport) -> [(String, JSONText)] {
+        guard let command = report.history.program else { return [] }
+        let witness = report.exclusivityWitness.map { action in
+            JSONText.object([
+                ("instance", .string(action.act.instance)), ("resource", .string(action.act.text)),
+                ("claimedAt", .integer(action.claim.time)),
+                ("token", .optional(action.claim.number)),
+                ("actedAt", .integer(action.act.time)), ("sequence", .optional(action.act.number)),
+            ])
+        }
+        let program = JSONText.object([
+            ("command", .string(command)),
+            ("instances", .strings(report.judgement.course.program.instances)),
+            ("witness", .array(witness)),
+        ])
+        return [("program", program)]
     }
 
     private static func availability(_ availability: ObservedAvailability) -> JSONText {
@@ -74,6 +94,13 @@ enum VerdictJSON {
             ("cluster", .string(details.cluster)),
             ("members", .strings(report.timeline.members.map(\.name))),
             ("store", .string(details.store)),
+            (
+                "flags",
+                .object(
+                    details.flags.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) }
+                )
+            ),
+            ("electionBound", details.electionBound.map { Self.span($0.from, $0.to) } ?? .null),
             ("security", details.security.isEmpty ? .null : .string(details.security)),
             ("lab", .string(details.lab)),
             // A string: programs that read numbers as doubles would lose a seed's low bits.
@@ -156,7 +183,7 @@ enum VerdictJSON {
             ("requested", Self.span(fault.requestedStart, fault.requestedEnd)),
             ("effective", Self.span(fault.effectiveStart, fault.effectiveEnd)),
             ("outcome", .string(fault.outcome.rawValue)),
-            ("leadership", Self.leadership(outage)),
+            ("leadership", Self.leadership(outage, report.judgement.course)),
             ("writeOutage", Self.gap(isCutShort ? nil : outage.writeOutage)),
             ("readOutage", Self.gap(isCutShort ? nil : outage.readOutage)),
             ("recovery", .optional(outage.recovery)),
@@ -216,7 +243,7 @@ enum VerdictJSON {
         ])
     }
 
-    private static func leadership(_ outage: FaultOutage) -> JSONText {
+    private static func leadership(_ outage: FaultOutage, _ course: RunCourse) -> JSONText {
         switch outage.leadership {
         case .notHit: .object([("leaderHit", .boolean(false))])
         case .kept(let member):
@@ -224,14 +251,20 @@ enum VerdictJSON {
                 ("leaderHit", .boolean(true)), ("changed", .boolean(false)),
                 ("leader", .string(member)),
             ])
-        case .lost:
-            .object([("leaderHit", .boolean(true)), ("changed", .boolean(true)), ("leader", .null)])
+        case .lost(let after):
+            .object([
+                ("leaderHit", .boolean(true)), ("changed", .boolean(true)), ("leader", .null),
+                ("timeWithoutLeader", outage.isElectionCutShort ? .null : .integer(after)),
+            ])
         case .changed(let after, let member, let term):
             .object([
                 ("leaderHit", .boolean(true)), ("changed", .boolean(true)),
                 ("leader", .string(member)),
                 ("term", .integer(term)),
                 ("timeToNewLeader", outage.isElectionCutShort ? .null : .integer(after)),
+                ("lostAt", .optional(outage.vacancy?.lowerBound)),
+                ("timeToFirstWrite", .optional(course.timeToFirst(.write, after: outage))),
+                ("timeToFirstRead", .optional(course.timeToFirst(.read, after: outage))),
             ])
         }
     }

@@ -33,7 +33,8 @@ struct Tern: AsyncParsableCommand {
     ]
 
     private static let experimentCommands: [any ParsableCommand.Type] = [
-        RunCommand.self, ListCommand.self, ReportCommand.self, CheckCommand.self, SimCommand.self,
+        RunCommand.self, CompareCommand.self, ReplayCommand.self, ShrinkCommand.self,
+        ListCommand.self, ReportCommand.self, CheckCommand.self, SimCommand.self,
     ]
 
     private static let setupCommands: [any ParsableCommand.Type] = [

@@ -77,6 +77,7 @@ struct CatchUps {
         let voters = self.timeline.voters(at: fault.start)
         let cluster = Reachability(members: voters, under: [fault], at: fault.start)
         let stopped = cluster.down.union(cluster.frozen).sorted()
+            .filter { name in self.timeline.members.contains { $0.name == name } }
         return stopped + (cluster.possibleLeaders.isEmpty ? [] : voters.filter(cluster.isCutOff))
     }
 }

@@ -187,7 +187,8 @@ struct Leaderships {
     private func observedLoss(of leader: Leadership, next: Int64?) -> Int64 {
         let last = leader.seen.upperBound
         // In a cluster that the lab does not run, only the last response dates the failure.
-        if self.history.hasForeignWrites, last < self.end, let served = self.lastServed[leader.term]
+        if self.history.isOfExistingCluster, last < self.end,
+            let served = self.lastServed[leader.term]
         {
             return min(last, max(served, leader.seen.lowerBound))
         }

@@ -54,7 +54,7 @@ package struct ObservedAvailability: Sendable, Hashable {
         reads: Acknowledgements,
         end: Int64
     ) {
-        guard history.hasForeignWrites, !history.events.contains(where: { $0.name == "fault" })
+        guard history.isOfExistingCluster, !history.events.contains(where: { $0.name == "fault" })
         else { return nil }
         if timeline.leaders.contains(where: { !$0.member.isEmpty }) {
             self.elections = Election.all(

@@ -22,7 +22,7 @@ extension ClusterSpec {
     ]
 
     /// What cannot be true at once, as far as the file alone shows it.
-    func contradictions() -> [YAMLProblem] {
+    package func contradictions() -> [YAMLProblem] {
         self.memberNameProblems() + self.flagProblems() + self.urlProblems()
             + (self.tls == nil ? self.certificateProblems() : []) + self.securityProblems()
             + self.signalProblems()

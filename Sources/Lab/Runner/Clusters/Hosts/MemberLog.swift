@@ -68,7 +68,7 @@ package final class MemberLog: Sendable {
         return bytes.isEmpty ? .close : .again
     }
 
-    private func append(_ bytes: ArraySlice<UInt8>) {
+    package func append(_ bytes: ArraySlice<UInt8>) {
         self.file.withLock { file in
             if file.bytes + bytes.count > self.bytesMax, file.bytes > 0 { self.rotate(&file) }
             // A full disk costs log lines, not the cluster: the member must not block on its pipe.

@@ -1,3 +1,4 @@
+import Reports
 import TerminalText
 
 /// The output of `tern ls`.
@@ -17,12 +18,19 @@ package enum RunListText {
             .joined(separator: "\n")
     }
 
-    /// The summary is the first sentence after the verdict.
+    /// The summary is the first sentence after the verdict, followed by the store, the cluster and the flags.
     private static func cells(_ run: RunSummary) -> [String] {
         let verdict = run.verdict.prefix(1).uppercased() + run.verdict.dropFirst()
         let text = run.sentence.trimmingPrefix("\(verdict): ")
         let end = text.firstRange(of: ". ")?.lowerBound ?? text.endIndex
         let summary = text[..<end]
-        return [run.id, verdict, String(summary.last == "." ? summary.dropLast() : summary)]
+        let flags = RunDetails.words(of: run.flags).joined(separator: " ")
+        let settings = [run.store, run.cluster, flags].filter { !$0.isEmpty }.joined(
+            separator: "; "
+        )
+        let suffix = settings.isEmpty ? "" : " [\(settings)]"
+        return [
+            run.id, verdict, String(summary.last == "." ? summary.dropLast() : summary) + suffix,
+        ]
     }
 }

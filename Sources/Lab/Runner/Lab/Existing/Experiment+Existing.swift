@@ -18,6 +18,28 @@ extension Experiment {
                     + " drop them with --no-faults, or describe the members with --cluster FILE"
             )
         }
+        guard self.program == nil else {
+            throw UnfitExperiment(
+                description:
+                    "a program runs only on a cluster that the run starts; use tern exec beside this run"
+            )
+        }
+        var notes = try self.shareStore(hasUnits ? "on an installed cluster" : "with --endpoints")
+        self.expectations.agreement = false
+        guard !hasUnits else { return notes }
+        if self.expectations.newLeaderWithin != nil || self.expectations.writeOutage != nil {
+            notes.append(
+                "elections and outages are measured but have no limit, because the faults are unknown"
+            )
+        }
+        self.expectations.newLeaderWithin = nil
+        self.expectations.writeOutage = nil
+        self.expectations.percentiles = []
+        return notes
+    }
+
+    /// Adapts the workload to a store with other clients; `place` completes the sentence of a refusal.
+    mutating func shareStore(_ place: String) throws(UnfitExperiment) -> [String] {
         var notes: [String] = []
         if !self.flags.isEmpty {
             self.flags = []
@@ -33,18 +55,9 @@ extension Experiment {
         if let reason = self.workload.obstacle {
             throw UnfitExperiment(
                 description:
-                    "the workload \"\(self.workload.kind.rawValue)\" cannot run \(hasUnits ? "on an installed cluster" : "with --endpoints"): \(reason)"
+                    "the workload \"\(self.workload.kind.rawValue)\" cannot run \(place): \(reason)"
             )
         }
-        self.expectations.agreement = false
-        guard !hasUnits else { return notes }
-        if self.expectations.newLeaderWithin != nil || self.expectations.writeOutage != nil {
-            notes.append(
-                "elections and outages are measured but have no limit, because the faults are unknown"
-            )
-        }
-        self.expectations.newLeaderWithin = nil
-        self.expectations.writeOutage = nil
         return notes
     }
 }

@@ -32,7 +32,12 @@ extension Experiment {
         }
     }
 
-    func applyingFlags(to cluster: ClusterSpec, seed: UInt64) -> ClusterSpec {
-        self.flags.reduce(cluster) { $0.setting($1.chosen(seed: seed), from: $1.position) }
+    func applyingFlags(to cluster: ClusterSpec, seed: UInt64) throws(YAMLError) -> ClusterSpec {
+        let cluster = self.flags.reduce(cluster) {
+            $0.setting($1.chosen(seed: seed), from: $1.position)
+        }
+        let problems = self.flags.isEmpty ? [] : cluster.contradictions()
+        guard problems.isEmpty else { throw YAMLError(problems) }
+        return cluster
     }
 }

@@ -59,6 +59,7 @@ extension Experiment {
         let option = duration == nil ? "duration:" : "--duration"
         let setting = "\(option) \(SpanText.print(experiment.duration))"
         if !dropsFaults { experiment.readDisturbance(value, length: setting, &problems) }
+        experiment.readProgram(value["program"])
         experiment.readExpectations(value["expectations"], &problems)
         return (experiment, problems)
     }
@@ -207,6 +208,16 @@ extension Experiment {
         }
     }
 
+    private mutating func readProgram(_ value: YAMLValue?) {
+        guard let value else { return }
+        self.program = Program(
+            command: value["command"]?.items.compactMap(\.scalarText) ?? [],
+            instances: value["instances"]?.integer ?? 1,
+            directory: self.path(value["directory"]?.string ?? "."),
+            wait: value["wait"]?.duration?.nanoseconds
+        )
+    }
+
     private mutating func readExpectations(_ value: YAMLValue?, _ problems: inout [YAMLProblem]) {
         self.expectations.users = value?["users"]?.boolean ?? (self.workload.kind == .users)
         if let users = value?["users"], self.expectations.users, self.workload.kind != .users {
@@ -219,8 +230,24 @@ extension Experiment {
         self.expectations.watch = value["watch"]?.boolean ?? false
         self.expectations.lease = value["lease"]?.boolean ?? false
         self.expectations.lostAcks = value["lostAcks"]?.integer ?? self.expectations.lostAcks
-        self.expectations.newLeaderWithin = value["newLeaderWithin"]?.duration?.nanoseconds
-        self.expectations.writeOutage = value["writeOutage"]?.duration?.nanoseconds
+        self.expectations.exclusive = value["exclusive"]?.boolean ?? false
+        self.expectations.exitStatus = value["exitStatus"]?.integer
+        self.expectations.newLeaderWithin = self.readLimits(.newLeaderWithin, value)
+        self.expectations.writeOutage = self.readLimits(.writeOutage, value)
+    }
+
+    /// Reads the limits on percentiles, and returns the limit on the maximum.
+    private mutating func readLimits(
+        _ subject: PercentileLimit.Subject,
+        _ expectations: YAMLValue
+    ) -> Int64? {
+        guard let value = expectations[subject.rawValue] else { return nil }
+        self.expectations.percentiles += value.entries.compactMap { entry in
+            entry.value.duration.flatMap {
+                PercentileLimit(name: "\(subject.rawValue).\(entry.key)", limit: $0.nanoseconds)
+            }
+        }
+        return (value["max"] ?? value).duration?.nanoseconds
     }
 }
 

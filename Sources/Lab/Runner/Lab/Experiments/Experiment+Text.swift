@@ -43,6 +43,7 @@ extension Experiment {
             "seed: \(seed)",
         ]
         lines += self.scheduleLines(schedule)
+        lines += self.programLines
         lines += self.expectationLines
         return lines.joined(separator: "\n") + "\n"
     }
@@ -71,12 +72,30 @@ extension Experiment {
         if self.expectations.lease { lines.append("  lease: true") }
         if self.workload.kind == .users { lines.append("  users: \(self.expectations.users)") }
         if let lost = self.expectations.lostAcks { lines.append("  lostAcks: \(lost)") }
-        if let limit = self.expectations.newLeaderWithin {
-            lines.append("  newLeaderWithin: \(SpanText.print(limit))")
+        if let status = self.expectations.exitStatus { lines.append("  exitStatus: \(status)") }
+        if self.expectations.exclusive { lines.append("  exclusive: true") }
+        return lines + self.limitLines(.newLeaderWithin, max: self.expectations.newLeaderWithin)
+            + self.limitLines(.writeOutage, max: self.expectations.writeOutage)
+    }
+
+    private func limitLines(_ subject: PercentileLimit.Subject, max: Int64?) -> [String] {
+        let percentiles = self.expectations.percentiles.filter { $0.subject == subject }
+            .map { "    p\($0.percent): \(SpanText.print($0.limit))" }
+        let max = max.map { [SpanText.print($0)] } ?? []
+        guard !percentiles.isEmpty else { return max.map { "  \(subject.rawValue): \($0)" } }
+        return ["  \(subject.rawValue):"] + percentiles + max.map { "    max: \($0)" }
+    }
+
+    private var programLines: [String] {
+        guard let program = self.program else { return [] }
+        var lines = [
+            "program:", "  instances: \(program.instances)",
+            "  directory: \(Self.quoted(program.directory))",
+        ]
+        if !program.command.isEmpty {
+            lines.append("  command: [\(program.command.map(Self.quoted).joined(separator: ", "))]")
         }
-        if let limit = self.expectations.writeOutage {
-            lines.append("  writeOutage: \(SpanText.print(limit))")
-        }
+        if let wait = program.wait { lines.append("  wait: \(SpanText.print(wait))") }
         return lines
     }
 

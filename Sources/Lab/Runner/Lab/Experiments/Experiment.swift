@@ -26,6 +26,7 @@ package struct Experiment: Sendable, Hashable {
     package var seed: UInt64?
     package var disturbance = Disturbance.none
     package var expectations = Expectations()
+    package var program: Program?
 
     /// What happens to the cluster, before and after it is drawn.
     package enum Disturbance: Sendable, Hashable {

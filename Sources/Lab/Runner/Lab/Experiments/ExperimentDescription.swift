@@ -21,6 +21,13 @@ package enum ExperimentDescription {
         rule: FaultKind.allCases.map(\.rawValue).joined(separator: ", ")
     )
     static let weight = YAMLShape.integer(0...1_000_000)
+    static let limits = YAMLShape.either([
+        .duration,
+        .table(
+            keys: YAMLText("a percentile", pattern: "p[1-9][0-9]?|max", rule: "p1 to p99, or max"),
+            .duration
+        ),
+    ])
     static let roundRobin = "round-robin"
 
     package static let experiment = YAMLObject(
@@ -103,6 +110,7 @@ package enum ExperimentDescription {
                 .object(Self.nemesis),
                 "Settings for randomly generated faults. Mutually exclusive with schedule."
             ),
+            YAMLField("program", .object(Self.program), "A program that runs during the faults."),
             YAMLField(
                 "expectations",
                 .object(Self.expectations),
@@ -160,6 +168,33 @@ package enum ExperimentDescription {
                 "ttl",
                 .integer(1...100_000),
                 "The minimum lease TTL in seconds; lease and lock only. Default: 2."
+            ),
+        ]
+    )
+
+    static let program = YAMLObject(
+        "program",
+        "A program that runs during the faults.",
+        [
+            YAMLField(
+                "command",
+                .list(.scalar, count: 1...10_000),
+                "The program and its arguments. A command after -- overrides it."
+            ),
+            YAMLField(
+                "instances",
+                .integer(1...Program.instancesMax),
+                "The number of instances, named app1, app2 and so on. Default: 1."
+            ),
+            YAMLField(
+                "directory",
+                .text(YAMLText("a directory")),
+                "The working directory, relative to this file. Default: this file's."
+            ),
+            YAMLField(
+                "wait",
+                .duration,
+                "The time after the load in which it must exit by itself. By default, it gets SIGTERM."
             ),
         ]
     )
@@ -272,14 +307,24 @@ package enum ExperimentDescription {
                 "The maximum number of lost acknowledged writes. Default: 0."
             ),
             YAMLField(
+                "exitStatus",
+                .integer(0...255),
+                "The status with which the program must exit. Default: 0."
+            ),
+            YAMLField(
+                "exclusive",
+                .boolean,
+                "Whether it is a violation if a holder in the program acts after a later one. Default: false."
+            ),
+            YAMLField(
                 "newLeaderWithin",
-                .duration,
-                "The maximum time from the loss of a leader to a leader in a higher term."
+                Self.limits,
+                "The maximum time from the loss of a leader to a leader in a higher term, or limits by percentile."
             ),
             YAMLField(
                 "writeOutage",
-                .duration,
-                "The maximum time without an acknowledged write around a fault."
+                Self.limits,
+                "The maximum time without an acknowledged write around a fault, or limits by percentile."
             ),
         ]
     )

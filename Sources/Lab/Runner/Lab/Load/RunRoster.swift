@@ -3,15 +3,18 @@ import EtcdClient
 import NIOCore
 import NIOPosix
 import Synchronization
+import WorkloadMessages
 
 /// A run's view of the supervisor's roster, which its clients and final reads follow.
 final class RunRoster: LoadTarget {
     /// All members that the run will ever have, in the order of its history.
     private let names: [String]
+    private let namespace: Namespace?
     private let state: Mutex<ClusterAccess>
     private let changes = Atomic(0)
 
-    init(_ access: ClusterAccess, names: [String]) {
+    init(_ access: ClusterAccess, names: [String], namespace: Namespace? = nil) {
+        self.namespace = namespace
         self.names = names
         self.state = Mutex(access)
     }
@@ -48,7 +51,7 @@ final class RunRoster: LoadTarget {
                     as: user.map { .named($0) } ?? .root,
                     group: .singletonMultiThreadedEventLoopGroup
                 ) { $0.localAddress = bindsLoopback ? number.map(LoadPace.address(of:)) : nil }
-                return LoadConnection(client, namespace: nil)
+                return LoadConnection(client, namespace: self.namespace)
             }
         }
     }

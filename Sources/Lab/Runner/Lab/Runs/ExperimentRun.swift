@@ -4,6 +4,7 @@ import Faults
 import Platform
 package import Reports
 import Verdicts
+import WorkloadMessages
 import Workloads
 
 /// A run on a cluster that the lab starts.
@@ -23,7 +24,9 @@ package struct ExperimentRun: Sendable {
             cluster: plan.cluster.name,
             store: plan.store,
             security: plan.cluster.security,
+            settings: plan.settings,
             command: plan.command,
+            prefix: plan.experiment.program.map { _ in Program.workloadPrefix },
             links: plan.cluster.recordedLinks
         )
         self.session = try RunSession(
@@ -37,11 +40,17 @@ package struct ExperimentRun: Sendable {
     /// Runs it to its verdict; cancelling the task ends everything and throws.
     package func run() async throws -> RunReport {
         let cluster = self.plan.cluster
+        let program =
+            self.plan.experiment.program.map {
+                [
+                    "program \($0.text) as \($0.names.joined(separator: ", ")), with its output in logs/"
+                ]
+            } ?? []
         self.session.announce(
             on:
                 "\(cluster.name) (\(cluster.members.count) × \(ClusterText.stores(cluster.stores)))",
             seed: self.plan.seed,
-            self.plan.schedule.steps.map { "  \($0)" }
+            program + self.plan.schedule.steps.map { "  \($0)" }
                 + self.plan.forecast.sentences.map { "note: \($0)" }
         )
         let report = try await self.session.record {
@@ -97,7 +106,10 @@ package struct ExperimentRun: Sendable {
     private func disturb(_ client: ControlClient) async throws {
         let roster = RunRoster(
             try ClusterAccess(self.plan.cluster),
-            names: self.plan.script.members
+            names: self.plan.script.members,
+            namespace: self.plan.experiment.program.map { _ in
+                Namespace(prefix: Array(Program.workloadPrefix.utf8), random: self.plan.seed)
+            }
         )
         let events = RunEvents(recorder: self.recorder, board: self.board, roster: roster)
         await events.record(self.plan.cluster, at: 0)
@@ -113,24 +125,52 @@ package struct ExperimentRun: Sendable {
         try await RunSession.doing {
             try await self.awaitReady(client)
             try await users.add(to: roster.access)
+            let instances = try await self.prepareProgram(client, roster, events)
             let nemesis = NemesisDriver(
                 self.plan.schedule,
                 client: client,
                 events: events,
                 roster: roster,
-                session: self.session
+                session: self.session,
+                instances: instances
             )
             await events.watchCrashes(
                 logs: ClusterDirectory(path: self.plan.directory.path).logsPath
             )
             let start = self.recorder.clock.now
-            try await self.session.work(load, nemesis)
-            try await self.close(nemesis, roster)
+            try await RunSession.doing {
+                try await instances?.run.start()
+                try await self.session.work(load, nemesis)
+                try await self.close(nemesis, roster, instances?.run)
+            } cleanUp: { _ in
+                await instances?.run.stop()
+            }
             await events.recordCrashes()
             await self.recordDelays(client, since: start)
         } cleanUp: { _ in
             await load.shutdown()
         }
+    }
+
+    private func prepareProgram(
+        _ client: ControlClient,
+        _ roster: RunRoster,
+        _ events: RunEvents
+    ) async throws -> InstanceFaults? {
+        guard let program = self.plan.experiment.program else { return nil }
+        let schedule = self.plan.schedule
+        let run = try await ProgramRun(
+            program,
+            schedule: schedule,
+            status: client.status(),
+            access: roster.access,
+            session: self.session
+        )
+        return try InstanceFaults(
+            run,
+            events: events,
+            clusterFaults: self.plan.experiment.clusterFaults(of: schedule).steps.count
+        )
     }
 
     private func awaitReady(_ client: ControlClient) async throws {
@@ -140,7 +180,11 @@ package struct ExperimentRun: Sendable {
     }
 
     /// Heals, waits for the cluster to come back, and reads what it ended with.
-    private func close(_ nemesis: NemesisDriver, _ roster: RunRoster) async throws {
+    private func close(
+        _ nemesis: NemesisDriver,
+        _ roster: RunRoster,
+        _ program: ProgramRun?
+    ) async throws {
         self.session.enter("recovery")
         // The event of the last operation may still be on its way.
         if let cluster = try ClusterDirectory(path: self.plan.directory.path).cluster() {
@@ -158,6 +202,7 @@ package struct ExperimentRun: Sendable {
                     + "\(RunFinale.recoveryMax / 1_000_000_000) s after all faults were healed."
             )
         }
+        try await program?.finish()
         self.session.enter("final")
         let unread = await finale.readEverything()
         if !unread.isEmpty {

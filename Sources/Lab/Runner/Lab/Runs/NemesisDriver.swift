@@ -17,6 +17,7 @@ final class NemesisDriver: Sendable {
     private let board: RunBoard
     private let printer: ProgressPrinter
     private let queue: FaultQueue
+    private let instances: InstanceFaults?
 
     /// How long an optional fault that is aimed at the leader waits for there to be one, at least, in
     /// nanoseconds.
@@ -29,8 +30,10 @@ final class NemesisDriver: Sendable {
         client: ControlClient,
         events: RunEvents,
         roster: RunRoster,
-        session: RunSession
+        session: RunSession,
+        instances: InstanceFaults? = nil
     ) {
+        self.instances = instances
         self.board = session.board
         self.printer = session.printer
         self.schedule = schedule
@@ -56,7 +59,12 @@ final class NemesisDriver: Sendable {
                         mayBeLeftOut
                         ? await self.awaitLeader(for: index)
                         : await self.awaitTurn(of: index, start: start)
-                    if isDue, let record = await self.inject(index), let duration = step.duration {
+                    guard isDue else { return }
+                    if let instances = self.instances,
+                        instances.run.program.isTarget(of: step.fault)
+                    {
+                        await self.perform(step, on: instances, loadEnd: start + self.duration)
+                    } else if let record = await self.inject(index), let duration = step.duration {
                         await self.awaitEnd(of: record, after: duration, start: start)
                     }
                 }
@@ -168,11 +176,27 @@ final class NemesisDriver: Sendable {
             await self.events.take(record)
             return record
         } catch {
-            self.doubt(
-                "The fault \"\(step.fault)\" at \(SpanText.print(step.at)) could not be injected: \(error)."
-            )
+            self.doubt(step, error)
             return nil
         }
+    }
+
+    private func perform(_ step: ScheduledFault, on instances: InstanceFaults, loadEnd: Int64) async
+    {
+        do {
+            try await instances.perform(step) { start in
+                let begun = start - self.recorder.clock.origin
+                _ = await self.waits(until: begun + min(step.duration ?? .max, loadEnd - begun))
+            }
+        } catch {
+            if !Task.isCancelled { self.doubt(step, error) }
+        }
+    }
+
+    private func doubt(_ step: ScheduledFault, _ error: any Error) {
+        self.doubt(
+            "The fault \"\(step.fault)\" at \(SpanText.print(step.at)) could not be injected: \(error)."
+        )
     }
 
     /// Every fault that the supervisor has begun.

@@ -1,5 +1,7 @@
 import Foundation
 import Platform
+import Reports
+import Verdicts
 
 /// A run as `tern ls` shows it.
 package struct RunSummary: Codable, Sendable, Hashable {
@@ -12,6 +14,12 @@ package struct RunSummary: Codable, Sendable, Hashable {
     /// The command that does it again; empty without a verdict.
     package var reproduce: String
     package var directory: String
+    /// The store with its version.
+    ///
+    /// A set lists the different values of its runs, here and below.
+    package var store = ""
+    package var cluster = ""
+    package var flags: [String: String] = [:]
 
     package init(
         id: String,
@@ -34,6 +42,35 @@ package enum RunList {
         var verdict: String
         var sentence: String
         var reproduce: String
+        var run: Settings?
+        /// The runs of `set.json`, which has the same fields otherwise.
+        var runs: [Settings]?
+    }
+
+    private struct Settings: Decodable {
+        var store: String?
+        var cluster: String?
+        var flags: [String: String]?
+    }
+
+    /// The runs of a set.
+    package static func runs(ofSet name: String) throws -> [RunSummary] {
+        guard let (set, path) = try RunSet.named(name) else {
+            throw UnusableFile(
+                "\(name) is not a set of runs: give a directory that contains \(RunSet.fileName)"
+            )
+        }
+        return set.runs.enumerated().map { index, run in
+            var summary = RunSummary(
+                id: run.directory.map { "\(name)/\($0)" } ?? "\(index + 1) (no files)",
+                verdict: run.verdict.rawValue,
+                sentence: run.sentence,
+                reproduce: run.reproduce,
+                directory: run.directory.map { "\(path)/\($0)" } ?? ""
+            )
+            (summary.store, summary.cluster, summary.flags) = (run.store, run.cluster, run.flags)
+            return summary
+        }
     }
 
     /// Every run under `root`, the oldest first; none when there is no such directory.
@@ -57,15 +94,27 @@ package enum RunList {
     private static func summary(of id: String, in root: String) -> RunSummary {
         let directory = RunDirectory(existing: "\(root)/\(id)")
         // A run that was interrupted or is going on has no verdict; a broken one is none either.
-        let file = (try? Files.read(directory.verdict, bytesMax: Files.recordBytesMax)).flatMap {
+        let path =
+            Files.exists(directory.verdict) ? directory.verdict : directory.file(RunSet.fileName)
+        let file = (try? Files.read(path, bytesMax: Files.recordBytesMax)).flatMap {
             try? JSONDecoder().decode(VerdictFile.self, from: Data($0))
         }
-        return RunSummary(
+        var summary = RunSummary(
             id: id,
             verdict: file?.verdict ?? "unfinished",
             sentence: file?.sentence ?? "",
             reproduce: file?.reproduce ?? "",
             directory: directory.path
         )
+        let runs = file?.run.map { [$0] } ?? file?.runs ?? []
+        func values(_ value: (Settings) -> String?) -> [String] {
+            runs.compactMap(value).filter { !$0.isEmpty }.distinct
+        }
+        summary.store = values(\.store).joined(separator: ", ")
+        summary.cluster = values(\.cluster).joined(separator: ", ")
+        for name in Set(runs.compactMap(\.flags).flatMap(\.keys)) {
+            summary.flags[name] = values { $0.flags?[name] }.joined(separator: ",")
+        }
+        return summary
     }
 }

@@ -1,7 +1,9 @@
 import Basics
 package import Clusters
 package import Faults
+import Histories
 import Platform
+import Verdicts
 import Workloads
 
 /// A run with nothing left to decide: its directory is made and says what will happen.
@@ -27,6 +29,16 @@ package struct RunPlan: Sendable {
         package var dropsFaults = false
         /// The launcher that wins over the cluster file's.
         package var launcher: Launcher?
+        /// The store flags that override the files.
+        package var flags: [ServerFlag] = []
+        /// The command, the number of instances and the wait that override the experiment's program.
+        package var program: [String] = []
+        package var instances: Int?
+        package var wait: Int64?
+        /// Whether a set checks the percentiles instead of this run.
+        package var dropsPercentiles = false
+        /// Whether the runs of a set may inject faults into an installed cluster.
+        package var hasConsent = false
         /// The version of the store on other hosts, as a survey found it.
         var storeVersion: String?
 
@@ -60,6 +72,8 @@ package struct RunPlan: Sendable {
     /// The cluster's ports, held as long as this plan lives; nil when its file names them all.
     let reservation: PortReservation?
     package let directory: RunDirectory
+    /// The store flags, for the history's header.
+    let settings: [LabEvent.Field]
 
     /// Reads and resolves everything, and makes the run's directory.
     package init(_ options: Options) throws {
@@ -67,9 +81,10 @@ package struct RunPlan: Sendable {
         let (experiment, written) = try options.experimentAndCluster()
         let seed = options.seed(for: experiment)
         // A history begins with an empty store, and what lies where the file says is somebody's data.
-        let spec = experiment.applyingFlags(to: written, seed: seed).withoutData()
+        let spec = try experiment.applyingFlags(to: written, seed: seed).withoutData()
         self.experiment = experiment
         self.options = options
+        self.settings = spec.headerFields
         self.seed = seed
         self.script = RunScript(experiment, members: spec.members.map(\.name), seed: seed)
         var resolution = ResolutionOptions()
@@ -77,7 +92,12 @@ package struct RunPlan: Sendable {
         resolution.reservation = try spec.reservePorts(resolution)
         // Whatever is wrong shows here, before a directory is made for a run that cannot be.
         let draft = try spec.resolve(resolution)
-        try experiment.check(against: draft, self.script.schedule)
+        try experiment.check(against: draft, experiment.clusterFaults(of: self.script.schedule))
+        if let name = experiment.program?.names.first(where: self.script.members.contains) {
+            throw UnfitExperiment(
+                description: "\(name) is the name of an instance of the program; rename the member"
+            )
+        }
         try draft.checkIsLaunchable()
         try draft.checkPortsAreFree()
         let directory = try RunDirectory.create(told: options.directory, name: experiment.name)
@@ -108,7 +128,7 @@ package struct RunPlan: Sendable {
     var forecast: ScheduleForecast {
         let policy = self.cluster.systemd.restart
         var forecast = ScheduleForecast(
-            self.schedule,
+            self.experiment.clusterFaults(of: self.schedule),
             members: self.cluster.members.map(\.name),
             restarts: { policy.applies(to: .signaled($0)) }
         )
@@ -128,11 +148,32 @@ package struct RunPlan: Sendable {
 
 extension RunPlan.Options {
     func experiment() throws -> Experiment {
-        try Experiment.load(
+        var experiment = try Experiment.load(
             ExperimentCatalog.path(of: self.argument),
             duration: self.duration,
             dropsFaults: self.dropsFaults
         )
+        for flag in self.flags {
+            experiment.flags.removeAll { $0.name == flag.name }
+            experiment.flags.append(
+                .init(flag.name, values: [flag.value], position: .none(in: "--flag"))
+            )
+        }
+        if self.dropsPercentiles || self.dropsFaults { experiment.expectations.percentiles = [] }
+        try experiment.adaptToProgram(self)
+        return experiment
+    }
+
+    /// Throws the error of a run that cannot start, and starts nothing.
+    func check() async throws {
+        var options = self
+        guard try await options.surveyHosts() == nil else { return }
+        let (experiment, written) = try options.experimentAndCluster()
+        let seed = options.seed(for: experiment)
+        let cluster = try experiment.applyingFlags(to: written, seed: seed).withoutData().resolve()
+        let script = RunScript(experiment, members: cluster.members.map(\.name), seed: seed)
+        try experiment.check(against: cluster, experiment.clusterFaults(of: script.schedule))
+        try cluster.checkIsLaunchable()
     }
 
     /// The experiment and its cluster, with the command line applied to both.
@@ -156,12 +197,22 @@ extension RunPlan.Options {
 
     /// The command that repeats a run with these options.
     func command(seed: UInt64, adding more: [String] = []) -> String {
-        var words = ["tern", "run", self.argument, "--seed", "\(seed)"]
+        (["tern"] + self.arguments(seed: seed, adding: more)).map(ShellWord.quoted).joined(
+            separator: " "
+        )
+    }
+
+    func arguments(seed: UInt64?, adding more: [String] = []) -> [String] {
+        var words = ["run", self.argument]
+        if let seed { words += ["--seed", "\(seed)"] }
         if let duration = self.duration { words += ["--duration", SpanText.print(duration)] }
         if let cluster = self.cluster { words += ["--cluster", cluster] }
         if let store = self.store { words += ["--store", store.rawValue] }
         if let launcher = self.launcher { words += ["--launcher", launcher.rawValue] }
         if self.dropsFaults { words.append("--no-faults") }
-        return (words + more).map(ShellWord.quoted).joined(separator: " ")
+        for flag in self.flags { words += ["--flag", "\(flag.name)=\(flag.value)"] }
+        if let instances = self.instances { words += ["--instances", "\(instances)"] }
+        if let wait = self.wait { words += ["--wait", SpanText.print(wait)] }
+        return words + more + (self.program.isEmpty ? [] : ["--"] + self.program)
     }
 }

@@ -22,7 +22,13 @@ final class ProgressPrinter: Sendable {
             Self.write(progress.line(width: Screen.errors.width) + "\n")
             return
         }
-        Self.write("\r\u{1B}[K" + progress.line(width: Screen.errors.width))
+        self.redraw(progress.line(width: Screen.errors.width))
+    }
+
+    /// Replaces the line on a terminal, and does nothing elsewhere.
+    func redraw(_ line: String) {
+        guard self.isTerminal else { return }
+        Self.write("\r\u{1B}[K" + line)
         self.isDrawn.withLock { $0 = true }
     }
 

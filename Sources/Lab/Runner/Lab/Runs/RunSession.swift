@@ -21,6 +21,8 @@ struct RunSession: Sendable {
         var cluster: String
         var store: String
         var security: String
+        /// The header fields of the store flags.
+        var settings: [LabEvent.Field] = []
         /// The command that repeats the run.
         var command: String
         /// The key prefix of a run in a store that has other clients.
@@ -47,7 +49,7 @@ struct RunSession: Sendable {
         let text = experiment.resolvedText(schedule: script.schedule, seed: facts.seed)
         try Files.writeAtomically(Array(text.utf8), to: directory.experiment)
         let clock = RunClock()
-        let header: [LabEvent.Field] = [
+        var header: [LabEvent.Field] = [
             .init("run", directory.id),
             .init("experiment", experiment.name),
             .init("seed", "\(facts.seed)"),
@@ -64,6 +66,8 @@ struct RunSession: Sendable {
             experiment.held.field,
             .init("epoch", "\(clock.epoch)"),
         ]
+        header += facts.settings
+        if let program = experiment.program { header.append(.init("program", program.text)) }
         self.recorder = try RunRecorder(
             path: directory.history,
             clock: clock,

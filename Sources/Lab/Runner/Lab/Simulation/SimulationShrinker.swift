@@ -43,16 +43,16 @@ package struct SimulationShrinker: Sendable {
 
     /// Leaves out what can be left out; `tell` hears of every step that succeeded.
     package mutating func shrink(_ tell: @Sendable (SwarmShape) -> Void) async throws {
-        var isSmaller = true
-        while isSmaller, self.runs < self.budget.total {
-            isSmaller = false
-            for step in self.steps where self.runs < self.budget.total {
-                // What can be less may be even less.
-                while try await self.take(step) {
-                    isSmaller = true
-                    tell(self.shape)
-                }
-            }
+        let start = self
+        var (search, runs) = (ShrinkSearch(smallest: self.shape), self.runs)
+        defer { (self.shape, self.runs) = (search.smallest, runs) }
+        try await search.shrink(by: self.steps.map { step in { start.proposals(step, from: $0) } })
+        { shape in
+            guard runs < start.budget.total else { return nil }
+            runs += 1
+            guard try await start.attempt(shape) == start.property else { return false }
+            tell(shape)
+            return true
         }
     }
 
@@ -83,21 +83,18 @@ package struct SimulationShrinker: Sendable {
         return true
     }
 
-    /// Takes a step if the property still breaks after it.
-    private mutating func take(
-        _ step: @Sendable (inout SwarmShape, SwarmOptions) -> Bool
-    ) async throws -> Bool {
-        var smaller = self.shape
-        guard step(&smaller, self.shape.options(self.seed)) else { return false }
-        let first = self.shape.run ?? 0
-        for run in first..<(first + self.budget.runs) where self.runs < self.budget.total {
+    /// The shape after a step, once for each run that it is tried with.
+    private func proposals(
+        _ step: (inout SwarmShape, SwarmOptions) -> Bool,
+        from shape: SwarmShape
+    ) -> [SwarmShape] {
+        var smaller = shape
+        guard step(&smaller, shape.options(self.seed)) else { return [] }
+        let first = shape.run ?? 0
+        return (first..<(first + self.budget.runs)).map { run in
             smaller.run = run == 0 ? nil : run
-            self.runs += 1
-            guard try await self.attempt(smaller) == self.property else { continue }
-            self.shape = smaller
-            return true
+            return smaller
         }
-        return false
     }
 }
 

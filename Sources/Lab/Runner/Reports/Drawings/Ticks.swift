@@ -5,7 +5,7 @@ import Verdicts
 enum Ticks {
     /// The step, in nanoseconds, that gives at most about `count` ticks over a span: 1, 2 or 5 times a
     /// power of ten.
-    private static func step(over span: Double, count: Double) -> Double {
+    static func step(over span: Double, count: Double) -> Double {
         let raw = max(1, span / count)
         let power = pow(10, log10(raw).rounded(.down))
         return [1, 2, 5, 10].map { $0 * power }.first { $0 >= raw } ?? 10 * power

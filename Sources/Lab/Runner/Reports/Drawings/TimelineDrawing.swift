@@ -24,6 +24,7 @@ struct TimelineDrawing {
         drawing.phases()
         drawing.leaders()
         drawing.members()
+        drawing.instances()
         drawing.faults("faults", report.faults.filter { !$0.isOperation })
         drawing.faults("operations", report.faults.filter(\.isOperation))
         drawing.clientLinks()
@@ -114,7 +115,7 @@ struct TimelineDrawing {
     private var violationTime: Int64? {
         guard let id = self.report.outcome.findings.first?.witness.last,
             self.report.history.operations.indices.contains(id)
-        else { return nil }
+        else { return self.report.exclusivityWitness.last?.act.time }
         return self.report.history.operations[id].call
     }
 

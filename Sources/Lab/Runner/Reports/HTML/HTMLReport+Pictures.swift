@@ -73,6 +73,7 @@ extension HTMLReport {
         if let scene { content += self.picture(scene) }
         content += "</div>"
         if let scene { content += self.witnessTable(scene) }
+        if first.kind == "exclusive" { content += self.exclusivityWitness() }
         if findings.count > 1 {
             let others = findings.dropFirst().prefix(20)
                 .map { "<p>\(Self.text($0.kind)): \(self.sentence($0.explanation))</p>" }.joined()

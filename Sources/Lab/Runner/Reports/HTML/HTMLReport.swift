@@ -40,38 +40,54 @@ struct HTMLReport {
         let sections = [
             self.header(), self.expectations(), self.violation(), self.doubts(), self.outages(),
             self.elections(), self.restores(),
-            self.timeline(), self.messages(), self.coverage(), self.probes(), self.errors(),
+            self.timeline(), self.program(), self.messages(), self.coverage(), self.probes(),
+            self.errors(),
             self.members(),
             self.experiment(),
             self.artefacts(),
         ]
         let title = "\(self.report.status.rawValue) · \(self.name)"
-        return """
-            <!DOCTYPE html>
-            <html lang="en">
-            <head>
-            <meta charset="utf-8">
-            <meta http-equiv="Content-Security-Policy" content="default-src 'none'; \
-            style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:">
-            <meta name="viewport" content="width=device-width, initial-scale=1">
-            <meta name="color-scheme" content="light dark">
-            <link rel="icon" href="data:,">
-            <title>\(Self.text(title))</title>
-            <style>\(String(decoding: PackageResources.report_css, as: UTF8.self))</style>
-            </head>
-            <body>
-            <a class="skip" href="#content">Skip to the results</a>
-            <main>
-            \(sections.filter { !$0.isEmpty }.joined(separator: "\n"))
-            <footer>\(self.footer())</footer>
-            </main>
-            <script type="application/json" id="timeline-data">\(TimelineDrawing.data(self.report))\
-            </script>
-            <script>\(String(decoding: PackageResources.report_js, as: UTF8.self))</script>
-            </body>
-            </html>
+        return Self.page(
+            title: title,
+            sections: sections,
+            footer: self.footer(),
+            data: TimelineDrawing.data(self.report)
+        )
+    }
 
-            """
+    /// A whole page; `data` is the JSON of its timeline.
+    static func page(
+        title: String,
+        sections: [String],
+        footer: String,
+        data: String = "null"
+    ) -> String {
+        """
+        <!DOCTYPE html>
+        <html lang="en">
+        <head>
+        <meta charset="utf-8">
+        <meta http-equiv="Content-Security-Policy" content="default-src 'none'; \
+        style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:">
+        <meta name="viewport" content="width=device-width, initial-scale=1">
+        <meta name="color-scheme" content="light dark">
+        <link rel="icon" href="data:,">
+        <title>\(Self.text(title))</title>
+        <style>\(String(decoding: PackageResources.report_css, as: UTF8.self))</style>
+        </head>
+        <body>
+        <a class="skip" href="#content">Skip to the results</a>
+        <main>
+        \(sections.filter { !$0.isEmpty }.joined(separator: "\n"))
+        <footer>\(footer)</footer>
+        </main>
+        <script type="application/json" id="timeline-data">\(data)\
+        </script>
+        <script>\(String(decoding: PackageResources.report_js, as: UTF8.self))</script>
+        </body>
+        </html>
+
+        """
     }
 
     private var name: String {
@@ -81,18 +97,33 @@ struct HTMLReport {
     }
 
     private func header() -> String {
-        let status = self.report.status
-        return """
-            <header class="panel verdict \(status.rawValue)">
-            <div class="over"><span>tern run · \(Self.text(self.name))</span>\
-            <button id="theme" type="button" aria-label="Switch between light and dark">Dark\
-            </button></div>
-            <h1>\(Self.badge(status, Self.word(status))) \(self.sentence(self.headline))</h1>
-            \(self.rerun())
-            \(Self.facts(ReportFacts.facts(of: self.report)))
-            </header>
-            \(self.navigation())
-            """
+        Self.header(
+            self.report.status,
+            name: "tern run · \(self.name)",
+            headline: self.sentence(self.headline),
+            command: self.report.details.rerunCommand,
+            facts: ReportFacts.facts(of: self.report)
+        ) + "\n" + self.navigation()
+    }
+
+    /// The panel with the verdict; `headline` is markup.
+    static func header(
+        _ status: RunStatus,
+        name: String,
+        headline: String,
+        command: String,
+        facts: [ReportFacts.Fact]
+    ) -> String {
+        """
+        <header class="panel verdict \(status.rawValue)">
+        <div class="over"><span>\(Self.text(name))</span>\
+        <button id="theme" type="button" aria-label="Switch between light and dark">Dark\
+        </button></div>
+        <h1>\(Self.badge(status, Self.word(status))) \(headline)</h1>
+        \(Self.rerun(command))
+        \(Self.facts(facts))
+        </header>
+        """
     }
 
     /// The reason: the badge before it already says the word.
@@ -105,8 +136,7 @@ struct HTMLReport {
         return reason.prefix(1).uppercased() + reason.dropFirst()
     }
 
-    private func rerun() -> String {
-        let command = self.report.details.rerunCommand
+    private static func rerun(_ command: String) -> String {
         if command.isEmpty { return "" }
         return """
             <div class="rerun"><code id="rerun" tabindex="0" aria-label="Command to reproduce the run">\
@@ -143,6 +173,7 @@ struct HTMLReport {
         if !ElectionWords.rows(of: self.report).isEmpty { links.append(("elections", "Elections")) }
         if !self.report.restores.isEmpty { links.append(("restore-1", "Restores")) }
         links.append(("timeline", "Timeline"))
+        if self.report.history.program != nil { links.append(("program", "Program")) }
         if self.report.history.events.contains(where: { $0.name == "message" }) {
             links.append(("messages", "Messages"))
         }
@@ -227,7 +258,8 @@ struct HTMLReport {
         _ label: String,
         _ heads: [(String, String)],
         _ rows: [String],
-        of count: Int? = nil
+        of count: Int? = nil,
+        source: String = "verdict.json and history.jsonl"
     ) -> String {
         let cells = heads.map { name, style in
             "<th scope=\"col\"\(style.isEmpty ? "" : " class=\"\(style)\"")>\(name)</th>"
@@ -237,7 +269,7 @@ struct HTMLReport {
         let note =
             omitted > 0
             ? "<p class=\"note\">\(Figures.quantity(omitted, "more row")) omitted. "
-                + "See verdict.json and history.jsonl.</p>"
+                + "See \(source).</p>"
             : ""
         return """
             <div class="panel"><div class="scroll" tabindex="0" role="region" aria-label="\(label)">\

@@ -20,9 +20,21 @@ package struct RunFiles: Sendable {
     }
 
     /// The run that a user names: a directory, an identifier below `root`, or `latest`.
+    ///
+    /// The name of a set means its first violated run.
     package init(named name: String) throws(UnusableFile) {
-        let candidates = [name, "\(Self.root)/\(name)"].map(Self.init(path:))
-        let found = candidates.first(where: \.hasHistory)
+        if let (set, path) = try RunSet.named(name) {
+            guard
+                let run = set.runs.filter({ $0.verdict == .violated }).compactMap(\.directory).first
+            else {
+                throw UnusableFile(
+                    "\(name) is a set without a violated run: give one of the runs that tern ls \(name) lists"
+                )
+            }
+            self.init(path: "\(path)/\(run)")
+            return
+        }
+        let found = Self.candidates(for: name).first(where: \.hasHistory)
         guard let found else {
             let hint =
                 name == "latest"
@@ -30,7 +42,16 @@ package struct RunFiles: Sendable {
                 : "\(name) is not a run: give a directory that contains history.jsonl, or latest"
             throw UnusableFile(hint)
         }
-        self = found
+        self.init(path: found.path)
+    }
+
+    static func candidates(for name: String) -> [RunFiles] {
+        [name, "\(Self.root)/\(name)"].map(Self.init(path:))
+    }
+
+    /// The absolute path, without links.
+    package var resolvedPath: String {
+        URL(fileURLWithPath: self.path).resolvingSymlinksInPath().path
     }
 
     package var hasHistory: Bool {
@@ -47,9 +68,13 @@ package struct RunFiles: Sendable {
             details.experimentText = self.text(file) ?? ""
             details.experimentFile = file
         }
-        if !history.hasForeignWrites { details.members = self.members(of: history) }
+        if !history.isOfExistingCluster { details.members = self.members(of: history) }
         details.artefacts = self.artefacts()
-        return RunReport(record.judgement(), details: details)
+        let judgement = record.judgement()
+        details.instances = judgement.course.program.instances.map {
+            MemberPage(name: $0, logTail: self.log(of: $0).lines)
+        }
+        return RunReport(judgement, details: details)
     }
 
     /// The run's history, with what its directory says it is held to.
@@ -76,7 +101,7 @@ package struct RunFiles: Sendable {
     /// The files of the run, by name; without the page itself, which cannot know its own size.
     package func artefacts() -> [Artefact] {
         // An enumeration would not follow a link, which `latest` is.
-        let path = URL(fileURLWithPath: self.path).resolvingSymlinksInPath().path
+        let path = self.resolvedPath
         guard let files = FileManager.default.enumerator(atPath: path) else { return [] }
         var artefacts: [Artefact] = []
         for case let file as String in files where file != ReportForm.html.fileName {
@@ -105,7 +130,7 @@ package struct RunFiles: Sendable {
     /// A larger file counts as missing.
     private static let textBytesMax = 64 << 20
 
-    private func text(_ file: String) -> String? {
+    func text(_ file: String) -> String? {
         let path = "\(self.path)/\(file)"
         guard let size = try? FileManager.default.attributesOfItem(atPath: path)[.size] as? Int,
             size <= Self.textBytesMax, let handle = FileHandle(forReadingAtPath: path)

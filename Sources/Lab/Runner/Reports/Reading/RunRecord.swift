@@ -67,5 +67,12 @@ extension RunDetails {
         self.lab = value("lab")
         self.workload = value("workload")
         self.startedAt = value("startedAt")
+        for field in history.header where field.name.hasPrefix(Self.flagPrefix) {
+            self.flags[String(field.name.dropFirst(Self.flagPrefix.count))] = field.value
+        }
+        self.electionBound = ElectionBound(
+            heartbeat: Int64(value("heartbeat-interval")) ?? 0,
+            timeout: Int64(value("election-timeout")) ?? 0
+        )
     }
 }

@@ -7,7 +7,7 @@ import Verdicts
 struct ReportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "report",
-        abstract: "Regenerate the report of a recorded run.",
+        abstract: "Regenerate the report of a recorded run or set.",
         usage: "tern report [<directory>] [<options>]",
         discussion: """
             Checks the run again. The HTML report is a self-contained page. It is written to \
@@ -30,7 +30,21 @@ struct ReportCommand: ParsableCommand {
 
     @OptionGroup var options: OutputOptions
 
+    /// Regenerates the reports of a set from its samples.
+    private func run(_ report: SetReport, in directory: RunDirectory) throws {
+        switch self.out {
+        case nil where self.format == .html:
+            throw try self.options.output.show(report.write(to: directory), in: directory)
+        case nil, "-": print(try report.text(as: self.format), terminator: "")
+        case let file?: try RunFiles.write(report.text(as: self.format), to: file)
+        }
+        throw ExitCode(report.status.exitCode)
+    }
+
     func run() throws {
+        if let (set, path) = try RunSet.named(self.directory) {
+            return try self.run(SetReport(set), in: RunDirectory(existing: path))
+        }
         let files = try RunFiles(named: self.directory)
         let report = try files.report()
         let page = "\(files.path)/\(ReportForm.html.fileName)"

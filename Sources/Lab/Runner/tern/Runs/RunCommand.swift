@@ -10,7 +10,7 @@ struct RunCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
         abstract: "Run an experiment and print its verdict.",
-        usage: "tern run <experiment> [<options>]",
+        usage: "tern run <experiment> [<options>] [-- <command> ...]",
         discussion: """
             Starts the experiment's cluster, injects faults under load, and checks the history \
             against the expectations. With --endpoints, it loads and checks a cluster that already \
@@ -54,6 +54,17 @@ struct RunCommand: AsyncParsableCommand {
     @Option(help: "Store to run; tern selects ternd. Overrides the cluster file.")
     var store: StoreKind?
 
+    @Option(
+        name: .customLong("flag"),
+        parsing: .unconditionalSingleValue,
+        help: ArgumentHelp(
+            "Store flag for every member. Overrides both files. Repeatable.",
+            valueName: "name=value"
+        ),
+        transform: { try ServerFlag(parsing: $0) }
+    )
+    var flags: [ServerFlag] = []
+
     @OptionGroup var launcher: LauncherOption
     @OptionGroup var consent: ConsentOption
 
@@ -68,11 +79,14 @@ struct RunCommand: AsyncParsableCommand {
 
     @OptionGroup var options: OutputOptions
 
+    @OptionGroup(title: "For a set of runs") var set: SetOptions
+    @OptionGroup(title: "For your own program") var program: ProgramOptions
     @OptionGroup(title: "For a running cluster") var existing: EndpointOptions
 
     func validate() throws {
         let given: KeyValuePairs = [
-            "--store": self.store != nil, "--keep": self.keep,
+            "--store": self.store != nil, "--keep": self.keep, "--repeat": self.set.rounds != nil,
+            "--vary": !self.set.vary.isEmpty, "--until-violation": self.set.untilViolation,
         ]
         if !self.existing.endpoints.isEmpty, let option = given.first(where: \.value) {
             throw ValidationError("\(option.key) cannot be combined with --endpoints")
@@ -91,6 +105,25 @@ struct RunCommand: AsyncParsableCommand {
         )
         options.dropsFaults = self.noFaults
         options.launcher = self.launcher.launcher
+        options.flags = self.flags
+        options.program = self.program.command
+        options.instances = self.program.instances
+        options.wait = self.program.wait
+        options.dropsPercentiles = self.set.noPercentiles
+        options.hasConsent = self.consent.yes
+        guard self.set.isSet else { return try await self.runOnce(options) }
+        try await self.options.run(
+            SetRunner(
+                options,
+                rounds: self.set.rounds,
+                variations: self.set.vary,
+                untilViolation: self.set.untilViolation
+            )
+        )
+    }
+
+    private func runOnce(_ options: RunPlan.Options) async throws {
+        var options = options
         let settings = try self.existing.settings()
         let units = settings == nil || self.cluster != nil ? try await options.surveyHosts() : nil
         if settings != nil, units == nil, self.cluster != nil || options.launcher != nil {
@@ -99,6 +132,9 @@ struct RunCommand: AsyncParsableCommand {
             )
         }
         if settings != nil || units != nil {
+            guard self.flags.isEmpty else {
+                throw ValidationError("--flag cannot change a cluster that already runs")
+            }
             // This run outlives a closed pipe, because it has keys to delete.
             let run = try await ExistingClusterRun(
                 options,

@@ -1,0 +1,199 @@
+import Checkers
+package import Faults
+
+/// Checks that no holder of a resource acts after a later holder has acted.
+///
+/// Sequence numbers order actions exactly, and fencing tokens order claims. Without numbers, an event
+/// lies in an interval that ends with the arrival of its line, and only disjoint intervals are ordered.
+package struct ExclusivityCheck: Sendable {
+    package struct Action: Sendable, Hashable {
+        package var claim: ProgramEvent
+        package var act: ProgramEvent
+    }
+
+    /// The time that a line may take when no fault delays it, in nanoseconds.
+    private static let resolution: Int64 = 100_000_000
+    /// The time after a heal in which delayed lines may still arrive, in nanoseconds.
+    private static let healGrace: Int64 = 2_000_000_000
+
+    /// The action of the later holder, and then that of the earlier one; empty without a violation.
+    package private(set) var witness: [Action] = []
+    private var doubts: [String] = []
+    private var counts = (claims: 0, actions: 0)
+
+    package init(_ events: [ProgramEvent], faults: [FaultRecord]) {
+        if let line = events.first(where: { $0.kind == .malformed }) {
+            self.doubts.append(
+                "\(line.instance) printed \"\(line.text)\", but the line takes a name and an optional integer."
+            )
+        }
+        let instances = Set(events.map(\.instance))
+        let delays = faults.map { Delay(fault: $0, instances: $0.hit.filter(instances.contains)) }
+        let lines = events.filter { $0.kind == .claim || $0.kind == .act }
+        for (name, lines) in Dictionary(grouping: lines, by: \.text).sorted(by: { $0.key < $1.key })
+        {
+            self.check(name, lines, delays)
+        }
+        if self.counts.actions == 0 {
+            self.doubts.append(
+                "No instance printed \"tern: act NAME\", so exclusivity could not be checked."
+            )
+        }
+    }
+
+    package var finding: Finding? {
+        guard let later = self.witness.first, let earlier = self.witness.last else { return nil }
+        func text(_ action: Action) -> String {
+            let token = action.claim.number.map { " (token \($0))" } ?? ""
+            let number = action.act.number.map { " (sequence number \($0))" } ?? ""
+            return
+                "\(action.act.instance) claimed it at \(Figures.moment(action.claim.time))\(token)"
+                + " and acted at \(Figures.moment(action.act.time))\(number)."
+        }
+        return Finding(
+            kind: "exclusive",
+            sentence:
+                "\(earlier.act.instance) acted on \"\(earlier.act.text)\" after the later holder"
+                + " \(later.act.instance) had acted.",
+            detail: "\(text(later)) \(text(earlier))",
+            witness: []
+        )
+    }
+
+    package var result: ExpectationResult {
+        var result = ExpectationResult(
+            name: "exclusive",
+            expected: "yes",
+            observed: "yes",
+            status: .holds
+        )
+        if let finding = self.finding {
+            (result.status, result.observed) = (.violated, "no")
+            (result.sentence, result.detail) = (finding.sentence, finding.detail)
+        } else if let doubt = self.doubts.first {
+            (result.status, result.observed, result.sentence) = (.inconclusive, "undecided", doubt)
+        } else {
+            result.observed += ", in \(Figures.quantity(self.counts.actions, "action"))"
+            result.observed += " under \(Figures.quantity(self.counts.claims, "claim"))"
+        }
+        return result
+    }
+
+    private mutating func check(_ name: String, _ lines: [ProgramEvent], _ delays: [Delay]) {
+        let acts = lines.filter { $0.kind == .act }
+        self.counts.actions += acts.count
+        self.counts.claims += lines.count - acts.count
+        var lines = lines
+        if acts.contains(where: { $0.number == nil }), acts.contains(where: { $0.number != nil }) {
+            self.doubts.append("Only some actions on \"\(name)\" have a sequence number.")
+            lines.removeAll { $0.kind == .act && $0.number == nil }
+        }
+        let placed = Self.place(lines, delays)
+        if placed.count < lines.count(where: { $0.kind == .act }) {
+            self.doubts.append("An instance acted on \"\(name)\" without printing a claim first.")
+        }
+        if let witness = Self.violation(among: placed) {
+            if witness[1].act.time < self.witness.last?.act.time ?? .max { self.witness = witness }
+        } else if let late = Self.violation(among: Self.place(lines, []))?.last?.act {
+            self.doubts.append(
+                "\(late.instance) reported an action on \"\(name)\" at \(Figures.moment(late.time)), after"
+                    + " another holder, but a fault may have delayed a line. Add numbers to the lines to decide it."
+            )
+        }
+    }
+
+    /// A fault, which may delay the lines of its instances; a fault on the cluster may delay any line.
+    private struct Delay {
+        var fault: FaultRecord
+        var instances: [String]
+    }
+
+    /// An action with the possible positions of itself and of its claim.
+    private struct Placed {
+        var action: Action
+        /// Identifies the claim.
+        var tenure: Int
+        var claim: ClosedRange<Int64>
+        var act: ClosedRange<Int64>
+    }
+
+    /// The actions that have a claim, ordered by their latest possible positions.
+    private static func place(_ lines: [ProgramEvent], _ delays: [Delay]) -> [Placed] {
+        let hasTokens = lines.allSatisfy { $0.kind != .claim || $0.number != nil }
+        var claims: [String: (index: Int, position: ClosedRange<Int64>)] = [:]
+        var previous: [String: Int64] = [:]
+        var placed: [Placed] = []
+        for (index, line) in lines.enumerated() {
+            let number = line.kind == .act || hasTokens ? line.number : nil
+            let position =
+                number.map { $0...$0 }
+                ?? Self.interval(of: line, after: previous[line.instance], delays)
+            previous[line.instance] = line.time
+            let claim = claims[line.instance]
+            if line.kind == .claim {
+                if number == nil || claim?.position != position {
+                    claims[line.instance] = (index, position)
+                }
+            } else if let claim {
+                let action = Action(claim: lines[claim.index], act: line)
+                placed.append(
+                    Placed(
+                        action: action,
+                        tenure: claim.index,
+                        claim: claim.position,
+                        act: position
+                    )
+                )
+            }
+        }
+        return placed.sorted { $0.act.upperBound < $1.act.upperBound }
+    }
+
+    /// The times at which the event of a line may have happened.
+    private static func interval(
+        of line: ProgramEvent,
+        after previous: Int64?,
+        _ delays: [Delay]
+    ) -> ClosedRange<Int64> {
+        var earliest = line.time
+        // The latest first, because one fault may take over from another.
+        for delay in delays.reversed()
+        where (delay.instances.isEmpty || delay.instances.contains(line.instance))
+            && earliest - Self.healGrace <= delay.fault.end ?? .max
+        {
+            earliest = min(earliest, delay.fault.requestedStart)
+        }
+        return (min(line.time, max(earliest, previous ?? .min)) - Self.resolution)...line.time
+    }
+
+    /// Finds an action that follows one under a later claim, or one that interrupted its own tenure.
+    private static func violation(among actions: [Placed]) -> [Action]? {
+        // For each prefix: its first action under the latest claim, and its last action before the tenure changed.
+        var prefixes: [(newest: Int, beforeChange: Int?)] = []
+        var firstActs: [Int: Int64] = [:]
+        for (index, own) in actions.enumerated() {
+            let first = firstActs[own.tenure] ?? own.act.upperBound
+            firstActs[own.tenure] = first
+            let last = actions.countInFront { $0.act.upperBound < own.act.lowerBound } - 1
+            if last >= 0 {
+                let newest = actions[prefixes[last].newest]
+                if newest.claim.lowerBound > own.claim.upperBound {
+                    return [newest.action, own.action]
+                }
+                let other = actions[last].tenure == own.tenure ? prefixes[last].beforeChange : last
+                if let other, first < actions[other].act.lowerBound {
+                    return [actions[other].action, own.action]
+                }
+            }
+            var prefix = prefixes.last ?? (newest: 0, beforeChange: nil)
+            if own.claim.lowerBound > actions[prefix.newest].claim.lowerBound {
+                prefix.newest = index
+            }
+            if index > 0, actions[index - 1].tenure != own.tenure {
+                prefix.beforeChange = index - 1
+            }
+            prefixes.append(prefix)
+        }
+        return nil
+    }
+}

@@ -1,0 +1,43 @@
+import Clusters
+import Platform
+import Synchronization
+
+/// One output stream of an instance, which is copied to its log and split into lines.
+final class InstanceOutput: Sendable {
+    /// The rest of a longer line is only logged.
+    private static let lineBytesMax = 1_024
+
+    /// The descriptor for the process, which the caller closes.
+    let input: Int32
+    private let partial = Mutex<[UInt8]>([])
+    private let hasEnded = Atomic(false)
+
+    init(log: MemberLog, line handle: @escaping @Sendable (String) -> Void) throws {
+        let pipe = try Pipe.open()
+        self.input = pipe.write
+        Poller.shared.watch(pipe.read) { descriptor in
+            let bytes = Files.readSome(descriptor)
+            self.lines(endedBy: bytes.isEmpty ? [10] : bytes).forEach(handle)
+            log.append(bytes[...])
+            self.hasEnded.store(bytes.isEmpty, ordering: .releasing)
+            return bytes.isEmpty ? .close : .again
+        }
+    }
+
+    var isDrained: Bool { self.hasEnded.load(ordering: .acquiring) }
+
+    private func lines(endedBy bytes: [UInt8]) -> [String] {
+        self.partial.withLock { partial in
+            var lines: [String] = []
+            for byte in bytes {
+                if byte == 10 || byte == 13 {
+                    lines.append(String(decoding: partial, as: UTF8.self))
+                    partial.removeAll(keepingCapacity: true)
+                } else if partial.count < Self.lineBytesMax {
+                    partial.append(byte)
+                }
+            }
+            return lines
+        }
+    }
+}

@@ -1,0 +1,28 @@
+import Clusters
+import Histories
+import Reports
+
+extension ClusterSpec {
+    /// The fields of a history's header for the store flags, and for the Raft timing if all members share it.
+    var headerFields: [LabEvent.Field] {
+        var flags: [String: String] = [:]
+        for flag in self.store.flags { flags[flag.name] = flag.value }
+        for member in self.members {
+            for flag in member.flags { flags["\(member.name):\(flag.name)"] = flag.value }
+        }
+        var fields = flags.sorted { $0.key < $1.key }.map {
+            LabEvent.Field(RunDetails.flagPrefix + $0.key, $0.value)
+        }
+        for (name, standard) in [("heartbeat-interval", "100"), ("election-timeout", "1000")] {
+            let variable = "ETCD_" + name.uppercased().replacing("-", with: "_")
+            let values = self.members.map { member -> String in
+                let flag = flags["\(member.name):\(name)"] ?? flags[name]
+                return flag ?? (self.store.environment + member.environment).last {
+                    $0.name == variable
+                }?.value ?? standard
+            }
+            if Set(values).count == 1 { fields.append(.init(name, values[0])) }
+        }
+        return fields
+    }
+}

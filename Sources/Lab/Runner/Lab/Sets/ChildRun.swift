@@ -1,0 +1,78 @@
+import Clusters
+import Platform
+import Reports
+import Verdicts
+
+/// One run of a set, in a `tern run` process of its own, whose memory and namespaces end with it.
+struct ChildRun {
+    let path: String
+    private let options: RunPlan.Options
+    private let relativePath: String
+
+    init(_ options: RunPlan.Options, number: Int, in set: RunDirectory) {
+        self.options = options
+        self.relativePath =
+            "runs/" + String(repeating: "0", count: max(0, 3 - "\(number)".count)) + "\(number)"
+        self.path = set.file(self.relativePath)
+    }
+
+    private var log: String { "\(self.path).log" }
+
+    /// Returns nil, and leaves no files, if the task is cancelled or `limit` nanoseconds pass first.
+    ///
+    /// A run without a verdict is inconclusive, and its sample has no directory.
+    func run(within limit: Int64 = .max, meanwhile: () -> Void = {}) async throws -> RunSample? {
+        guard limit > 0, !Task.isCancelled else { return nil }
+        let clock = RunClock()
+        let process = try await self.start()
+        while process.exitStatus == nil, clock.now < limit,
+            (try? await Task.sleep(for: .milliseconds(250))) != nil
+        {
+            meanwhile()
+        }
+        let isCutShort = process.exitStatus == nil && process.signal(Signals.terminate)
+        let exit = await process.wait()
+        if Files.exists(RunDirectory(existing: self.path).report) {
+            var sample = try RunSample(RunFiles(path: self.path))
+            sample.directory = self.relativePath
+            try Files.remove(self.log)
+            return sample
+        }
+        if isCutShort {
+            try self.deleteFiles()
+            return nil
+        }
+        let message = try MemberLog.lastLines(50, of: self.log).first { $0.hasPrefix("tern: ") }?
+            .dropFirst(6)
+        return RunSample(
+            verdict: .inconclusive,
+            sentence: "Inconclusive: The run failed: \(message ?? "\(exit)")"
+        )
+    }
+
+    func deleteFiles() throws { try [self.path, self.log].forEach(Files.remove) }
+
+    private func start() async throws -> ChildProcess {
+        try Files.makeDirectories(Files.parent(of: self.path))
+        let log = try Files.openForAppending(self.log)
+        defer { Files.close(log) }
+        let switches: KeyValuePairs = [
+            "--keep": self.options.keepsData, "--yes": self.options.hasConsent,
+            "--no-percentiles": self.options.dropsPercentiles,
+        ]
+        let more = ["--out", self.path] + switches.filter(\.value).map(\.key)
+        var plan = ProcessPlan(
+            try Executables.current(),
+            self.options.arguments(seed: self.options.seed, adding: more)
+        )
+        plan.standardError = .descriptor(log)
+        return try await ChildProcess.start(plan)
+    }
+}
+
+extension RunSample {
+    mutating func deleteFiles(in set: RunDirectory) throws {
+        if let directory = self.directory { try Files.remove(set.file(directory)) }
+        self.directory = nil
+    }
+}

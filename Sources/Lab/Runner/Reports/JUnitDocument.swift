@@ -1,0 +1,74 @@
+import Verdicts
+
+/// Test cases as JUnit XML.
+struct JUnitDocument {
+    enum Result {
+        case passed
+        case failure(String)
+        case error(String)
+        case skipped(String)
+    }
+
+    var experiment: String
+    /// In nanoseconds.
+    var duration: Int64
+    var suites: [(String, [(String, Result)])]
+    /// Changes each message before it is written.
+    var reworded: (String) -> String = { $0 }
+
+    var text: String {
+        let name = Self.escape("tern \(self.experiment)")
+        let seconds = Figures.fixed(Double(self.duration) / 1e9, 3)
+        return """
+            <?xml version="1.0" encoding="UTF-8"?>
+            <testsuites name="\(name)" \(Self.tally(self.suites.flatMap(\.1))) time="\(seconds)">
+            \(self.suites.map { self.suite($0, $1, seconds) }.joined(separator: "\n"))
+            </testsuites>
+
+            """
+    }
+
+    private func suite(_ name: String, _ cases: [(String, Result)], _ seconds: String) -> String {
+        let className = Self.escape("tern.\(self.experiment).\(name)")
+        let bodies = cases.map { title, result in
+            let head =
+                "    <testcase classname=\"\(className)\" name=\"\(Self.escape(title))\" time=\"0\""
+            switch result {
+            case .passed: return "\(head)/>"
+            case .failure(let text): return self.element(head, "failure", text)
+            case .error(let text): return self.element(head, "error", text)
+            case .skipped(let text): return self.element(head, "skipped", text)
+            }
+        }
+        let lines =
+            [
+                "  <testsuite name=\"\(Self.escape(name))\" \(Self.tally(cases)) skipped=\"\(Self.skipped(cases))\" time=\"\(seconds)\">"
+            ]
+            + bodies + ["  </testsuite>"]
+        return lines.joined(separator: "\n")
+    }
+
+    private func element(_ head: String, _ kind: String, _ text: String) -> String {
+        let body = Self.escape(self.reworded(text))
+        return "\(head)>\n      <\(kind) message=\"\(body)\">\(body)</\(kind)>\n    </testcase>"
+    }
+
+    private static func skipped(_ cases: [(String, Result)]) -> Int {
+        cases.count { if case .skipped = $0.1 { true } else { false } }
+    }
+
+    private static func tally(_ cases: [(String, Result)]) -> String {
+        var failures = 0
+        var errors = 0
+        for (_, result) in cases {
+            switch result {
+            case .passed, .skipped: continue
+            case .failure: failures += 1
+            case .error: errors += 1
+            }
+        }
+        return "tests=\"\(cases.count)\" failures=\"\(failures)\" errors=\"\(errors)\""
+    }
+
+    private static func escape(_ text: String) -> String { Markup.escape(text) }
+}

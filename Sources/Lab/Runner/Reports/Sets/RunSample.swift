@@ -1,0 +1,159 @@
+import Foundation
+package import Verdicts
+
+/// A time that is measured for each fault.
+package enum FaultMeasure: String, Sendable, Codable, CaseIterable {
+    case newLeader, firstWrite, firstRead, catchUp, writeOutage
+
+    /// The columns of a set's table.
+    static let tabulated: [FaultMeasure] = [.newLeader, .firstWrite, .firstRead, .catchUp]
+
+    var title: String {
+        switch self {
+        case .newLeader: "new leader"
+        case .firstWrite: "first write"
+        case .firstRead: "first read"
+        case .catchUp: "catch-up"
+        case .writeOutage: "write outage"
+        }
+    }
+}
+
+/// The measurements of one fault that took effect, in nanoseconds, by the name of their `FaultMeasure`.
+package struct FaultSample: Sendable, Codable {
+    package var fault: String
+    package var times: [String: Int64]
+    /// The lower bounds of the waits whose end was not observed.
+    var unfinished: [String: Int64] = [:]
+    /// Whether it hit the leader, and was healed before another was elected.
+    var healedFirst = false
+
+    package init(fault: String, times: [String: Int64]) {
+        self.fault = fault
+        self.times = times
+    }
+}
+
+/// The part of a run's result that a set keeps.
+package struct RunSample: Sendable, Codable {
+    /// The run's directory, relative to the set's; nil if it was deleted.
+    package var directory: String?
+    /// The settings that distinguish its variant, each as `KEY=VALUE`.
+    package var variant: [String] = []
+    package var verdict: RunStatus
+    package var sentence: String
+    package var reproduce = ""
+    package var experiment = ""
+    package var cluster = ""
+    package var store = ""
+    package var flags: [String: String] = [:]
+    package var electionBound: ElectionBound?
+    /// The kinds of its violations, and then the names of its violated expectations.
+    package var violations: [String] = []
+    package var faults: [FaultSample] = []
+
+    package init(verdict: RunStatus, sentence: String) {
+        self.verdict = verdict
+        self.sentence = sentence
+    }
+
+    /// Reads `verdict.json`, or checks the history again if that file is missing or from an older version.
+    package init(_ files: RunFiles) throws {
+        func decode(_ text: String) throws -> VerdictFile {
+            try JSONDecoder().decode(VerdictFile.self, from: Data(text.utf8))
+        }
+        let stored = files.text(ReportForm.json.fileName).flatMap { try? decode($0) }
+        let file = try stored ?? decode(files.report().text(as: .json))
+        self.init(verdict: file.verdict, sentence: file.sentence)
+        self.reproduce = file.reproduce
+        self.experiment = file.run.experiment
+        self.cluster = file.run.cluster
+        self.store = file.run.store
+        self.flags = file.run.flags
+        self.electionBound = file.run.electionBound
+        let names =
+            file.violations.map(\.kind)
+            + file.expectations.filter { $0.status == .violated }.map(\.name)
+        self.violations = names.distinct
+        self.faults = file.faults.filter { $0.outcome == "effective" }.map(\.sample)
+    }
+}
+
+private struct VerdictFile: Decodable {
+    struct Run: Decodable {
+        var experiment: String
+        var cluster: String
+        var store: String
+        var flags: [String: String]
+        var electionBound: ElectionBound?
+    }
+
+    struct Violation: Decodable { var kind: String }
+
+    struct Expectation: Decodable {
+        var name: String
+        var status: RunStatus
+    }
+
+    struct Leadership: Decodable {
+        var changed: Bool?
+        var lostAt: Int64?
+        var timeToNewLeader: Int64?
+        var timeWithoutLeader: Int64?
+        var timeToFirstWrite: Int64?
+        var timeToFirstRead: Int64?
+    }
+
+    struct Span: Decodable {
+        var to: Int64?
+        var length: Int64?
+        var ended: Bool?
+    }
+
+    struct Fault: Decodable {
+        var fault: String
+        var outcome: String
+        var effective: Span
+        var leadership: Leadership
+        var writeOutage: Span?
+        var catchUp: Int64?
+
+        var sample: FaultSample {
+            var sample = FaultSample(fault: self.fault, times: [:])
+            let leadership = self.leadership
+            sample.times[FaultMeasure.newLeader.rawValue] = leadership.timeToNewLeader
+            sample.unfinished[FaultMeasure.newLeader.rawValue] = leadership.timeWithoutLeader
+            sample.times[FaultMeasure.firstWrite.rawValue] = leadership.timeToFirstWrite
+            sample.times[FaultMeasure.firstRead.rawValue] = leadership.timeToFirstRead
+            sample.times[FaultMeasure.catchUp.rawValue] = self.catchUp
+            if self.writeOutage?.ended == true {
+                sample.times[FaultMeasure.writeOutage.rawValue] = self.writeOutage?.length
+            } else {
+                sample.unfinished[FaultMeasure.writeOutage.rawValue] = self.writeOutage?.length
+            }
+            sample.healedFirst = leadership.changed == false
+            if let loss = leadership.lostAt, let time = leadership.timeToNewLeader,
+                let end = self.effective.to
+            {
+                sample.healedFirst = loss &+ time > end
+            }
+            return sample
+        }
+    }
+
+    var verdict: RunStatus
+    var sentence: String
+    var reproduce: String
+    var run: Run
+    var violations: [Violation]
+    var expectations: [Expectation]
+    var faults: [Fault]
+}
+
+extension Array where Element: Hashable {
+    /// The first occurrence of each element.
+    package var distinct: [Element] {
+        var seen: Set<Element> = []
+        return self.filter { seen.insert($0).inserted }
+    }
+}

@@ -1,0 +1,70 @@
+import Foundation
+package import Verdicts
+
+/// Several runs that are reported together.
+package struct RunSet: Sendable, Codable {
+    package static let fileName = "set.json"
+    private static let currentVersion = 1
+
+    private var version = Self.currentVersion
+    package var experiment: String
+    /// The command that repeats the set.
+    package var reproduce: String
+    /// The number of runs that were requested.
+    package var planned: Int
+    package var limits: [PercentileLimit] = []
+    /// The kind of violation that a replay looks for.
+    package var sought: String?
+    package var notes: [String] = []
+    /// In the order in which they ran.
+    package var runs: [RunSample] = []
+
+    package init(experiment: String, reproduce: String, planned: Int) {
+        self.experiment = experiment
+        self.reproduce = reproduce
+        self.planned = planned
+    }
+
+    /// The set that a user names by directory, by ID or as `latest`; nil if the name is not that of a set.
+    package static func named(_ name: String) throws(UnusableFile) -> (set: RunSet, path: String)? {
+        for files in RunFiles.candidates(for: name) {
+            if files.hasHistory { return nil }
+            guard let text = files.text(Self.fileName) else { continue }
+            guard let set = try? JSONDecoder().decode(RunSet.self, from: Data(text.utf8)),
+                set.isValid
+            else {
+                throw UnusableFile(
+                    "\(files.path)/\(Self.fileName) is damaged, or from a later version of tern"
+                )
+            }
+            return (set, files.path)
+        }
+        return nil
+    }
+
+    private var isValid: Bool {
+        self.version == Self.currentVersion
+            && self.limits.allSatisfy { (1...99).contains($0.percent) }
+            && self.runs.allSatisfy {
+                $0.faults.allSatisfy {
+                    $0.times.values.allSatisfy { $0 >= 0 && $0 < Int64.max / 2 }
+                }
+            }
+    }
+
+    /// Assigns the runs to variants by the settings in which they differ.
+    package mutating func groupBySettings() {
+        let flags = Set(self.runs.flatMap(\.flags.keys)).sorted()
+        let settings = self.runs.map { run in
+            // Two cluster files of a set may give their clusters the same name.
+            let cluster = run.variant.first { $0.hasPrefix("cluster=") } ?? "cluster=\(run.cluster)"
+            return ["experiment=\(run.experiment)", cluster, "store=\(run.store)"]
+                + flags.map { "\($0)=\(run.flags[$0] ?? "default")" }
+        }
+        guard let first = settings.first else { return }
+        let differing = first.indices.filter { key in settings.contains { $0[key] != first[key] } }
+        for index in self.runs.indices {
+            self.runs[index].variant = differing.map { settings[index][$0] }
+        }
+    }
+}

@@ -1,0 +1,179 @@
+import Foundation
+import TerminalText
+import Verdicts
+
+extension SetReport {
+    static let caption =
+        "Seconds, as median / p90 / maximum. A number in parentheses is a smaller count of samples."
+    /// The most faults of a variant, and the most failed runs, in a summary.
+    static let linesMax = 12
+
+    package func text(as form: ReportForm) throws -> String {
+        switch form {
+        case .html: return SetPage(report: self).document()
+        case .markdown: return self.markdown
+        case .junit: return self.junit
+        case .json:
+            let encoder = JSONEncoder()
+            encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
+            return String(decoding: try encoder.encode(Document(report: self)), as: UTF8.self)
+                + "\n"
+        }
+    }
+
+    /// The lines of the table for a terminal; empty if nothing was measured.
+    package var table: [String] {
+        let groups = self.variants.filter { !$0.shownRows.isEmpty }
+        guard !groups.isEmpty else { return [] }
+        let head = ["FAULT", "N"] + FaultMeasure.tabulated.map { $0.title.uppercased() }
+        let rows = groups.flatMap(\.shownRows).map {
+            ["  \($0.fault)", "\($0.count)"] + $0.cells("/")
+        }
+        var rest = TextTable.lines([head] + rows)[...]
+        var lines = [rest.removeFirst()]
+        for variant in groups {
+            lines.append(
+                variant.name + (variant.electionBound.map { " (election bound \($0.text))" } ?? "")
+            )
+            lines += variant.shownRows.map { _ in rest.removeFirst() }
+        }
+        return lines
+    }
+
+    /// The text below the table: notes, differences, expectations and failed runs.
+    package var remarks: [String] {
+        var blocks = [(self.table.isEmpty ? [] : [Self.caption]) + self.tableNotes]
+        blocks.append(
+            self.differences.flatMap { [$0.title] + $0.lines.map { "  \($0)" } }
+                + [self.comparisonSummary].compactMap(\.self)
+        )
+        blocks.append(
+            self.variants.filter { !$0.expectations.isEmpty }.flatMap {
+                [$0.name] + $0.expectations.map(\.line)
+            }
+        )
+        blocks.append(
+            self.runsByVerdict.filter { $0.run.verdict != .holds }.prefix(Self.linesMax).map {
+                "run \($0.number): \($0.run.sentence)"
+            }
+        )
+        return Array(blocks.filter { !$0.isEmpty }.joined(separator: [""]))
+    }
+
+    var tableNotes: [String] {
+        let isCut = self.variants.contains { $0.shownRows.count < $0.faults.count }
+        return self.notes
+            + (isCut
+                ? ["Rare faults and faults without these times are only in \(RunSet.fileName)."]
+                : [])
+    }
+
+    /// The runs with their numbers, the violated ones first.
+    var runsByVerdict: [(number: Int, run: RunSample)] {
+        [RunStatus.violated, .inconclusive, .holds].flatMap { status in
+            self.set.runs.enumerated().filter { $1.verdict == status }.map {
+                (number: $0 + 1, run: $1)
+            }
+        }
+    }
+
+    /// The significant differences of each pair of variants, with a line for each fault.
+    var differences: [(title: String, lines: [String])] {
+        let found = self.comparisons.filter(\.significant)
+        return found.map { [$0.slower, $0.faster] }.distinct.map { pair in
+            let own = found.filter { [$0.slower, $0.faster] == pair }
+            let lines = own.map(\.fault).distinct.map { fault in
+                let parts = own.filter { $0.fault == fault }.map {
+                    "\($0.measure.title) +\(Figures.seconds($0.difference)) s"
+                }
+                return "\(fault): \(parts.joined(separator: ", "))"
+            }
+            return ("\(pair[0]) is slower than \(pair[1]):", lines)
+        }
+    }
+
+    var comparisonSummary: String? {
+        guard self.variants.count > 1 else { return nil }
+        guard !self.comparisons.isEmpty else {
+            return "The variants have no measured fault in common."
+        }
+        let count = self.comparisons.count(where: \.significant)
+        return "The samples support a difference in \(count == 0 ? "none" : "\(count)") of "
+            + "\(Figures.quantity(self.comparisons.count, "comparison")). More runs can reveal smaller differences."
+    }
+
+    /// An indented code block, in which users' text stays text.
+    private var markdown: String {
+        let lines =
+            [self.sentence, ""] + self.table + [""] + self.remarks + ["", self.set.reproduce]
+        let block = lines.joined(separator: "\n").split(
+            omittingEmptySubsequences: false,
+            whereSeparator: \.isNewline
+        )
+        return "## \(HTMLReport.word(self.status))\n\n"
+            + block.map { $0.isEmpty ? "\n" : "    \($0)\n" }.joined()
+    }
+
+    private var junit: String {
+        func result(_ status: RunStatus, _ text: String) -> JUnitDocument.Result {
+            status == .holds ? .passed : status == .violated ? .failure(text) : .error(text)
+        }
+        var suites = self.variants.map { variant in
+            let runs = self.set.runs.enumerated().filter { $1.variant == variant.settings }.map {
+                ("run \($0 + 1)", result($1.verdict, "\($1.sentence)\nReproduce: \($1.reproduce)"))
+            }
+            let limits = variant.expectations.map {
+                ("\($0.name) \($0.expected)", result($0.status, $0.statement))
+            }
+            return (variant.name, runs + limits)
+        }
+        if !self.isComplete, self.status != .violated {
+            suites.append(("set", [("complete", .error(self.reason))]))
+        }
+        return JUnitDocument(experiment: self.set.experiment, duration: 0, suites: suites).text
+    }
+
+    /// `set.json`: the set's own fields, and the results that follow from them.
+    private struct Document: Encodable {
+        enum Key: CodingKey { case verdict, exitCode, sentence, variants, comparisons, returned }
+
+        let report: SetReport
+
+        func encode(to encoder: any Encoder) throws {
+            let set = self.report.set
+            try set.encode(to: encoder)
+            var container = encoder.container(keyedBy: Key.self)
+            try container.encode(self.report.status, forKey: .verdict)
+            try container.encode(self.report.status.exitCode, forKey: .exitCode)
+            try container.encode(self.report.sentence, forKey: .sentence)
+            try container.encode(self.report.variants, forKey: .variants)
+            try container.encode(self.report.comparisons, forKey: .comparisons)
+            let returned = set.sought.map { kind in set.runs.count { $0.violations.contains(kind) }
+            }
+            try container.encodeIfPresent(returned, forKey: .returned)
+        }
+    }
+}
+
+extension SetReport.Variant {
+    /// The faults that have a figure in the table; of many, the most frequent.
+    var shownRows: [SetReport.Row] {
+        let rows = self.faults.filter { row in
+            FaultMeasure.tabulated.contains { row.measures[$0.rawValue] != nil }
+        }
+        guard rows.count > SetReport.linesMax else { return rows }
+        return Array(rows.sorted { $0.count > $1.count }.prefix(SetReport.linesMax))
+    }
+}
+
+extension SetReport.Row {
+    func cells(_ separator: String) -> [String] {
+        FaultMeasure.tabulated.map { measure in
+            guard let times = self.measures[measure.rawValue] else { return "-" }
+            return [times.median, times.p90, times.max].map(Figures.seconds).joined(
+                separator: separator
+            )
+                + (times.count == self.count ? "" : " (\(times.count))")
+        }
+    }
+}

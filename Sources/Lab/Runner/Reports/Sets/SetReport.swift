@@ -1,0 +1,213 @@
+import Faults
+package import Verdicts
+
+/// The statistics and the verdict of a set of runs.
+package struct SetReport: Sendable {
+    /// The distribution of one measure, in nanoseconds.
+    package struct Distribution: Sendable, Encodable {
+        package let count: Int
+        package let median: Int64
+        package let p90: Int64
+        package let max: Int64
+        /// Ascending.
+        let samples: [Int64]
+
+        init?(_ times: [Int64]) {
+            let sorted = times.sorted()
+            guard let last = sorted.last else { return nil }
+            self.count = sorted.count
+            self.median = (sorted[(sorted.count - 1) / 2] + sorted[sorted.count / 2]) / 2
+            self.p90 = sorted.percentile(90)
+            self.max = last
+            self.samples = sorted
+        }
+    }
+
+    /// One fault in one variant.
+    package struct Row: Sendable, Encodable {
+        package let fault: String
+        /// How often the fault took effect.
+        package let count: Int
+        package let measures: [String: Distribution]
+    }
+
+    package struct Variant: Sendable, Encodable {
+        package let name: String
+        let settings: [String]
+        let store: String
+        let electionBound: ElectionBound?
+        package let faults: [Row]
+        package let expectations: [ExpectationResult]
+    }
+
+    /// A test of one measure of one fault in two variants.
+    package struct Comparison: Sendable, Encodable {
+        package let fault: String
+        package let measure: FaultMeasure
+        package let slower: String
+        package let faster: String
+        /// The difference between the medians of the runs, in nanoseconds.
+        package let difference: Int64
+        package let pValue: Double
+        package var significant = false
+    }
+
+    package let set: RunSet
+    package private(set) var variants: [Variant] = []
+    package private(set) var comparisons: [Comparison] = []
+    /// For each variant and fault, the samples of each run.
+    private var samples: [[String: [[FaultSample]]]] = []
+
+    package init(_ set: RunSet) {
+        self.set = set
+        for settings in set.runs.map(\.variant).distinct {
+            self.add(settings, set.runs.filter { $0.variant == settings })
+        }
+        let all = self.pairs.flatMap { self.compare($0.0, $0.1) }
+        let threshold = RankTest.threshold(of: all.map(\.pValue)) ?? -1
+        self.comparisons = all.map { comparison in
+            var comparison = comparison
+            comparison.significant =
+                comparison.pValue <= threshold && comparison.difference > LeaderTracker.pollInterval
+            return comparison
+        }
+    }
+
+    private mutating func add(_ settings: [String], _ runs: [RunSample]) {
+        // The times of an inconclusive run may be those of the lab.
+        let measured = runs.filter { $0.verdict != .inconclusive }
+        var samples: [String: [[FaultSample]]] = [:]
+        for run in measured {
+            for (fault, own) in Dictionary(grouping: run.faults, by: \.fault) {
+                samples[fault, default: []].append(own)
+            }
+        }
+        let all = measured.flatMap(\.faults)
+        let rows = all.map(\.fault).distinct.map { fault in
+            let own = samples[fault, default: []].joined()
+            var measures: [String: Distribution] = [:]
+            for name in FaultMeasure.allCases.map(\.rawValue) {
+                measures[name] = Distribution(own.compactMap { $0.times[name] })
+            }
+            return Row(fault: fault, count: own.count, measures: measures)
+        }
+        let results = self.set.limits.map { limit in
+            let name = (limit.subject == .writeOutage ? FaultMeasure.writeOutage : .newLeader)
+                .rawValue
+            return limit.result(
+                of: all.compactMap { $0.times[name] },
+                unfinished: all.compactMap { $0.unfinished[name] }
+            )
+        }
+        let store = runs.map(\.store).filter { !$0.isEmpty }.distinct.joined(separator: "; ")
+        let bounds = measured.map(\.electionBound).distinct
+        self.samples.append(samples)
+        self.variants.append(
+            Variant(
+                name: settings.isEmpty ? store : settings.joined(separator: " "),
+                settings: settings,
+                store: store,
+                electionBound: bounds.count == 1 ? bounds[0] : nil,
+                faults: rows,
+                expectations: results
+            )
+        )
+    }
+
+    /// Pairs each variant with those that differ from it in the fewest settings.
+    private var pairs: [(Int, Int)] {
+        func distance(_ one: Int, _ other: Int) -> Int {
+            zip(self.variants[one].settings, self.variants[other].settings).count { $0 != $1 }
+        }
+        let indices = self.variants.indices
+        let nearest = indices.map { one in
+            indices.filter { $0 != one }.map { distance(one, $0) }.min() ?? 0
+        }
+        return indices.flatMap { one in
+            indices.filter { $0 > one && distance(one, $0) <= max(nearest[one], nearest[$0]) }.map {
+                (one, $0)
+            }
+        }
+    }
+
+    /// The samples of one run are not independent, so each run contributes only its median.
+    private func compare(_ one: Int, _ other: Int) -> [Comparison] {
+        FaultMeasure.tabulated.flatMap { measure in
+            self.variants[one].faults.compactMap { row -> Comparison? in
+                func medians(_ variant: Int) -> Distribution? {
+                    let runs = self.samples[variant][row.fault] ?? []
+                    return Distribution(
+                        runs.compactMap {
+                            Distribution($0.compactMap { $0.times[measure.rawValue] })?.median
+                        }
+                    )
+                }
+                guard let first = medians(one), let second = medians(other) else { return nil }
+                let isSlower = first.median > second.median
+                return Comparison(
+                    fault: row.fault,
+                    measure: measure,
+                    slower: self.variants[isSlower ? one : other].name,
+                    faster: self.variants[isSlower ? other : one].name,
+                    difference: abs(first.median - second.median),
+                    pValue: RankTest.pValue(first.samples, second.samples)
+                )
+            }
+        }
+    }
+
+    var isComplete: Bool { self.set.runs.count >= max(1, self.set.planned) }
+
+    package var status: RunStatus {
+        (self.set.runs.map(\.verdict) + self.variants.flatMap(\.expectations).map(\.status))
+            .reduce(self.isComplete ? .holds : .inconclusive) { $0.combined(with: $1) }
+    }
+
+    package var sentence: String { "\(HTMLReport.word(self.status)): \(self.reason)" }
+
+    var reason: String {
+        let runs = self.set.runs
+        let total = Figures.quantity(runs.count, "run")
+        var sentences = self.variants.flatMap { variant in
+            variant.expectations.filter { $0.status != .holds }.map {
+                "With \(variant.name), \($0.statement)"
+            }
+        }.prefix(1).map(\.self)
+        if let kind = self.set.sought {
+            let count = runs.count { $0.violations.contains(kind) }
+            sentences.append("The violation \(kind) returned in \(count) of \(total).")
+        }
+        let others = [RunStatus.violated, .inconclusive].map { status in
+            let count = runs.count { $0.verdict == status }
+            return count == 0
+                ? "" : ", \(Figures.count(count)) \(count == 1 ? "was" : "were") \(status.rawValue)"
+        }
+        sentences.append(
+            "\(Figures.count(runs.count { $0.verdict == .holds })) of \(total) held\(others.joined())."
+        )
+        if self.set.planned > runs.count {
+            sentences.append(
+                "The set ended before run \(runs.count + 1) of \(Figures.count(self.set.planned)) finished."
+            )
+        }
+        return sentences.joined(separator: " ")
+    }
+
+    /// The limits of the table's figures.
+    var notes: [String] {
+        let faults = self.set.runs.filter { $0.verdict != .inconclusive }.flatMap(\.faults)
+        let counts: KeyValuePairs = [
+            "Inconclusive runs, whose times are left out": self.set.runs.count {
+                $0.verdict == .inconclusive && !$0.faults.isEmpty
+            },
+            "Faults on the leader that ended before an election did": faults.count(
+                where: \.healedFirst
+            ),
+            "Elections that never finished, and are left out": faults.count {
+                $0.unfinished[FaultMeasure.newLeader.rawValue] != nil
+            },
+        ]
+        return self.set.notes
+            + counts.filter { $0.value > 0 }.map { "\($0.key): \(Figures.count($0.value))." }
+    }
+}

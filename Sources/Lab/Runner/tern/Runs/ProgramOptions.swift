@@ -1,0 +1,37 @@
+import ArgumentParser
+import Faults
+import Lab
+
+/// The user's program in a run.
+struct ProgramOptions: ParsableArguments {
+    @Option(
+        help: ArgumentHelp(
+            "Number of instances, named app1, app2 and so on. Overrides the experiment file.",
+            valueName: "count"
+        )
+    )
+    var instances: Int?
+
+    @Option(
+        help: ArgumentHelp(
+            "Time after the load in which the program must exit by itself. By default, it gets SIGTERM.",
+            valueName: "duration"
+        ),
+        transform: { try SpanText.parse($0) }
+    )
+    var wait: Int64?
+
+    @Argument(
+        parsing: .postTerminator,
+        help: "Program to run during the faults, with its arguments."
+    )
+    var command: [String] = []
+
+    func validate() throws {
+        if let count = self.instances, !(1...Program.instancesMax).contains(count) {
+            throw ValidationError(
+                "--instances must be from 1 to \(Program.instancesMax), not \(count)"
+            )
+        }
+    }
+}

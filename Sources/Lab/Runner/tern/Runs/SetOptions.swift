@@ -1,0 +1,60 @@
+import ArgumentParser
+import Lab
+import Reports
+import Verdicts
+
+/// The options that make a set of runs.
+struct SetOptions: ParsableArguments {
+    @Option(
+        name: .customLong("repeat"),
+        help: ArgumentHelp("Runs of each variant, with consecutive seeds.", valueName: "count")
+    )
+    var rounds: Int?
+
+    @Option(
+        help: ArgumentHelp(
+            "Values to compare, for the key store, cluster or flags.NAME. Repeatable.",
+            valueName: "key=a,b"
+        ),
+        transform: { try Variation(parsing: $0) }
+    )
+    var vary: [Variation] = []
+
+    @Flag(help: "Stop at the first violation, and delete the runs that hold.")
+    var untilViolation = false
+
+    /// For the runs of a set, which checks the percentiles of all its runs together.
+    @Flag(help: .private)
+    var noPercentiles = false
+
+    var isSet: Bool { self.rounds != nil || !self.vary.isEmpty || self.untilViolation }
+}
+
+extension OutputOptions {
+    /// Runs a set and exits with its verdict; after Ctrl-C it reports the finished runs.
+    func run(_ runner: SetRunner) async throws {
+        let format = self.output
+        throw try await Interruption.whileWatching {
+            try format.show(await runner.run(), in: runner.directory)
+        }
+    }
+}
+
+extension OutputFormat {
+    /// Prints a set's result, and returns its exit code.
+    func show(_ report: SetReport, in directory: RunDirectory) throws -> ExitCode {
+        let blocks = [
+            [Screen.output.prose(report.sentence)], report.table,
+            report.remarks.map(Screen.output.prose),
+            [
+                "report  \(Screen.shortened(path: directory.report))",
+                "rerun   \(report.set.reproduce)", "",
+            ],
+        ]
+        let text = blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(
+            separator: "\n\n"
+        )
+        print(self == .json ? try report.text(as: .json) : text, terminator: "")
+        return ExitCode(report.status.exitCode)
+    }
+}

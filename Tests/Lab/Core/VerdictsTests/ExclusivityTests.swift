@@ -1,0 +1,74 @@
+import Faults
+import Testing
+import Verdicts
+
+@Suite struct ExclusivityTests {
+    /// Checks lines that arrive a second apart, from 0 s on; `1 act x` is `tern: act x` from app1.
+    private func check(
+        _ script: String,
+        pausing pause: Range<Double>? = nil
+    ) throws -> ExclusivityCheck {
+        let events = script.split(separator: ", ").enumerated().compactMap { index, line in
+            ProgramEvent(
+                line: "tern:\(line.dropFirst())",
+                of: "app\(line.prefix(1))",
+                at: Int64(index) * 1_000_000_000
+            )
+        }
+        let fault = try pause.map {
+            FaultRecord(
+                id: 1,
+                fault: try Fault(parsing: "pause app1"),
+                resolved: ["app1"],
+                requestedStart: Int64($0.lowerBound * 1e9),
+                requestedEnd: Int64($0.upperBound * 1e9)
+            )
+        }
+        return ExclusivityCheck(events, faults: fault.map { [$0] } ?? [])
+    }
+
+    @Test(arguments: [
+        ("1 claim x, 1 act x, 2 claim x, 2 act x, 1 act x", RunStatus.violated),
+        ("1 claim x, 1 release x, 2 claim x, 2 act x, 1 act x", .violated),
+        ("1 claim x, 2 claim x, 1 act x, 2 act x", .holds),
+        ("1 claim x, 1 act x, 2 claim x, 2 act x, 1 claim x, 1 act x", .holds),
+        ("1 claim x, 2 claim y, 2 act y, 1 act x", .holds),
+        ("1 claim x, 2 claim x, 2 act x 8, 1 act x 7", .holds),
+        ("1 claim x, 2 claim x, 1 act x 9, 2 act x 8", .violated),
+        ("2 claim x 5, 1 claim x 4, 1 act x 6, 2 act x 7", .holds),
+        ("2 claim x 5, 2 act x 6, 1 claim x 4, 1 act x 7", .violated),
+        ("1 claim x 4, 2 claim x 4, 1 act x 5, 2 act x 6, 1 claim x 4, 1 act x 7", .violated),
+        ("1 CLAIM\tx\r, 1 Act x", .holds),
+        ("1 claim x, 1 note nothing to do", .inconclusive),
+        ("1 act x", .inconclusive),
+        ("1 claim x, 1 act x 1, 1 act x", .inconclusive),
+        ("1 claim x, 1 act x 1, 1 act x two", .inconclusive),
+    ])
+    func `only an action after that of a later holder is a violation`(
+        _ script: String,
+        _ status: RunStatus
+    ) throws {
+        #expect(try self.check(script).result.status == status)
+    }
+
+    @Test(arguments: [
+        ("1 claim x, 2 claim x, 2 act x 8, 1 act x 7", RunStatus.holds),
+        ("1 claim x, 2 claim x, 2 act x 8, 1 act x 9", .violated),
+        ("1 claim x, 2 claim x, 2 act x, 1 act x", .inconclusive),
+        ("1 claim x, 2 claim x, 2 act x, 1 act x, 1 act x", .violated),
+        ("1 note up, 2 note up, 2 claim x, 1 claim x, 1 act x 1, 2 act x 2", .inconclusive),
+    ])
+    func `a line that a pause may have delayed proves nothing`(
+        _ script: String,
+        _ status: RunStatus
+    ) throws {
+        #expect(try self.check(script, pausing: 0.5..<2.9).result.status == status)
+    }
+
+    @Test func `the witness has both actions`() throws {
+        let witness = try self.check("1 claim x, 1 act x 1, 2 claim x, 2 act x 2, 1 act x 3")
+            .witness
+        #expect(witness.map(\.act.instance) == ["app2", "app1"])
+        #expect(witness.map(\.act.number) == [2, 3])
+    }
+}

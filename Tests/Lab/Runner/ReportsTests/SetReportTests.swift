@@ -1,0 +1,88 @@
+import Basics
+import Foundation
+import Reports
+import Testing
+import Verdicts
+
+@Suite struct SetReportTests {
+    /// A set with one election in each run; the times are milliseconds.
+    private func set(_ variants: [Int64]...) -> RunSet {
+        var set = RunSet(
+            experiment: "<b>",
+            reproduce: "tern run x",
+            planned: variants.joined().count
+        )
+        for (index, times) in variants.enumerated() {
+            for time in times {
+                var run = RunSample(verdict: .holds, sentence: "Holds: <b>")
+                run.variant = ["<b>=\(index)"]
+                run.faults = [
+                    FaultSample(fault: "kill <b>", times: ["newLeader": time * 1_000_000])
+                ]
+                set.runs.append(run)
+            }
+        }
+        return set
+    }
+
+    @Test func `the p-value is the share of all orders that are as extreme`() {
+        let splits = (0..<512).filter { $0.nonzeroBitCount == 4 }.map { mask in
+            (0..<Int64(9)).filter { mask >> $0 & 1 == 1 }
+        }
+        let distances = splits.map { abs($0.reduce(0, +) - 16) }
+        for (one, distance) in zip(splits, distances) {
+            let expected = Double(distances.count { $0 >= distance }) / Double(splits.count)
+            let found = RankTest.pValue(one, (0..<9).filter { !one.contains($0) })
+            #expect(abs(found - expected) < 1e-12)
+        }
+        #expect(RankTest.pValue([1, 1, 1, 1, 1], [1, 1, 1, 1, 1]) == 1)
+        #expect(RankTest.threshold(of: [0.04, 0.5, 0.6, 0.7]) == nil)
+        #expect(RankTest.threshold(of: [0.02, 0.024, 0.6, 0.7]) == 0.024)
+    }
+
+    @Test(arguments: [5, 30]) func `equal variants are rarely called different`(_ runs: Int) {
+        var random = SeededRandom(seed: 1)
+        func times(from least: Int) -> [Int64] {
+            (0..<runs).map { _ in Int64(least + random.below(1_000)) }
+        }
+        let alarms = (0..<100).count { _ in
+            SetReport(self.set(times(from: 0), times(from: 0), times(from: 0))).comparisons
+                .contains(where: \.significant)
+        }
+        #expect(alarms <= 10)
+        let real = SetReport(self.set(times(from: 0), times(from: 1_500))).comparisons[0]
+        #expect(real.significant && real.slower == "<b>=1")
+        #expect(!SetReport(self.set([1, 2, 3], [901, 902, 903])).comparisons[0].significant)
+    }
+
+    @Test func `a percentile is checked for each variant, without inconclusive runs`() throws {
+        var set = self.set((1...10).map { $0 * 100 } + [9_000], [100, 2_000])
+        set.runs[10].verdict = .inconclusive
+        let limit = try #require(PercentileLimit(name: "newLeaderWithin.p90", limit: 900_000_000))
+        set.limits = [limit]
+        let report = SetReport(set)
+        #expect(report.table[2].contains("10  0.55/0.90/1.00"))
+        #expect(report.variants.flatMap(\.expectations).map(\.status) == [.holds, .violated])
+        #expect(report.status == .violated)
+        #expect(try report.text(as: .junit).contains("tests=\"15\" failures=\"1\" errors=\"1\""))
+        #expect(limit.result(of: [1], unfinished: [1]).status == .inconclusive)
+        #expect(limit.result(of: [], unfinished: []).status == .inconclusive)
+    }
+
+    @Test func `names stay text, and an unfinished set does not hold`() throws {
+        var set = self.set([1, 2, 3, 4, 5], [901, 902, 903, 904, 905])
+        set.planned = 11
+        let report = SetReport(set)
+        #expect(report.status == .inconclusive)
+        #expect(try !report.text(as: .junit).contains("<b>"))
+        #expect(try !report.text(as: .html).components(separatedBy: "</main>")[0].contains("<b>"))
+    }
+
+    @Test func `stored sets and runs of earlier versions keep opening`() throws {
+        let snapshots =
+            URL(fileURLWithPath: #filePath).deletingLastPathComponent().path + "/Snapshots"
+        let stored = try #require(try RunSet.named("\(snapshots)/set-1"))
+        #expect(SetReport(stored.set).variants.map(\.faults.count) == [1])
+        #expect(try RunSample(RunFiles(path: "\(snapshots)/former")).store.hasPrefix("etcd"))
+    }
+}
