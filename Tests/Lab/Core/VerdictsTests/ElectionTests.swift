@@ -84,6 +84,29 @@ extension FaultOutage.Leadership {
     private var run = Run()
 
     /// While it starts it does not answer, and its followers still name it.
+    @Test func `a late report of the previous election does not hide the leader`() {
+        var run = Run()
+        run.leads("n2", 3, at: 1_002)
+        run.leads("", 2, at: 1_000)
+        run.hit(.pause(.leader), 5_000..<9_000, member: "n2")
+        run.leads("n3", 4, at: 6_200)
+        #expect(
+            run.course.outages[0].leadership
+                == .changed(after: 1_200 * Run.millisecond, member: "n3", term: 4)
+        )
+    }
+
+    @Test func `a late response from the old term is not the first write`() {
+        var run = Run()
+        run.hit(.pause(.leader), 5_000..<9_000)
+        run.write(at: 5_000, term: 2)
+        run.leads("n3", 3, at: 6_200)
+        run.write(at: 6_499, term: 3)
+        let course = run.course
+        #expect(course.timeToFirst(.write, after: course.outages[0]) == 1_500 * Run.millisecond)
+        #expect(course.timeToFirst(.read, after: course.outages[0]) == nil)
+    }
+
     @Test(arguments: ["n2", "n1"])
     mutating func `a leader that restarts before the election is lost when it is killed`(
         winner: String

@@ -97,9 +97,10 @@ extension LeaderSpan {
     /// One span for each event, as it was reported.
     private static func reported(in events: [LabEvent], end: Int64) -> [LeaderSpan] {
         var spans: [LeaderSpan] = []
-        for event in events where event.name == "leader" && event.time <= end {
-            // Spans ascend, whatever a history says.
-            let time = max(event.time, spans.last?.time.lowerBound ?? event.time)
+        // Older versions could record two changes in the wrong order.
+        let changes = events.filter { $0.name == "leader" && $0.time <= end }
+        for event in changes.sorted(by: { $0.time < $1.time }) {
+            let time = event.time
             if let last = spans.last { spans[spans.count - 1].time = last.time.lowerBound..<time }
             let term = event["term"].flatMap { Int64($0) } ?? 0
             spans.append(LeaderSpan(time: time..<end, member: event["member"] ?? "", term: term))

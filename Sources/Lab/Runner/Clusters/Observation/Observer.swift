@@ -226,9 +226,9 @@ package final class Observer: Sendable {
     }
 
     private func trackLeader(_ observation: MemberObservation) {
-        let change: LeaderChange? = self.state.withLock { state in
+        self.state.withLock { state in
             guard state.members.contains(where: { $0.name == observation.member }) else {
-                return nil
+                return
             }
             var observation = observation
             // Who a silent member is does not change; others may still name it as the leader.
@@ -252,12 +252,12 @@ package final class Observer: Sendable {
                 term: state.tracker.term
             )
             guard leader.member != state.leader.member || leader.term != state.leader.term else {
-                return nil
+                return
             }
             state.leader = leader
-            return leader
+            // Under the lock, so that a change cannot overtake the one before it.
+            self.broadcast.send(leader)
         }
-        if let change { self.broadcast.send(change) }
     }
 
     /// A member of another cluster is as good as down for this one.
