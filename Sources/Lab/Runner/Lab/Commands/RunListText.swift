@@ -25,7 +25,8 @@ package enum RunListText {
         let end = text.firstRange(of: ". ")?.lowerBound ?? text.endIndex
         let summary = text[..<end]
         let flags = RunDetails.words(of: run.flags).joined(separator: " ")
-        let settings = [run.store, run.cluster, flags].filter { !$0.isEmpty }.joined(
+        let store = StoreName.text(run.store, release: run.lab ?? "", short: true)
+        let settings = [store, run.cluster, flags].filter { !$0.isEmpty }.joined(
             separator: "; "
         )
         let suffix = settings.isEmpty ? "" : " [\(settings)]"

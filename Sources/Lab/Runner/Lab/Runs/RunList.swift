@@ -18,6 +18,8 @@ package struct RunSummary: Codable, Sendable, Hashable {
     ///
     /// A set lists the different values of its runs, here and below.
     package var store = ""
+    /// The version of the lab, which is also that of `ternd`.
+    package var lab: String?
     package var cluster = ""
     package var flags: [String: String] = [:]
 
@@ -49,6 +51,7 @@ package enum RunList {
 
     private struct Settings: Decodable {
         var store: String?
+        var lab: String?
         var cluster: String?
         var flags: [String: String]?
     }
@@ -68,6 +71,7 @@ package enum RunList {
                 reproduce: run.reproduce,
                 directory: run.directory.map { "\(path)/\($0)" } ?? ""
             )
+            summary.lab = run.lab
             (summary.store, summary.cluster, summary.flags) = (run.store, run.cluster, run.flags)
             return summary
         }
@@ -111,6 +115,7 @@ package enum RunList {
             runs.compactMap(value).filter { !$0.isEmpty }.distinct
         }
         summary.store = values(\.store).joined(separator: ", ")
+        summary.lab = values(\.lab).last
         summary.cluster = values(\.cluster).joined(separator: ", ")
         for name in Set(runs.compactMap(\.flags).flatMap(\.keys)) {
             summary.flags[name] = values { $0.flags?[name] }.joined(separator: ",")

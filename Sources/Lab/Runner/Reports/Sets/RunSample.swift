@@ -1,4 +1,5 @@
 import Foundation
+import TerminalText
 package import Verdicts
 
 /// A time that is measured for each fault.
@@ -46,11 +47,15 @@ package struct RunSample: Sendable, Codable {
     package var experiment = ""
     package var cluster = ""
     package var store = ""
+    /// The version of the lab, which is also that of `ternd`.
+    package var lab: String?
     package var flags: [String: String] = [:]
     package var electionBound: ElectionBound?
     /// The kinds of its violations, and then the names of its violated expectations.
     package var violations: [String] = []
     package var faults: [FaultSample] = []
+
+    var storeName: String { StoreName.text(self.store, release: self.lab ?? "", short: true) }
 
     package init(verdict: RunStatus, sentence: String) {
         self.verdict = verdict
@@ -69,6 +74,7 @@ package struct RunSample: Sendable, Codable {
         self.experiment = file.run.experiment
         self.cluster = file.run.cluster
         self.store = file.run.store
+        self.lab = file.run.lab
         self.flags = file.run.flags
         self.electionBound = file.run.electionBound
         let names =
@@ -84,6 +90,7 @@ private struct VerdictFile: Decodable {
         var experiment: String
         var cluster: String
         var store: String
+        var lab: String
         var flags: [String: String]
         var electionBound: ElectionBound?
     }

@@ -58,7 +58,7 @@ package struct RunSet: Sendable, Codable {
         let settings = self.runs.map { run in
             // Two cluster files of a set may give their clusters the same name.
             let cluster = run.variant.first { $0.hasPrefix("cluster=") } ?? "cluster=\(run.cluster)"
-            return ["experiment=\(run.experiment)", cluster, "store=\(run.store)"]
+            return ["experiment=\(run.experiment)", cluster, "store=\(run.storeName)"]
                 + flags.map { "\($0)=\(run.flags[$0] ?? "default")" }
         }
         guard let first = settings.first else { return }

@@ -99,7 +99,7 @@ package struct SetReport: Sendable {
                 unfinished: all.compactMap { $0.unfinished[name] }
             )
         }
-        let store = runs.map(\.store).filter { !$0.isEmpty }.distinct.joined(separator: "; ")
+        let store = runs.map(\.storeName).filter { !$0.isEmpty }.distinct.joined(separator: "; ")
         let bounds = measured.map(\.electionBound).distinct
         self.samples.append(samples)
         self.variants.append(
@@ -207,7 +207,10 @@ package struct SetReport: Sendable {
                 $0.unfinished[FaultMeasure.newLeader.rawValue] != nil
             },
         ]
-        return self.set.notes
+        let powerLoss =
+            "The lab's power loss closes a member's connections, which a real one does not; compare it with a pause."
+        let hasPowerLoss = faults.contains { $0.fault.hasPrefix(FaultKind.powerLoss.rawValue) }
+        return self.set.notes + (hasPowerLoss ? [powerLoss] : [])
             + counts.filter { $0.value > 0 }.map { "\($0.key): \(Figures.count($0.value))." }
     }
 }
