@@ -34,6 +34,8 @@ def tree(programs, release):
     files |= below("share/tern/clusters", ROOT / "clusters")
     files |= below("share/tern/monitoring", ROOT / "units/monitoring")
     files |= below("share/doc/tern/docs", ROOT / "docs")
+    examples = below("share/doc/tern/examples", ROOT / "examples")
+    files |= {path: file for path, file in examples.items() if "__pycache__" not in path}
     files |= {f"share/doc/tern/{name}": copy(ROOT / name) for name in ("README.md", "CHANGELOG.md")}
     return files | services("ternd") | licences()
 
