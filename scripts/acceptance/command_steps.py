@@ -122,6 +122,8 @@ TERN = below(
     "report: latest", "sim: --seeds 2 --first 8 --seconds 2 --operations 100",
     # The seed does not fail.
     Step("sim shrink", "--seed 8 --seconds 2 --operations 100", statuses=(1,)),
+    Step("run", "quick --store tern --cluster one --no-faults --duration 4s --repeat 2 --out failed -- false", statuses=(1,)),
+    Step("compare", "failed", statuses=(1,)), Step("replay", "failed", statuses=(1,)), "shrink: failed --attempts 1",
 )
 
 STEPS = {"tern": TERN, "ternd": TERND, "ternctl": [*KEYS, *FILES, *CLUSTER, *USERS, *OLD_API, *LAST]}
