@@ -48,9 +48,12 @@ package struct MemberCrash: Sendable {
 
     /// The event that records the crash: a violation, or a doubt if the machine is responsible.
     ///
-    /// Nil if a fault explains it: a failing disk, or an operation that removes or starts the member.
+    /// Nil if a fault explains it: a failing disk, a damaged file, or an operation that removes or starts
+    /// the member.
     package func event(under faults: [FaultRecord], origin: Int64) -> LabEvent? {
-        guard !faults.contains(where: self.isExplained) else { return nil }
+        guard !faults.contains(where: self.isExplained),
+            !faults.haveDamaged(self.member, at: self.time)
+        else { return nil }
         let text = self.lines.joined(separator: "\n")
         if let error = Self.machineErrors.first(where: { text.lowercased().contains($0) }) {
             return CheckOutcome.doubt(

@@ -36,6 +36,8 @@ import Verdicts
             ("failed-sync n2", 0...11, true),
             ("full-disk n1", 20...21, true), ("slow-disk n1 forever", 0...11, true),
             ("power-loss n1", 20...21, true),
+            ("corrupt n1 db", 12...13, false), ("corrupt n1 db", 15...21, true),
+            ("corrupt n2 db", 0...13, true),
             ("defrag n1", 0...11, true), ("replace n1", 12...21, true),
         ] as [(String, ClosedRange<Int64>, Bool)]
     )
@@ -45,6 +47,23 @@ import Verdicts
         _ isViolation: Bool
     ) throws {
         #expect(try self.event(life, under: fault)?.name == (isViolation ? "finding" : nil))
+    }
+
+    @Test func `damage explains exits until the member is replaced`() throws {
+        var records = try [(1, "corrupt n1 db"), (3, "replace n1")].map { id, text in
+            FaultRecord(
+                id: id,
+                fault: try Fault(parsing: text),
+                resolved: ["n1"],
+                requestedStart: Int64(10 * id),
+                requestedEnd: Int64(10 * id + 5)
+            )
+        }
+        records[0].probes = [
+            ProbeResult(phase: .during, name: "n1", passed: true, detail: ProbeResult.keepsDamage)
+        ]
+        records[1].outcome = .effective
+        #expect([5, 20, 40].map { records.haveDamaged("n1", at: $0) } == [false, true, false])
     }
 
     @Test func `a clean exit and a signal from outside are no crash`() throws {

@@ -18,8 +18,8 @@ import Verdicts
 
         """
 
-    private static func cluster(_ flags: String = "") -> String {
-        "apiVersion: tern/v1\nkind: Cluster\nname: one\nmembers: 1\n"
+    static func cluster(_ flags: String = "", members: Int = 1) -> String {
+        "apiVersion: tern/v1\nkind: Cluster\nname: one\nmembers: \(members)\n"
             + "store: {flags: {heartbeat-interval: 20, election-timeout: 200\(flags)}}"
     }
 
@@ -32,10 +32,14 @@ import Verdicts
         #expect(faults.map(\.outcome) == [.effective, .effective])
     }
 
-    @Test func `etcd without fsync loses acknowledged writes`() async throws {
+    @Test func `etcd without fsync loses acknowledged writes, and finding that needs no root`()
+        async throws
+    {
         let shell = try Shell(experiment: Self.blackouts, cluster: "one.yaml")
         try shell.write(Self.cluster(", unsafe-no-fsync: true"), to: "one.yaml")
-        let history = try await shell.run(store: "etcd", status: 1)
+        let result = try await shell.ternWithoutRoot("run try.yaml --store etcd")
+        #expect(result.status == 1, "\(result.output)\(result.errors)")
+        let history = try shell.history()
         #expect(try #require(LostWrites(history)).operations.count > 0)
     }
 
@@ -59,6 +63,40 @@ import Verdicts
                 try await shell.succeed("heal", "--all")
             }
             try await shell.succeed("compact")
+        }
+    }
+
+    @Test func `ternd waits on a full disk, also at its start, and exits at a failed sync`()
+        async throws
+    {
+        try await Shell.use { shell in
+            func logs(_ text: String, after mark: String) async throws -> Bool {
+                try await eventually {
+                    let log = try await shell.succeed("logs", "n1").output.lowercased()
+                    return log.ranges(of: mark).last.map { log[$0.upperBound...].contains(text) }
+                        ?? false
+                }
+            }
+            try shell.writeCluster(members: "1")
+            try await shell.succeed("up", "ops.yaml", "--disk-faults")
+            for mark in ["starting local member", "already been initialized"] {
+                try await shell.ternctl("put", "key", mark)
+                let first = try #require(shell.pid(of: "n1"))
+                let restarts = mark.hasPrefix("already")
+                try await shell.succeed("full-disk", "n1")
+                if restarts { try await shell.succeed("kill", "n1") }
+                let start = restarts ? try await shell.start("start", "n1") : nil
+                #expect(try await logs("no space", after: mark))
+                let waiting = restarts ? shell.pid(of: "n1") : first
+                try await shell.succeed("heal")
+                _ = await start?.wait()
+                #expect(try await shell.value() == mark)
+                #expect(shell.pid(of: "n1") == waiting)
+            }
+            let last = shell.pid(of: "n1")
+            try await shell.succeed("failed-sync", "n1")
+            #expect(try await logs("input/output error", after: "fatal"))
+            #expect(try await eventually { shell.pid(of: "n1") != last })
         }
     }
 

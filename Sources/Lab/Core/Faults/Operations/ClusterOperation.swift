@@ -16,6 +16,7 @@ public enum ClusterOperation: Hashable, Sendable {
     case backup(file: String)
     /// A `bump` above 0 raises the revision by that much and marks it compacted.
     case restore(file: String, bump: Int64)
+    case corrupt(Target, CorruptedFile)
 }
 
 extension Fault {
@@ -50,7 +51,7 @@ extension Fault {
 struct OperationFault: FaultClass {
     static let kinds: [FaultKind] = [
         .add, .promote, .remove, .replace, .upgrade, .moveLeader, .compact, .defrag, .backup,
-        .restore,
+        .restore, .corrupt,
     ]
 
     let operation: ClusterOperation
@@ -59,7 +60,7 @@ struct OperationFault: FaultClass {
     var targets: [Target] {
         switch self.operation {
         case .promote(let target), .remove(let target), .replace(let target),
-            .moveLeader(let target):
+            .moveLeader(let target), .corrupt(let target, _):
             [target]
         case .upgrade(let targets, _, _), .defrag(let targets): targets
         case .add, .compact, .backup, .restore: []
@@ -78,6 +79,7 @@ struct OperationFault: FaultClass {
             (store.map { ["--store", $0] } ?? []) + (binary.map { ["--binary", $0] } ?? [])
         case .compact(let revision): revision.map { ["\($0)"] } ?? []
         case .backup(let file): [file]
+        case .corrupt(_, let file): [file.rawValue]
         case .restore(let file, let bump):
             [file] + (bump > 0 ? ["--bump-revision", "\(bump)", "--mark-compacted"] : [])
         case .promote, .remove, .replace, .moveLeader, .defrag: []
@@ -108,7 +110,12 @@ struct OperationFault: FaultClass {
                 "\(self.targets.words) matches \(members.joined(separator: ", ")), but membership changes"
                     + " one member at a time"
             )
-        case .upgrade, .moveLeader, .compact, .defrag, .backup:
+        case .corrupt where members.count > 1:
+            throw UnfitFault(
+                "\(self.targets.words) matches \(members.joined(separator: ", ")), but corrupt damages"
+                    + " one member at a time"
+            )
+        case .upgrade, .moveLeader, .compact, .defrag, .backup, .corrupt:
             return FaultAction(members: members)
         }
     }

@@ -6,7 +6,7 @@ package struct ActiveFault: Sendable {
     package let action: FaultAction
     let driver: any FaultDriver
     /// The source of its random choices.
-    let seed: UInt64
+    package let seed: UInt64
     /// How long it is meant to last; nil until it is healed by hand.
     let duration: Duration?
     /// Whether a killed member stays down until the heal, regardless of its restart policy.

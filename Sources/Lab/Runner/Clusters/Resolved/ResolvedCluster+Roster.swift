@@ -42,7 +42,7 @@ package struct PendingOperation: Codable, Hashable, Sendable {
     /// The members that only the operation may start, because their data may be incomplete.
     package var reservedMembers: [String] {
         switch self.fault.operation {
-        case .add, .replace, .restore: self.members
+        case .add, .replace, .restore, .corrupt: self.members
         case .upgrade: Array(self.members.prefix(1))
         default: []
         }

@@ -31,6 +31,13 @@ extension Experiment {
                 description: "\(self.name) has the fault \"\(step.fault)\", but \(obstacle)"
             )
         }
+        if let obstacle = cluster.obstacleToCorruption,
+            schedule.steps.contains(where: { $0.fault.kind == .corrupt })
+        {
+            throw UnfitExperiment(
+                description: "\(self.name) has the fault corrupt, but \(obstacle)"
+            )
+        }
         if self.workload.kind == .lock,
             schedule.steps.contains(where: { $0.fault.kind == .restore })
         {

@@ -58,6 +58,8 @@ struct ClusterAdmin: Sendable {
             case .remove: results.append(try await self.remove(member))
             case .replace:
                 results.append(try await self.replace(member, formerID: pending.formerID))
+            case .corrupt:
+                results += try await self.startOrReplace(member, formerID: pending.formerID)
             case .upgrade: results.append(try await self.upgrade(member, pending))
             case .moveLeader, .compact, .defrag, .backup, .restore, nil:
                 throw ControlError("\(pending.fault) cannot be resumed")
@@ -148,10 +150,10 @@ struct ClusterAdmin: Sendable {
     /// Starts a member and waits until it has applied everything that was committed at that time.
     ///
     /// A joining member exits if the peer that it asks is behind or cut off, so it gets several starts.
-    /// `logIn` runs before each look at the running member.
+    /// `prepare` runs before each look at the running member.
     func startAndCatchUp(
         _ member: ResolvedMember,
-        logIn: () async throws -> Void = {}
+        prepare: () async throws -> Void = {}
     ) async throws -> StatusResponse {
         var starts = 0
         var target: UInt64?
@@ -162,7 +164,7 @@ struct ClusterAdmin: Sendable {
                 if starts > 1 { try await Task.sleep(for: .seconds(1)) }
                 try await self.injector.start(member.name)
             }
-            try await logIn()
+            try await prepare()
             if target == nil {
                 target = try await self.clients.status(of: self.leader().member).raftIndex
             }

@@ -44,7 +44,7 @@ extension OperationDriver {
                 "\(remote.name) runs on \(remote.host), which only the launcher systemd reaches"
         }
         switch self.operation {
-        case .add, .remove, .replace, .upgrade, .restore:
+        case .add, .remove, .replace, .upgrade, .restore, .corrupt:
             if cluster.hasForeignUnits {
                 return "it changes units or data, and the lab did not render this cluster's units"
             }
@@ -91,6 +91,7 @@ extension OperationDriver {
                 for: member
             )
             return nil
+        case .corrupt: return cluster.obstacleToCorruption
         case .compact: return nil
         }
     }
@@ -100,7 +101,8 @@ extension OperationDriver {
         of members: [ResolvedMember],
         for kind: FaultKind
     ) async throws -> String? {
-        for member in members where [.remove, .replace, .restore, .upgrade].contains(kind) {
+        for member in members
+        where [.remove, .replace, .restore, .upgrade, .corrupt].contains(kind) {
             if await self.admin.isOnLostHost(member.name) {
                 if kind == .remove { continue }
                 throw ControlError(
@@ -120,6 +122,12 @@ extension OperationDriver {
         try await self.admin.requireLeader()
         switch self.operation {
         case .promote, .moveLeader, .defrag: try await self.admin.requireHealth(of: names)
+        case .corrupt(_, let file):
+            try await self.admin.prepareToCorrupt(file, of: names[0])
+            try await self.admin.requireHealth(
+                of: cluster.voters.map(\.name).filter { $0 != names[0] },
+                ", so \(names[0]) could not be replaced"
+            )
         case .upgrade:
             guard let store = self.store else { return }
             try await self.admin.checkUpgrade(of: names.compactMap { cluster[$0] }, to: store)
@@ -144,7 +152,7 @@ extension OperationDriver {
         case .remove: try await self.admin.requireQuorum(of: others)
         case .upgrade:
             for name in names { try await self.admin.requireQuorum(without: name) }
-        case .moveLeader, .compact, .defrag, .backup, .restore: break
+        case .moveLeader, .compact, .defrag, .backup, .restore, .corrupt: break
         }
     }
 }

@@ -29,6 +29,10 @@ actor OperationDriver: FaultDriver {
         case .defrag:
             for member in members { self.results.append(try await admin.defragment(member)) }
         case .backup(let file): self.results = [try await admin.backUp(to: file)]
+        case .corrupt(_, let file):
+            let pending = try await self.begin(fault, on: members)
+            let damage = await admin.damage(file, of: members[0], seed: fault.seed)
+            self.results = try await [damage] + admin.complete(pending)
         case .add, .promote, .remove, .replace, .upgrade, .restore:
             self.results = try await admin.complete(self.begin(fault, on: members))
         }
@@ -61,7 +65,7 @@ actor OperationDriver: FaultDriver {
         case .add(_, let isLearner):
             added = try await self.admin.roster.newMember(pending.members[0], isLearner: isLearner)
             await self.admin.injector.claim(pending.members[0], for: fault.id)
-        case .replace: pending.formerID = try await self.admin.listedID(of: members[0])
+        case .replace, .corrupt: pending.formerID = try await self.admin.listedID(of: members[0])
         case .upgrade:
             // The leader goes last, so that there is only one election.
             let leader = self.admin.roster.observer.leader.member

@@ -43,6 +43,11 @@ extension FaultKind {
         case .promote: ("<member>", "Name of the learner.")
         case .remove, .replace:
             ("<member>", "One member: its name, or @leader or @any for a running one.")
+        case .corrupt:
+            (
+                "<member> <file>",
+                "One member: its name, @leader or @any. Then wal, db, snapshot or any."
+            )
         case .moveLeader: ("<member>", "Name of a voter, or @followers for a random follower.")
         case .compact: ("[<revision>]", "Oldest revision to keep. By default, the current one.")
         case .backup: ("<file>", "File to write. An existing file is replaced.")

@@ -7,7 +7,7 @@ import Platform
 struct FaultOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "Seed for random choices of members. Random by default.",
+            "Seed for random choices, such as of members. Random by default.",
             valueName: "number"
         )
     )

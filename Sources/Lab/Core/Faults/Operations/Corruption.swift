@@ -1,0 +1,55 @@
+/// The file that `corrupt` damages.
+public enum CorruptedFile: String, CaseIterable, Sendable {
+    case wal
+    case db
+    case snapshot
+    /// One of the others that the member has, chosen by the fault's seed.
+    case any
+}
+
+extension FaultKind {
+    /// It is an operation because it cannot be undone, and may end in a change of membership.
+    public static let corrupt: FaultKind = FaultKind(
+        "corrupt",
+        arguments: "TARGET wal|db|snapshot|any",
+        example: "n2 db",
+        summary: "Kill a member, damage one of its files, and start it again.",
+        details: """
+            Bits are flipped, or the end of the file is cut off. A member that then refuses to start or \
+            crashes is replaced. Only one member has damaged files at a time.
+            """
+    ) { words throws(FaultSyntaxError) in
+        let target = try words.target()
+        let word = try words.word("the file to damage")
+        guard let file = CorruptedFile(rawValue: word.lowercased()) else {
+            throw words.error("\"\(word)\" is not a kind of file")
+        }
+        return Fault(.corrupt, .corrupt(target, file))
+    } draw: { drawing in
+        // Also for too few members: such a run is refused, and does not pass without the fault.
+        Fault(.corrupt, .corrupt(drawing.victim, .any))
+    }
+}
+
+extension ProbeResult {
+    /// The detail of a `corrupt` that did not replace its member.
+    ///
+    /// Verdicts depend on it.
+    public static let keepsDamage = "started on the damaged file and caught up"
+}
+
+extension [FaultRecord] {
+    /// Whether a member has files at this time that `corrupt` damaged.
+    public func haveDamaged(_ member: String, at time: Int64) -> Bool {
+        let changes = self.filter { record in
+            let wipes = [.remove, .replace, .restore].contains(record.fault.kind)
+            return (record.fault.kind == .corrupt || wipes && record.outcome == .effective)
+                && record.resolved.contains(member) && record.requestedStart <= time
+        }
+        guard let last = changes.max(by: { $0.id < $1.id }), last.fault.kind == .corrupt else {
+            return false
+        }
+        return time <= last.end ?? time
+            || last.probes.contains { $0.detail == ProbeResult.keepsDamage }
+    }
+}
