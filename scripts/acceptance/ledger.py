@@ -9,10 +9,9 @@ from storeclient import Client, Unknown
 class Writer(threading.Thread):
     """Puts one key after the other through one member, until told to stop."""
 
-    def __init__(self, number, endpoint, size=100, pause=0):
+    def __init__(self, number, endpoint, pause=0):
         super().__init__(daemon=True)
-        self.number, self.endpoint, self.size, self.pause = number, endpoint, size, pause
-        self.errors = {}
+        self.number, self.endpoint, self.pause = number, endpoint, pause
         self.acknowledged = {}
         self.stopped = threading.Event()
 
@@ -23,13 +22,11 @@ class Writer(threading.Thread):
             key = b"w%02d/%08d" % (self.number, count)
             count += 1
             try:
-                revision = client.put(key, b"x" * self.size, timeout=8).header.revision
+                revision = client.put(key, b"x" * 100, timeout=8).header.revision
                 self.acknowledged[key] = revision
                 if self.pause:
                     self.stopped.wait(self.pause)
-            except Unknown as error:
-                said = str(error).split(": ", 1)[1]
-                self.errors[said] = self.errors.get(said, 0) + 1
+            except Unknown:
                 time.sleep(0.02)
         client.close()
 
@@ -42,9 +39,9 @@ class Writer(threading.Thread):
             writer.join(30)
 
     @staticmethod
-    def start_on(cluster, count, first=0, size=100):
-        """So many writers spread over the members, numbered from `first`."""
-        writers = [Writer(first + number, cluster.members[number % len(cluster.members)].endpoint, size)
+    def start_on(cluster, count):
+        """So many writers spread over the members."""
+        writers = [Writer(number, cluster.members[number % len(cluster.members)].endpoint)
                    for number in range(count)]
         for writer in writers:
             writer.start()
