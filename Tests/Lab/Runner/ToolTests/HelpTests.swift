@@ -38,6 +38,7 @@ import Testing
             "add": ["--learner", "--force"], "promote": ["--force"], "remove": ["--force"],
             "replace": ["--force"], "upgrade": ["--store", "--binary", "--force"],
             "restore": ["--bump-revision", "--mark-compacted"],
+            "lossy": ["--one-way"],
         ]
         let common: Set<Substring> = [
             "--for", "--seed", "--yes", "--cluster", "--output", "--version", "--help",
