@@ -90,10 +90,13 @@ package actor PacketFaultDriver: LinkDriver {
             try await network.filter(at: $0.0).add($0.1, effect: effect, for: fault.id)
         }
         guard self.effect == .reset else { return }
-        try await Task.sleep(for: Self.resetTime)
-        for member in self.filtered {
-            self.resets +=
-                try await self.network.filter(at: member).matchedPackets(for: fault.id) ?? 0
+        // Two followers exchange only a keep-alive message, about every 1.7 s.
+        for _ in 0..<6 where self.resets == 0 {
+            try await Task.sleep(for: Self.resetTime)
+            for member in self.filtered {
+                self.resets +=
+                    try await self.network.filter(at: member).matchedPackets(for: fault.id) ?? 0
+            }
         }
     }
 
