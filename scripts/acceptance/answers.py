@@ -73,7 +73,7 @@ def failover() -> None:
             theirs = statistics.median(each for each in times if each is not None)
             ours = row["measures"]["newLeader"]["median"] / 1e9
             print(f"{variant['name']}, {row['fault']}: {ours:.3f} s, and {theirs:.3f} s by etcd's logs")
-            # A transfer takes less than the 50 ms between two polls.
+            # A transfer takes less than the 50 ms between two polls, so it cannot agree within a tenth.
             require(abs(ours - theirs) <= max(theirs / 10, 0.05), "the medians differ")
 
 

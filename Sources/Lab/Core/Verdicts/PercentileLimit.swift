@@ -6,6 +6,21 @@ package struct PercentileLimit: Sendable, Hashable, Codable {
         case newLeaderWithin, writeOutage
     }
 
+    /// An election or an outage, in nanoseconds.
+    package struct Wait: Sendable {
+        var length: Int64
+        /// Whether its end was observed; otherwise the length is a lower bound.
+        var isOver: Bool
+        /// The part of it in which the lab itself was late.
+        package var harnessDelay: Int64
+
+        package init(_ length: Int64, isOver: Bool = true, harnessDelay: Int64 = 0) {
+            self.length = length
+            self.isOver = isOver
+            self.harnessDelay = harnessDelay
+        }
+    }
+
     package var subject: Subject
     /// From 1 to 99.
     package var percent: Int
@@ -26,42 +41,58 @@ package struct PercentileLimit: Sendable, Hashable, Codable {
 
     package var name: String { "\(self.subject.rawValue).p\(self.percent)" }
 
-    /// Checks times in nanoseconds.
-    ///
-    /// `unfinished` are the lower bounds of waits whose end was not observed. The result is inconclusive
-    /// if it depends on their real lengths.
-    package func result(of times: [Int64], unfinished: [Int64]) -> ExpectationResult {
+    /// The result is inconclusive if it depends on harness delays, or on the real lengths of unfinished waits.
+    package func result(of waits: [Wait]) -> ExpectationResult {
         var result = ExpectationResult(
             name: self.name,
             expected: "at most \(SpanText.print(self.limit))",
             observed: "no samples",
             status: .inconclusive
         )
-        let count = times.count + unfinished.count
-        guard count > 0 else { return result }
-        let least = (times + unfinished).sorted().percentile(self.percent)
-        let most = (times.sorted() + unfinished.map { _ in Int64.max }).percentile(self.percent)
+        guard !waits.isEmpty else { return result }
+        func percentile(_ length: (Wait) -> Int64) -> Int64 {
+            waits.map(length).sorted().percentile(self.percent)
+        }
+        let observed = percentile(\.length)
+        let most = percentile { $0.isOver ? $0.length : .max }
         result.observed =
-            "\(least == most ? "" : "at least ")\(Figures.duration(least)) in \(Figures.quantity(count, "sample"))"
-        if least > self.limit { result.status = .violated }
-        if most <= self.limit { result.status = .holds }
+            "\(observed == most ? "" : "at least ")\(Figures.duration(observed)) in \(Figures.quantity(waits.count, "sample"))"
+        if most <= self.limit {
+            result.status = .holds
+        } else if percentile({ $0.length &- $0.harnessDelay }) > self.limit {
+            result.status = .violated
+        } else if observed > self.limit {
+            result.observed += ", with harness delays"
+        }
         return result
     }
 
     func result(of course: RunCourse) -> ExpectationResult {
-        var (times, unfinished) = ([Int64](), [Int64]())
-        for outage in course.outages where course.faults[outage.fault].outcome == .effective {
-            switch self.subject {
-            case .newLeaderWithin where !outage.isElectionCutShort:
-                if case .changed(let time, _, _) = outage.leadership { times.append(time) }
-                if case .lost(let time) = outage.leadership { unfinished.append(time) }
-            case .writeOutage where !outage.areOutagesCutShort:
-                guard let gap = outage.writeOutage else { continue }
-                if gap.isClosed { times.append(gap.length) } else { unfinished.append(gap.length) }
-            default: continue
-            }
+        let outages = course.outages.filter { course.faults[$0.fault].outcome == .effective }
+        return self.result(of: outages.compactMap { course.wait(self.subject, in: $0) })
+    }
+}
+
+extension RunCourse {
+    /// The election or the write outage of a fault; nil if it has none that can be measured.
+    package func wait(
+        _ subject: PercentileLimit.Subject,
+        in outage: FaultOutage
+    ) -> PercentileLimit.Wait? {
+        func wait(_ length: Int64, _ isOver: Bool, _ time: Range<Int64>) -> PercentileLimit.Wait {
+            let share = self.lateness.share(of: self.majority.pieces(of: time))
+            return .init(length, isOver: isOver, harnessDelay: share?.length ?? 0)
         }
-        return self.result(of: times, unfinished: unfinished)
+        if subject == .writeOutage {
+            return outage.areOutagesCutShort
+                ? nil : outage.writeOutage.map { wait($0.length, $0.isClosed, $0.time) }
+        }
+        guard !outage.isElectionCutShort, let vacancy = outage.vacancy else { return nil }
+        switch outage.leadership {
+        case .changed(let length, _, _): return wait(length, true, vacancy)
+        case .lost(let length): return wait(length, false, vacancy)
+        case .kept, .notHit: return nil
+        }
     }
 }
 

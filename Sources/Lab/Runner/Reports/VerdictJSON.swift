@@ -176,7 +176,7 @@ enum VerdictJSON {
         let notMeasurable =
             (outage.isElectionCutShort ? ["timeToNewLeader"] : [])
             + (isCutShort ? ["writeOutage", "readOutage"] : [])
-        let fields: [(String, JSONText)] = [
+        var fields: [(String, JSONText)] = [
             ("id", .integer(fault.id)),
             ("fault", .string(fault.fault.description)),
             ("resolved", .strings(fault.resolved)),
@@ -192,6 +192,11 @@ enum VerdictJSON {
             ("errors", .array(outage.errors.map(Self.error))),
             ("probes", .array(fault.probes.map(Self.probe))),
         ]
+        let delays = PercentileLimit.Subject.allCases.compactMap { subject -> (String, JSONText)? in
+            let delay = report.judgement.course.wait(subject, in: outage)?.harnessDelay ?? 0
+            return delay > 0 ? (FaultMeasure(subject).rawValue, .integer(delay)) : nil
+        }
+        if !delays.isEmpty { fields.append(("harnessDelays", .object(delays))) }
         return .object(
             fields + (notMeasurable.isEmpty ? [] : [("notMeasurable", .strings(notMeasurable))])
         )

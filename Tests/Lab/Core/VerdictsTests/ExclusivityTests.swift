@@ -4,15 +4,18 @@ import Verdicts
 
 @Suite struct ExclusivityTests {
     /// Checks lines that arrive a second apart, from 0 s on; `1 act x` is `tern: act x` from app1.
+    ///
+    /// The lines after a pause arrive together if `inBurst`.
     private func check(
         _ script: String,
-        pausing pause: Range<Double>? = nil
+        pausing pause: Range<Double>? = nil,
+        inBurst: Bool = false
     ) throws -> ExclusivityCheck {
         let events = script.split(separator: ", ").enumerated().compactMap { index, line in
             ProgramEvent(
                 line: "tern:\(line.dropFirst())",
                 of: "app\(line.prefix(1))",
-                at: Int64(index) * 1_000_000_000
+                at: Int64(min(Double(index), inBurst ? pause?.upperBound ?? 0 : .infinity) * 1e9)
             )
         }
         let fault = try pause.map {
@@ -40,6 +43,7 @@ import Verdicts
         ("1 claim x 4, 2 claim x 4, 1 act x 5, 2 act x 6, 1 claim x 4, 1 act x 7", .violated),
         ("1 CLAIM\tx\r, 1 Act x", .holds),
         ("1 claim x, 1 note nothing to do", .inconclusive),
+        ("1 claim x 4, 1 act x 5, 2 claim x", .inconclusive),
         ("1 act x", .inconclusive),
         ("1 claim x, 1 act x 1, 1 act x", .inconclusive),
         ("1 claim x, 1 act x 1, 1 act x two", .inconclusive),
@@ -63,6 +67,13 @@ import Verdicts
         _ status: RunStatus
     ) throws {
         #expect(try self.check(script, pausing: 0.5..<2.9).result.status == status)
+    }
+
+    @Test func `a pause may delay several lines`() throws {
+        let script = "1 claim x, 2 claim x, 2 act x, 1 act x, 1 act x"
+        #expect(
+            try self.check(script, pausing: 0.5..<2.9, inBurst: true).result.status == .inconclusive
+        )
     }
 
     @Test func `the witness has both actions`() throws {

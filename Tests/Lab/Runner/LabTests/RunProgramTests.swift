@@ -48,6 +48,9 @@ import Verdicts
         try await shell.expect(0, "run try.yaml --instances 3", script: script)
         #expect(try Files.readText(shell.latest.file("logs/app1.log")).contains("etcdserver"))
         #expect(try Files.readText(shell.latest.file("logs/app2.log")).contains("unreachable"))
+        let history = try shell.history()
+        #expect(history.header.contains { $0.name == "flag.election-timeout" && $0.value == "500" })
+        #expect(RunCourse(of: history).outages.allSatisfy { $0.leadership == .notHit })
         let children = try Files.readText("\(shell.scratch.path)/children").split(separator: "\n")
             .compactMap { Int32($0) }
         #expect(children.count == 4)

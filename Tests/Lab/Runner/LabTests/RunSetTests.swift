@@ -44,6 +44,10 @@ extension Shell {
         #expect(runs.map { $0.reproduce.contains("--seed 8") } == [false, false, true, true])
         #expect(runs[1].electionBound?.to == 580_000_000)
         #expect(try await shell.expect(0, "ls").contains("; one; election-timeout=100,300"))
+        #expect(
+            try await shell.expect(0, "compare latest/runs/001 latest/runs/004 --out equal -o json")
+                .contains("from=latest/runs/004")
+        )
         try await shell.expect(0, "compare latest latest/runs/001")
         #expect(try self.latestSet(shell).runs.map(\.variant) == runs.map(\.variant))
     }
@@ -84,13 +88,14 @@ extension Shell {
         #expect(try Files.list(shell.latest.file("runs")) == ["002"])
         #expect(
             try await shell.expect(1, "replay latest --repeat 2").contains(
-                "exitStatus returned in 1 of 2 runs"
+                "exitStatus (1) returned in 1 of 2 runs"
             )
         )
         try await shell.expect(0, "shrink latest --out small.yaml")
         #expect(try Experiment.load("\(shell.scratch.path)/small.yaml").steps.isEmpty)
         try await shell.expect(64, "shrink latest --out small.yaml")
         #expect(try await shell.expect(1, "shrink latest").contains("No smaller"))
+        #expect(try RunFiles(named: shell.latest.path).hasHistory)
     }
 
     @Test(arguments: [[0], [13], [3, 17]])

@@ -65,8 +65,16 @@ import Verdicts
         #expect(report.variants.flatMap(\.expectations).map(\.status) == [.holds, .violated])
         #expect(report.status == .violated)
         #expect(try report.text(as: .junit).contains("tests=\"15\" failures=\"1\" errors=\"1\""))
-        #expect(limit.result(of: [1], unfinished: [1]).status == .inconclusive)
-        #expect(limit.result(of: [], unfinished: []).status == .inconclusive)
+        #expect(limit.result(of: [.init(1), .init(1, isOver: false)]).status == .inconclusive)
+        #expect(limit.result(of: []).status == .inconclusive)
+        #expect(limit.result(of: [.init(limit.limit + 5, harnessDelay: 5)]).status == .inconclusive)
+        #expect(limit.result(of: [.init(limit.limit + 5, harnessDelay: 4)]).status == .violated)
+    }
+
+    @Test func `a variant with missing samples is not called faster`() {
+        var set = self.set([1, 2, 3, 4, 5, 6], [901, 902, 903, 904, 905])
+        set.runs[0].faults[0].times = [:]
+        #expect(SetReport(set).comparisons.isEmpty)
     }
 
     @Test func `names stay text, and an unfinished set does not hold`() throws {

@@ -45,6 +45,8 @@ struct Leaderships {
     private let history: History
     private let timeline: RunTimeline
     private let end: Int64
+    /// The instances of the user's program, whose faults affect no leader.
+    private let instances: Set<String>
     /// When the faults were requested, ascending.
     private let requests: [Int64]
     /// For each member, when the faults that hit it were requested, ascending.
@@ -58,6 +60,7 @@ struct Leaderships {
         self.history = history
         self.timeline = timeline
         self.end = end
+        self.instances = Set(history.events.compactMap { ProgramEvent($0)?.instance })
         self.requests = faults.map(\.requestedStart).sorted()
         guard !faults.isEmpty || history.hasForeignWrites else { return }
         for fault in faults.sorted(by: { $0.requestedStart < $1.requestedStart }) {
@@ -85,6 +88,8 @@ struct Leaderships {
     /// before it takes effect, and a fault that is aimed at the leader waits for one. Of these only
     /// the first is hit, but a cluster operation can hit one leader after the other.
     func indices(hitBy fault: FaultRecord) -> [Int] {
+        let ends = fault.resolved.flatMap { $0.split(separator: ">") }
+        if ends.contains(where: { self.instances.contains(String($0)) }) { return [] }
         let first = self.all.countInFront { $0.seen.upperBound < fault.requestedStart }
         let last = fault.isOperation ? fault.window(until: self.end).upperBound : fault.start
         let candidates = self.all[first...].prefix { $0.seen.lowerBound <= last }.indices

@@ -15,6 +15,8 @@ package struct ExclusivityCheck: Sendable {
     private static let resolution: Int64 = 100_000_000
     /// The time after a heal in which delayed lines may still arrive, in nanoseconds.
     private static let healGrace: Int64 = 2_000_000_000
+    /// The time within which lines that were delayed together arrive, in nanoseconds.
+    private static let burst: Int64 = 500_000_000
 
     /// The action of the later holder, and then that of the earlier one; empty without a violation.
     package private(set) var witness: [Action] = []
@@ -88,6 +90,9 @@ package struct ExclusivityCheck: Sendable {
             self.doubts.append("Only some actions on \"\(name)\" have a sequence number.")
             lines.removeAll { $0.kind == .act && $0.number == nil }
         }
+        if Set(lines.filter { $0.kind == .claim }.map { $0.number == nil }).count > 1 {
+            self.doubts.append("Only some claims of \"\(name)\" have a token.")
+        }
         let placed = Self.place(lines, delays)
         if placed.count < lines.count(where: { $0.kind == .act }) {
             self.doubts.append("An instance acted on \"\(name)\" without printing a claim first.")
@@ -121,14 +126,17 @@ package struct ExclusivityCheck: Sendable {
     private static func place(_ lines: [ProgramEvent], _ delays: [Delay]) -> [Placed] {
         let hasTokens = lines.allSatisfy { $0.kind != .claim || $0.number != nil }
         var claims: [String: (index: Int, position: ClosedRange<Int64>)] = [:]
-        var previous: [String: Int64] = [:]
+        var arrivals: [String: [Int64]] = [:]
         var placed: [Placed] = []
         for (index, line) in lines.enumerated() {
             let number = line.kind == .act || hasTokens ? line.number : nil
+            let previous = arrivals[line.instance].flatMap { times in
+                times[..<times.countInFront { $0 < line.time - Self.burst }].last
+            }
             let position =
                 number.map { $0...$0 }
-                ?? Self.interval(of: line, after: previous[line.instance], delays)
-            previous[line.instance] = line.time
+                ?? Self.interval(of: line, after: previous, delays)
+            arrivals[line.instance, default: []].append(line.time)
             let claim = claims[line.instance]
             if line.kind == .claim {
                 if number == nil || claim?.position != position {

@@ -25,6 +25,10 @@ extension Experiment {
             )
         }
         var notes = try self.shareStore(hasUnits ? "on an installed cluster" : "with --endpoints")
+        if !self.flags.isEmpty {
+            self.flags = []
+            notes.append("the experiment's store flags do not apply to a cluster that already runs")
+        }
         self.expectations.agreement = false
         guard !hasUnits else { return notes }
         if self.expectations.newLeaderWithin != nil || self.expectations.writeOutage != nil {
@@ -41,10 +45,6 @@ extension Experiment {
     /// Adapts the workload to a store with other clients; `place` completes the sentence of a refusal.
     mutating func shareStore(_ place: String) throws(UnfitExperiment) -> [String] {
         var notes: [String] = []
-        if !self.flags.isEmpty {
-            self.flags = []
-            notes.append("the experiment's store flags do not apply to a cluster that already runs")
-        }
         let compaction = WatchWorkload.Action.compact.rawValue
         if self.workload.resolvedWeights.contains(where: {
             $0.action == compaction && $0.weight > 0

@@ -194,7 +194,7 @@ package enum ExperimentDescription {
             YAMLField(
                 "wait",
                 .duration,
-                "The time after the load in which it must exit by itself. By default, it gets SIGTERM."
+                "The time after the recovery in which it must exit by itself. By default, it gets SIGTERM."
             ),
         ]
     )

@@ -53,19 +53,17 @@ actor Instance {
     func start() async throws {
         guard self.process == nil else { return }
         let (name, journal) = (self.name, self.journal)
-        let outputs = try (0..<2).map { _ in
-            try InstanceOutput(log: self.log) { journal.record(line: $0, of: name) }
-        }
-        defer { for output in outputs { Files.close(output.input) } }
+        // One pipe keeps the lines of both streams in order.
+        let output = try InstanceOutput(log: self.log) { journal.record(line: $0, of: name) }
+        defer { Files.close(output.input) }
         var plan = self.plan
-        (plan.standardOutput, plan.standardError) = (
-            .descriptor(outputs[0].input), .descriptor(outputs[1].input)
-        )
+        plan.standardOutput = .descriptor(output.input)
+        plan.standardError = .descriptor(output.input)
         journal.record(.started, of: name)
         let process = try await ChildProcess.start(plan)
         self.guardian.watch(group: process.pid)
         (self.process, self.signal) = (process, nil)
-        Task { await self.recordExit(of: process, outputs) }
+        Task { await self.recordExit(of: process, output) }
     }
 
     func setFrozen(_ isFrozen: Bool) { self.process?.signalGroup(isFrozen ? SIGSTOP : SIGCONT) }
@@ -88,15 +86,15 @@ actor Instance {
         _ = await self.waits(.seconds(2)) { self.condition == condition }
     }
 
-    private func recordExit(of process: ChildProcess, _ outputs: [InstanceOutput]) async {
+    private func recordExit(of process: ChildProcess, _ output: InstanceOutput) async {
         let exit = await process.wait()
         let signal = self.signal
         // A shell exits at SIGTERM before its children have cleaned up.
         if signal != nil { _ = await self.waits(Self.grace) { self.processes.isEmpty } }
         process.signalGroup(SIGKILL)
         self.guardian.forget(group: process.pid)
-        // A daemon that left the group may keep the pipes open.
-        _ = await self.waits(.seconds(2)) { outputs.allSatisfy(\.isDrained) }
+        // A daemon that left the group may keep the pipe open.
+        _ = await self.waits(.seconds(2)) { output.isDrained }
         let status =
             switch exit {
             case .exited(let status): status

@@ -2,7 +2,7 @@ import Clusters
 import Platform
 import Synchronization
 
-/// One output stream of an instance, which is copied to its log and split into lines.
+/// The output of an instance, which is copied to its log and split into lines.
 final class InstanceOutput: Sendable {
     /// The rest of a longer line is only logged.
     private static let lineBytesMax = 1_024

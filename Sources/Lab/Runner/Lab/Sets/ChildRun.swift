@@ -5,6 +5,8 @@ import Verdicts
 
 /// One run of a set, in a `tern run` process of its own, whose memory and namespaces end with it.
 struct ChildRun {
+    static let failurePrefix = "Inconclusive: The run failed: "
+
     let path: String
     private let options: RunPlan.Options
     private let relativePath: String
@@ -46,7 +48,7 @@ struct ChildRun {
             .dropFirst(6)
         return RunSample(
             verdict: .inconclusive,
-            sentence: "Inconclusive: The run failed: \(message ?? "\(exit)")"
+            sentence: "\(Self.failurePrefix)\(message ?? "\(exit)")"
         )
     }
 

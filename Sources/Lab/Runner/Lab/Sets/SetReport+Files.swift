@@ -1,6 +1,7 @@
 import Clusters
 import Platform
 package import Reports
+import Verdicts
 
 extension SetReport {
     @discardableResult
@@ -17,7 +18,8 @@ extension SetReport {
         _ names: [String],
         out: String?
     ) throws -> (SetReport, RunDirectory) {
-        var runs: [(sample: RunSample, path: String?)] = []
+        var runs: [(sample: RunSample, path: String?, source: String)] = []
+        var (sets, notes) = (Set<String>(), [String]())
         var sources: [String] = []
         for name in names {
             let found = try RunSet.named(name)
@@ -28,12 +30,15 @@ extension SetReport {
             }
             sources.append(path)
             guard let set = found?.set else {
-                runs.append((try RunSample(files), path))
+                runs.append((try RunSample(files), path, name))
                 continue
             }
+            sets.insert(name)
+            let report = SetReport(set)
+            if report.status != .holds { notes.append("The set \(name) was \(report.sentence)") }
             for run in set.runs where !run.experiment.isEmpty {
                 runs.append(
-                    (run, run.directory.map { RunFiles(path: "\(path)/\($0)").resolvedPath })
+                    (run, run.directory.map { RunFiles(path: "\(path)/\($0)").resolvedPath }, name)
                 )
             }
         }
@@ -53,11 +58,21 @@ extension SetReport {
             reproduce: "tern compare \(words.joined(separator: " "))",
             planned: runs.count
         )
-        for (var sample, path) in runs {
+        for (var sample, path, _) in runs {
             sample.directory = path.map { Self.relative($0, to: base) }
             set.runs.append(sample)
         }
+        set.notes = notes
         set.groupBySettings()
+        // Two runs, or several sets, with equal settings are still the sides of the comparison.
+        let all = Set(runs.map(\.source))
+        let sides = runs.map { all.count == 2 || sets.contains($0.source) ? $0.source : "others" }
+        let variants = set.runs.map(\.variant)
+        if Set(zip(variants, sides).map { $0 + [$1] }).count > Set(variants).count {
+            for (index, side) in sides.enumerated() {
+                set.runs[index].variant.append("from=\(side)")
+            }
+        }
         return (try SetReport(set).write(to: directory), directory)
     }
 

@@ -9,7 +9,7 @@ package struct SetRunner: Sendable {
     package static let runsMax = 10_000
     private static let variantsMax = 32
     /// The number of consecutive runs without a verdict that ends a set.
-    private static let failuresMax = 3
+    static let failuresMax = 3
     /// A soak test keeps the files of this many inconclusive runs, and the times of this many runs.
     private static let soakLimits = (directories: 3, samples: 200)
 
@@ -77,6 +77,7 @@ package struct SetRunner: Sendable {
             reproduce: words.map(ShellWord.quoted).joined(separator: " "),
             planned: rounds
         )
+        set.original = try Files.absolute(recorded.path)
         set.sought = recorded.violation
         self.directory = try RunDirectory.create(
             told: options.directory,
@@ -161,10 +162,7 @@ package struct SetRunner: Sendable {
             report = try SetReport(set).write(to: self.directory)
             // A variant that cannot start is a mistake in the request.
             if failures >= (index < self.variants.count ? 1 : Self.failuresMax) {
-                let reason = sample.sentence.trimmingPrefix("Inconclusive: The run failed: ")
-                throw ControlError(
-                    "\(title) failed: \(reason)\nthe set so far is in \(Screen.shortened(path: self.directory.path))"
-                )
+                throw Self.failure(of: title, sample, in: self.directory)
             }
             typical = Double(clock.now) / Double(index + 1)
             let isLast = index + 1 == set.planned || self.isSoak && sample.verdict == .violated
@@ -196,10 +194,22 @@ package struct SetRunner: Sendable {
             try child.deleteFiles()
             set.runs[set.runs.count - 1].directory = nil
         }
-        if set.runs.count > Self.soakLimits.samples {
+        if set.limits.isEmpty, set.runs.count > Self.soakLimits.samples {
             set.runs[set.runs.count - Self.soakLimits.samples - 1].faults = []
             set.notes = ["The times are those of the last \(Self.soakLimits.samples) runs."]
         }
+    }
+
+    /// The error that ends a set after a run without a verdict.
+    static func failure(
+        of title: String,
+        _ sample: RunSample,
+        in directory: RunDirectory
+    ) -> ControlError {
+        let reason = sample.sentence.trimmingPrefix(ChildRun.failurePrefix)
+        return ControlError(
+            "\(title) failed: \(reason)\nthe results so far are in \(Screen.shortened(path: directory.path))"
+        )
     }
 
     static func text(ofTimeLeft time: Int64) -> String {

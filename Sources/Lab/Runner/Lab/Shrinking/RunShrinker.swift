@@ -57,7 +57,10 @@ package struct RunShrinker: Sendable {
         var result = Result(violation: self.violation)
         let command = "tern shrink \(ShellWord.quoted(self.recorded.path))"
         var set = RunSet(experiment: original.name, reproduce: command, planned: 0)
+        set.original = try Files.absolute(self.recorded.path)
         set.sought = self.violation
+        try SetReport(set).write(to: self.directory)
+        var failures = 0
         printer.say(
             "shrinking \(self.violation) from \(original.size), for at most \(SpanText.print(budget))"
         )
@@ -66,10 +69,16 @@ package struct RunShrinker: Sendable {
             var options = self.options
             options.argument = try proposal.write(to: self.directory.file("\(original.name).yaml"))
             defer { try? Files.remove(options.argument) }
+            // A proposal may be invalid, as with a restore whose backup was removed.
+            do { try await options.check() } catch is YAMLError { return false }
             let child = ChildRun(options, number: set.runs.count + 1, in: self.directory)
             guard var sample = try await child.run(within: budget - clock.now) else {
                 result.complete = false
                 return nil
+            }
+            failures = sample.directory == nil ? failures + 1 : 0
+            guard failures < SetRunner.failuresMax else {
+                throw SetRunner.failure(of: "\(failures) runs in a row", sample, in: self.directory)
             }
             let fails = sample.violations.contains(self.violation)
             let outcome =

@@ -24,14 +24,13 @@ package struct RunFiles: Sendable {
     /// The name of a set means its first violated run.
     package init(named name: String) throws(UnusableFile) {
         if let (set, path) = try RunSet.named(name) {
-            guard
-                let run = set.runs.filter({ $0.verdict == .violated }).compactMap(\.directory).first
+            guard let run = set.violatedRun(below: path)
             else {
                 throw UnusableFile(
                     "\(name) is a set without a violated run: give one of the runs that tern ls \(name) lists"
                 )
             }
-            self.init(path: "\(path)/\(run)")
+            self.init(path: run)
             return
         }
         let found = Self.candidates(for: name).first(where: \.hasHistory)

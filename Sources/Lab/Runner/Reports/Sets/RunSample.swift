@@ -9,6 +9,10 @@ package enum FaultMeasure: String, Sendable, Codable, CaseIterable {
     /// The columns of a set's table.
     static let tabulated: [FaultMeasure] = [.newLeader, .firstWrite, .firstRead, .catchUp]
 
+    init(_ subject: PercentileLimit.Subject) {
+        self = subject == .writeOutage ? .writeOutage : .newLeader
+    }
+
     var title: String {
         switch self {
         case .newLeader: "new leader"
@@ -26,12 +30,24 @@ package struct FaultSample: Sendable, Codable {
     package var times: [String: Int64]
     /// The lower bounds of the waits whose end was not observed.
     var unfinished: [String: Int64] = [:]
+    /// The parts of the times in which the lab itself was late.
+    var harnessDelays: [String: Int64]?
     /// Whether it hit the leader, and was healed before another was elected.
     var healedFirst = false
 
     package init(fault: String, times: [String: Int64]) {
         self.fault = fault
         self.times = times
+    }
+
+    func wait(_ subject: PercentileLimit.Subject) -> PercentileLimit.Wait? {
+        let name = FaultMeasure(subject).rawValue
+        guard let length = self.times[name] ?? self.unfinished[name] else { return nil }
+        return .init(
+            length,
+            isOver: self.times[name] != nil,
+            harnessDelay: self.harnessDelays?[name] ?? 0
+        )
     }
 }
 
@@ -79,7 +95,7 @@ package struct RunSample: Sendable, Codable {
         self.electionBound = file.run.electionBound
         let names =
             file.violations.map(\.kind)
-            + file.expectations.filter { $0.status == .violated }.map(\.name)
+            + file.expectations.filter { $0.status == .violated }.map(\.kind)
         self.violations = names.distinct
         self.faults = file.faults.filter { $0.outcome == "effective" }.map(\.sample)
     }
@@ -100,6 +116,12 @@ private struct VerdictFile: Decodable {
     struct Expectation: Decodable {
         var name: String
         var status: RunStatus
+        var observed: String
+
+        /// A program that hangs, or exits with another status, has another problem.
+        var kind: String {
+            self.name == "exitStatus" ? "\(self.name) (\(self.observed))" : self.name
+        }
     }
 
     struct Leadership: Decodable {
@@ -124,9 +146,11 @@ private struct VerdictFile: Decodable {
         var leadership: Leadership
         var writeOutage: Span?
         var catchUp: Int64?
+        var harnessDelays: [String: Int64]?
 
         var sample: FaultSample {
             var sample = FaultSample(fault: self.fault, times: [:])
+            sample.harnessDelays = self.harnessDelays
             let leadership = self.leadership
             sample.times[FaultMeasure.newLeader.rawValue] = leadership.timeToNewLeader
             sample.unfinished[FaultMeasure.newLeader.rawValue] = leadership.timeWithoutLeader

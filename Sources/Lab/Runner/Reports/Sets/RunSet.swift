@@ -15,6 +15,8 @@ package struct RunSet: Sendable, Codable {
     package var limits: [PercentileLimit] = []
     /// The kind of violation that a replay looks for.
     package var sought: String?
+    /// The directory of the run that is replayed or shrunk.
+    package var original: String?
     package var notes: [String] = []
     /// In the order in which they ran.
     package var runs: [RunSample] = []
@@ -50,6 +52,14 @@ package struct RunSet: Sendable, Codable {
                     $0.times.values.allSatisfy { $0 >= 0 && $0 < Int64.max / 2 }
                 }
             }
+    }
+
+    /// The path of its first kept run with the violation; of the original run if that did not return.
+    func violatedRun(below path: String) -> String? {
+        let runs = self.runs.filter { run in
+            self.sought.map { run.violations.contains($0) } ?? (run.verdict == .violated)
+        }
+        return runs.compactMap(\.directory).first.map { "\(path)/\($0)" } ?? self.original
     }
 
     /// Assigns the runs to variants by the settings in which they differ.

@@ -4,7 +4,7 @@ import Verdicts
 
 extension SetReport {
     static let caption =
-        "Seconds, as median / p90 / maximum. A number in parentheses is a smaller count of samples."
+        "Seconds, as median / p90 / maximum. (n): only n samples were observed, and the others may be slower."
     /// The most faults of a variant, and the most failed runs, in a summary.
     static let linesMax = 12
 
@@ -95,11 +95,15 @@ extension SetReport {
     var comparisonSummary: String? {
         guard self.variants.count > 1 else { return nil }
         guard !self.comparisons.isEmpty else {
-            return "The variants have no measured fault in common."
+            return "The variants have no completely measured fault in common."
         }
         let count = self.comparisons.count(where: \.significant)
+        let advice =
+            count == 0
+            ? "With few runs, even a large difference can go unreported."
+            : "More runs can reveal others."
         return "The samples support a difference in \(count == 0 ? "none" : "\(count)") of "
-            + "\(Figures.quantity(self.comparisons.count, "comparison")). More runs can reveal smaller differences."
+            + "\(Figures.quantity(self.comparisons.count, "comparison")). \(advice)"
     }
 
     /// An indented code block, in which users' text stays text.

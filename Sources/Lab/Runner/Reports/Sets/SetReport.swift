@@ -92,12 +92,7 @@ package struct SetReport: Sendable {
             return Row(fault: fault, count: own.count, measures: measures)
         }
         let results = self.set.limits.map { limit in
-            let name = (limit.subject == .writeOutage ? FaultMeasure.writeOutage : .newLeader)
-                .rawValue
-            return limit.result(
-                of: all.compactMap { $0.times[name] },
-                unfinished: all.compactMap { $0.unfinished[name] }
-            )
+            limit.result(of: all.compactMap { $0.wait(limit.subject) })
         }
         let store = runs.map(\.storeName).filter { !$0.isEmpty }.distinct.joined(separator: "; ")
         let bounds = measured.map(\.electionBound).distinct
@@ -144,6 +139,11 @@ package struct SetReport: Sendable {
                 }
                 guard let first = medians(one), let second = medians(other) else { return nil }
                 let isSlower = first.median > second.median
+                // The missing samples of the faster variant may be its slowest.
+                let faster = self.samples[isSlower ? other : one][row.fault] ?? []
+                guard faster.joined().allSatisfy({ $0.times[measure.rawValue] != nil }) else {
+                    return nil
+                }
                 return Comparison(
                     fault: row.fault,
                     measure: measure,
@@ -200,7 +200,7 @@ package struct SetReport: Sendable {
             "Inconclusive runs, whose times are left out": self.set.runs.count {
                 $0.verdict == .inconclusive && !$0.faults.isEmpty
             },
-            "Faults on the leader that ended before an election did": faults.count(
+            "Faults on the leader that ended before another was elected": faults.count(
                 where: \.healedFirst
             ),
             "Elections that never finished, and are left out": faults.count {

@@ -14,7 +14,7 @@ struct ProgramOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "Time after the load in which the program must exit by itself. By default, it gets SIGTERM.",
+            "Time after the recovery in which the program must exit by itself. By default, it gets SIGTERM.",
             valueName: "duration"
         ),
         transform: { try SpanText.parse($0) }
