@@ -416,7 +416,8 @@ let package = Package(
             "Lab/Runner/LabTests",
             [
                 "Basics", "Checkers", "CheckerSupport", "Clusters", "Disks", "EtcdAPI", "Faults",
-                "Histories", "Lab", "LabPlatform", "Platform", "Reports", "Simulator", "Verdicts",
+                "Histories", "Lab", "LabPlatform", "Platform", "Reports", "Simulator", "Tracing",
+                "Verdicts",
                 "WorkloadMessages", "Workloads",
             ]
         ),

@@ -30,6 +30,11 @@ protocol FaultClass: Hashable, Sendable {
 
 extension FaultClass {
     var namedMembers: [String] { self.targets.names }
+
+    /// Whether a member may be without a process while it lasts.
+    var mayEndProcesses: Bool {
+        self.keepsDown || [.full, .failedSync].contains((self as? DiskFault)?.effect)
+    }
 }
 
 extension [Target] {

@@ -7,12 +7,12 @@ package struct FaultCoverage: Sendable {
     }
 
     package struct Row: Sendable, Equatable {
-        /// The verb, with the crash point if the fault reached one.
+        /// The verb, with any crash point.
         package let name: String
         package fileprivate(set) var hits: [Role: Int] = [:]
     }
 
-    /// The kinds that took effect on a member, sorted by name.
+    /// The kinds that took effect on a member and the crash points that were missed, sorted by name.
     package let rows: [Row]
     /// The roles that the cluster had.
     package let roles: [Role]
@@ -22,10 +22,13 @@ package struct FaultCoverage: Sendable {
     package init(of course: RunCourse) {
         let timeline = course.timeline
         let members = timeline.members.map(\.name)
-        let faults = course.faults.filter { $0.outcome != .ineffective && $0.effectiveStart != nil }
+        let faults = course.faults.filter(Self.tookEffect)
         var rows: [String: Row] = [:]
         for fault in faults {
-            let name = Self.name(of: fault)
+            let verb = fault.fault.kind.rawValue
+            let planned = verb + (fault.fault.process?.point.map { " --at \($0)" } ?? "")
+            let name = fault.missedItsPoint ? verb : planned
+            if fault.missedItsPoint, rows[planned] == nil { rows[planned] = Row(name: planned) }
             let roles = fault.hit.compactMap { Self.role(of: $0, under: fault, in: timeline) }
             for role in Role.allCases where roles.contains(role) {
                 rows[name, default: Row(name: name)].hits[role, default: 0] += 1
@@ -38,10 +41,11 @@ package struct FaultCoverage: Sendable {
         self.unused = FaultKind.allCases.filter { !used.contains($0) }
     }
 
-    private static func name(of fault: FaultRecord) -> String {
-        let isReached = fault.probes.allSatisfy { $0.phase != .during || $0.wasAsked }
-        let point = isReached ? fault.fault.process?.point : nil
-        return fault.fault.kind.rawValue + (point.map { " --at \($0)" } ?? "")
+    /// A fault whose probes were all prevented may have done nothing.
+    private static func tookEffect(_ fault: FaultRecord) -> Bool {
+        let probes = fault.probes.filter { $0.phase == .during }
+        return fault.outcome != .ineffective && fault.effectiveStart != nil
+            && (probes.isEmpty || probes.contains(where: \.wasAsked))
     }
 
     /// The role at the fault's request; nil for a client, and for a member that the fault adds.
@@ -54,7 +58,11 @@ package struct FaultCoverage: Sendable {
         guard timeline.isPresent(member, at: time) else { return nil }
         guard timeline.voters(at: time).contains(member) else { return .learner }
         // A fault that targets the leader waits for an election to end.
-        if fault.fault.targets == [.leader], fault.hit == [member] { return .leader }
+        if fault.fault.targets == [.leader], fault.hit == [member],
+            fault.fault.process?.point == nil
+        {
+            return .leader
+        }
         let leader = timeline.leaders(before: time + 1).last
         return leader?.member == member && leader?.time.contains(time) == true ? .leader : .follower
     }

@@ -16,8 +16,11 @@ package final class Breakpoint: ThreadTrap {
         DetachedThread.start {
             var held: Int32?
             do throws(PlatformError) {
-                try self.attach()
-                held = try self.awaitHit(at: address, count: count)
+                var remaining = count
+                repeat {
+                    try self.attach()
+                    held = try self.awaitHit(at: address, remaining: &remaining)
+                } while held == nil && self.outlastsStop()
                 self.set(held == nil ? .missed : .holding)
             } catch {
                 self.set(error.code == ESRCH ? .missed : .failed(error))
@@ -56,9 +59,8 @@ package final class Breakpoint: ThreadTrap {
     }
 
     /// The thread that hit; nil if the process ends or stops first, or the breakpoint is released.
-    private func awaitHit(at address: Int, count: Int) throws(PlatformError) -> Int32? {
+    private func awaitHit(at address: Int, remaining: inout Int) throws(PlatformError) -> Int32? {
         var stop = tern_trace_stop()
-        var hits = 0
         while !self.isReleased {
             let status = tern_trace_next(&stop)
             guard status != EAGAIN else {
@@ -67,8 +69,8 @@ package final class Breakpoint: ThreadTrap {
                 continue
             }
             guard status == 0 else { return nil }
-            if stop.is_breakpoint { hits += 1 }
-            if hits == count { return stop.thread }
+            if stop.is_breakpoint { remaining -= 1 }
+            if remaining == 0 { return stop.thread }
             let code = tern_trace_set_breakpoint(stop.thread, UInt64(address))
             guard code == 0, !stop.is_group_stop else {
                 tern_trace_detach(stop.thread, stop.signal)
@@ -78,6 +80,19 @@ package final class Breakpoint: ThreadTrap {
             tern_trace_continue(stop.thread, stop.signal)
         }
         return nil
+    }
+
+    /// Detaches, and returns whether the process soon runs again, as it does after a change of its clock.
+    private func outlastsStop() -> Bool {
+        self.detach(holding: nil)
+        for _ in 0..<50 where !self.isReleased {
+            usleep(10_000)
+            guard let state = ProcessTable.state(of: self.process.pid), !state.isZombie else {
+                break
+            }
+            if !state.isStopped { return true }
+        }
+        return false
     }
 
     /// Detaches from each thread at its next stop, and from the held one at the release.

@@ -122,6 +122,27 @@ private struct Run {
     var catchUps: [Int64?] { self.course.outages.map { $0.catchUp.map { $0 / Self.millisecond } } }
 }
 
+@Suite struct FaultCoverageTests {
+    @Test func `faults are counted by the role that their member had then`() {
+        var run = Run()
+        run.roster(["n1", "n2", "n3"], learners: ["n4"], at: 500)
+        run.fault("pause n1", ["n1"], 1_000..<3_000)
+        run.leads("n2", 6, at: 2_000)
+        run.fault("pause n1", ["n1"], 4_000..<5_000)
+        run.fault("clock n4 +1s", ["n4"], 6_000..<7_000)
+        run.fault("isolate n2", ["n2>n1", "n1>n2", "n2>n3", "n3>n2"], 8_000..<8_100)
+        run.fault("pause n3 --at @wal", ["n3"], 9_000..<9_100)
+        let coverage = FaultCoverage(of: run.course)
+        #expect(coverage.rows.map(\.name) == ["clock", "isolate", "pause", "pause --at @wal"])
+        #expect(
+            coverage.rows.map(\.hits) == [
+                [.learner: 1], [.leader: 1], [.leader: 1, .follower: 1], [.follower: 1],
+            ]
+        )
+        #expect(coverage.unused.contains(.kill) && !coverage.unused.contains(.pause))
+    }
+}
+
 extension Range<Int64> {
     fileprivate var milliseconds: Range<Int64> {
         self.lowerBound / Run.millisecond..<self.upperBound / Run.millisecond

@@ -28,7 +28,9 @@ public struct ClockFault: FaultClass, Hashable {
 
     func impair(_ cluster: inout Reachability, resolved: [String]) {}
 
-    func conflicts(with other: any FaultClass) -> Bool { other is ClockFault || other.keepsDown }
+    func conflicts(with other: any FaultClass) -> Bool {
+        other is ClockFault || other.mayEndProcesses
+    }
 }
 
 extension Fault {

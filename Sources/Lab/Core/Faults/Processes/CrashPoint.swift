@@ -78,6 +78,20 @@ extension CrashPoint: Codable {
     }
 }
 
+extension ProbeResult {
+    /// The start of the name of a crash point's probe.
+    public static let pointPrefix = "point "
+}
+
+extension FaultRecord {
+    /// Whether it has a crash point at which no thread was held.
+    public var missedItsPoint: Bool {
+        self.probes.contains {
+            $0.name.hasPrefix(ProbeResult.pointPrefix) && !($0.passed && $0.wasAsked)
+        }
+    }
+}
+
 extension FaultWords {
     /// The remaining words as targets, with an optional `--at POINT`.
     mutating func processFault(_ effect: ProcessEffect) throws(FaultSyntaxError) -> ProcessFault {

@@ -33,7 +33,7 @@ public enum CrashPointGroup: String, CaseIterable, Sendable {
                 .function("mvcc.store.scheduleCompaction"),
                 .function("backend.batchTx.UnsafeDelete", count: 20),
                 .function("backend.backend.ForceCommit", count: 2),
-                .file(.sync, pattern: "db", count: 4),
+                .file(.sync, pattern: "db"),
             ]
         case .defrag:
             [

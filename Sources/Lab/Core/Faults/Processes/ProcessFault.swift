@@ -55,10 +55,8 @@ public struct ProcessFault: FaultClass, Hashable {
         }
     }
 
-    /// A member may have exited because of its disk.
     func conflicts(with other: any FaultClass) -> Bool {
-        if case .slow(latency: .some) = (other as? DiskFault)?.effect { return false }
-        return other is ProcessFault || other is DiskFault || other.keepsDown
+        other is ProcessFault || other.mayEndProcesses
     }
 }
 

@@ -9,6 +9,7 @@ actor ClockFaultDriver: FaultDriver {
     private let injector: FaultInjector
     private var patcher: Task<Void, any Error>?
     private var isHealed = false
+    private var failures: [String: any Error] = [:]
 
     init?(_ fault: Fault, injector: FaultInjector) {
         guard let clock = fault.clock else { return nil }
@@ -33,10 +34,18 @@ actor ClockFaultDriver: FaultDriver {
         )
     }
 
-    func apply(_ fault: ActiveFault) async throws {
+    /// A failure goes to the probe: a jump cannot be taken back, so the fault must stay on record.
+    func apply(_ fault: ActiveFault) async {
         let (jump, rate) = (self.clock.jump, self.clock.rate)
         for member in fault.action.members {
-            try await self.set(member, wallOffset: jump, monotonicStep: max(0, jump), rate: rate)
+            do {
+                try await self.set(
+                    member,
+                    wallOffset: jump,
+                    monotonicStep: max(0, jump),
+                    rate: rate
+                )
+            } catch { self.failures[member] = error }
         }
         self.patcher = Task { try await self.patchNewProcesses(of: fault.action.members) }
     }
@@ -111,6 +120,7 @@ actor ClockFaultDriver: FaultDriver {
         _ fault: ActiveFault,
         _ phase: ProbeResult.Phase
     ) async -> (Bool, String) {
+        if phase == .during, let failure = self.failures[member] { return (false, "\(failure)") }
         guard let reading = await self.reading(of: member) else {
             return (true, ProbeResult.notAsked + "\(member) has no process")
         }
@@ -127,8 +137,9 @@ actor ClockFaultDriver: FaultDriver {
         await breakpoint.release()
         return switch outcome {
         case .holding: (true, seen)
+        case .armed where ProcessTable.isFrozen(reading.process.pid), .missed:
+            (true, "\(seen); \(ProbeResult.notAsked)the process is stopped")
         case .arming, .armed: (false, "the process does not read the time through the vDSO")
-        case .missed: (true, "\(seen); \(ProbeResult.notAsked)the process is stopped")
         case .failed(let error): (true, "\(seen); \(ProbeResult.notAsked)\(error)")
         }
     }

@@ -49,23 +49,46 @@ package actor CrashPointDriver: FaultDriver {
         }
     }
 
-    /// A group's point may be out of reach under other faults, and then the member is struck elsewhere.
+    /// A group's point may be out of reach under other faults, and then the fault is injected without it.
     package func apply(_ fault: ActiveFault) async throws {
         var random = SeededRandom(seed: ~fault.seed)
         let (point, arm) = self.candidates[random.below(self.candidates.count)]
+        let needsCompaction = self.point.group == .compaction && point.fileCall != nil
+        if needsCompaction, try await !self.awaitCompaction(after: fault.id) {
+            self.noteMiss("no compact began within \(SpanText.print(self.point.waitMax))")
+            return try await self.strike(fault, isHeld: false)
+        }
         let trap = arm()
         do {
             let isHeld = try await self.awaitHit(of: trap, at: point, in: fault.action.members[0])
-            if isHeld, self.effect != .freeze { try await Task.sleep(for: Self.holdTime) }
-            if isHeld || self.point.group != nil {
-                self.hasStruck = true
-                try await self.process.apply(fault)
-            }
+            try await self.strike(fault, isHeld: isHeld)
         } catch {
             await trap.release()
             throw error
         }
         await trap.release()
+    }
+
+    private func strike(_ fault: ActiveFault, isHeld: Bool) async throws {
+        // Elections during the wait are not this fault's.
+        await self.injector.update(fault.id) { $0.record.requestedStart = MonotonicClock.now() }
+        if isHeld, self.effect != .freeze { try await Task.sleep(for: Self.holdTime) }
+        if isHeld || self.point.group != nil {
+            self.hasStruck = true
+            try await self.process.apply(fault)
+        }
+    }
+
+    /// A compaction has no file of its own, so its calls are known only by their time.
+    private func awaitCompaction(after id: Int) async throws -> Bool {
+        let deadline = ContinuousClock.now + .nanoseconds(self.point.waitMax)
+        while await !self.injector.records.contains(where: {
+            $0.id > id && $0.fault.kind == .compact
+        }) {
+            guard ContinuousClock.now < deadline else { return false }
+            try await Task.sleep(for: .milliseconds(2))
+        }
+        return true
     }
 
     private func awaitHit(
@@ -89,17 +112,20 @@ package actor CrashPointDriver: FaultDriver {
         let time =
             outcome == .missed
             ? "before the process stopped" : "within \(SpanText.print(self.point.waitMax))"
-        let miss = "\(point) was not reached \(time)"
+        self.noteMiss("\(point) was not reached \(time)")
+        return false
+    }
+
+    private func noteMiss(_ miss: String) {
         self.result =
             self.point.group == nil
             ? (false, miss)
-            : (true, "\(ProbeResult.notAsked)\(miss), so the fault struck elsewhere")
-        return false
+            : (true, "\(ProbeResult.notAsked)\(miss), so the fault was injected without it")
     }
 
     package func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
         guard phase == .during else { return await self.process.probe(fault, phase) }
-        let name = "point \(fault.action.members[0])"
+        let name = ProbeResult.pointPrefix + fault.action.members[0]
         let own = ProbeResult(
             phase: phase,
             name: name,

@@ -263,7 +263,7 @@ package enum ExperimentDescription {
             YAMLField(
                 "crashPoints",
                 .list(.text(YAMLText("a crash point")), count: 1...1_000),
-                "The crash points from which kills and pauses choose, such as \"@wal\". With none, a fault strikes at once."
+                "The crash points from which kills and pauses choose, such as \"@wal\". The entry \"none\" stands for no point."
             ),
             YAMLField(
                 "quiet",

@@ -194,8 +194,14 @@ package struct ExperimentRun: Sendable {
         let finale = RunFinale(target: roster, session: self.session)
         defer { Task { await finale.shutdown() } }
         // The store is not held to a recovery that the lab prevents.
-        let silent = isHealed ? try await finale.awaitRecovery() : []
-        if !silent.isEmpty {
+        let silent = isHealed ? try await finale.awaitRecovery(hasFailed: nemesis.hasFailed) : []
+        var failed: [String] = []
+        for member in silent where await nemesis.hasFailed(member) { failed.append(member) }
+        if !failed.isEmpty {
+            self.recorder.doubt(
+                "The cluster did not recover: \(failed.joined(separator: ", ")) exited and stayed down."
+            )
+        } else if !silent.isEmpty {
             self.recorder.doubt(
                 "The cluster did not recover: no linearizable read succeeded through "
                     + "\(silent.joined(separator: ", ")) within "

@@ -9,6 +9,8 @@ final class FaultQueue: Sendable {
     private let steps: [ScheduledFault]
     /// The faults that wait or are in force, in the order in which they came.
     private let entries = Mutex<[Int]>([])
+    /// The moments at which faults were started or skipped.
+    private let starts = Mutex<[Int: ContinuousClock.Instant]>([:])
 
     init(_ schedule: FaultSchedule) {
         self.steps = schedule.steps
@@ -29,16 +31,39 @@ final class FaultQueue: Sendable {
 
     /// Whether a fault that has entered may start.
     func isClear(_ index: Int) -> Bool {
-        self.entries.withLock { entries in
-            !entries.prefix { $0 != index }.contains { self.areApart($0, index) }
-        }
+        !self.awaitsCrashPoint(index)
+            && self.entries.withLock { entries in
+                !entries.prefix { $0 != index }.contains { self.areApart($0, index) }
+            }
+    }
+
+    func noteStart(of index: Int) {
+        self.starts.withLock { $0[index] = $0[index] ?? .now }
+    }
+
+    /// Whether it is maintenance that starts while the previous fault may wait for its crash point.
+    private func isTrigger(_ index: Int) -> Bool {
+        guard index > 0, [.compact, .defrag, .backup].contains(self.steps[index].fault.kind),
+            let point = self.steps[index - 1].fault.process?.point
+        else { return false }
+        return self.steps[index].at - self.steps[index - 1].at < point.waitMax
+    }
+
+    /// A trigger keeps its distance from the start of its fault, however late that is.
+    private func awaitsCrashPoint(_ index: Int) -> Bool {
+        guard self.isTrigger(index) else { return false }
+        let distance = self.steps[index].at - self.steps[index - 1].at
+        return self.starts.withLock { $0[index - 1] }.map { .now < $0 + .nanoseconds(distance) }
+            ?? true
     }
 
     func leave(_ index: Int) {
+        self.noteStart(of: index)
         self.entries.withLock { $0.removeAll { $0 == index } }
     }
 
     private func areApart(_ one: Int, _ other: Int) -> Bool {
+        if abs(one - other) == 1, self.isTrigger(max(one, other)) { return false }
         let (one, other) = (self.steps[one], self.steps[other])
         return Self.ends(one, before: other) || Self.ends(other, before: one)
     }

@@ -154,6 +154,7 @@ final class NemesisDriver: Sendable {
     /// Does a fault; nil when it could not be done.
     private func inject(_ index: Int) async -> FaultRecord? {
         let step = self.schedule.steps[index]
+        self.queue.noteStart(of: index)
         do {
             var fault = step.fault
             var since: Int64?
@@ -207,6 +208,11 @@ final class NemesisDriver: Sendable {
         return records
     }
 
+    /// Whether a member has exited and its unit will not restart it.
+    func hasFailed(_ member: String) async -> Bool {
+        (try? await self.client.status())?[member]?.process.state == .failed
+    }
+
     /// Heals whatever is still in force and learns what became of every fault.
     ///
     /// - Returns: Whether the lab has undone everything, so that recovery is up to the store.
@@ -216,6 +222,10 @@ final class NemesisDriver: Sendable {
             _ = try await self.client.send(.heal(id: nil))
             let records = try await self.faults()
             for record in records { await self.events.take(record) }
+            let aimed = records.filter { $0.fault.process?.point?.group != nil }
+            if !aimed.isEmpty, aimed.allSatisfy(\.missedItsPoint) {
+                self.doubt("No crash point of the shipped groups was reached.")
+            }
             return try await self.startMembersLeftDown(by: records)
         } catch {
             self.doubt("The faults could not be healed: \(error).")

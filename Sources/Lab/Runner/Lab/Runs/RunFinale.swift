@@ -41,12 +41,15 @@ struct RunFinale: Sendable {
 
     /// Waits until a linearizable read succeeds through every member; returns the names of those
     /// through which none did in time.
-    func awaitRecovery() async throws -> [String] {
+    ///
+    /// It does not wait for a member that `hasFailed`, and so will not start again.
+    func awaitRecovery(hasFailed: (String) async -> Bool = { _ in false }) async throws -> [String]
+    {
         let deadline = self.recorder.clock.now + Self.recoveryMax
         var silent: [String] = []
         for reader in self.readers {
             while await !self.catchesUp(reader) {
-                guard self.recorder.clock.now < deadline else {
+                guard self.recorder.clock.now < deadline, await !hasFailed(reader.name) else {
                     silent.append(reader.name)
                     break
                 }

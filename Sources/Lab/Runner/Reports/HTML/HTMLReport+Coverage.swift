@@ -19,7 +19,8 @@ extension HTMLReport {
             "coverage",
             "Coverage",
             lead:
-                "The faults that took effect, by the role of their members at the time of the request.",
+                "The faults that took effect, by the role of their members at the time of the request."
+                + " Operations on no existing member, such as compact and add, have no row.",
             (rows.isEmpty ? "" : Self.table("Coverage", heads, rows))
                 + (unused.isEmpty ? "" : "<p class=\"note\">Not tested in this run: \(unused).</p>")
         )

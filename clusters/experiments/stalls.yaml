@@ -1,0 +1,24 @@
+# yaml-language-server: $schema=../experiment.schema.json
+#
+# Short leases are kept alive while members stall for longer than their TTL: disks hang and processes
+# pause. A leader that wakes up must not revoke a lease that its successor has renewed.
+#     tern run stalls
+apiVersion: tern/v1
+kind: Experiment
+cluster: three
+workload:
+  kind: lease
+  ttl: 3
+  weights: {grant: 2, revoke: 1, keep-alive: 50}
+rate: 200
+clients: 9
+duration: 1m
+nemesis:
+  weights: {slow-disk: 5, pause: 1}
+  interval: 1s..2s
+  duration: 5s..8s
+  overlap: 1
+expectations:
+  linearizable: true
+  lease: true
+  lostAcks: 0
