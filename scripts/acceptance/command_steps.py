@@ -100,7 +100,7 @@ LAST = [*below("ternctl", "downgrade validate: 3.5", "downgrade enable: 3.5", "d
 
 FAULTS = ("blackhole: n1", "bridge: n3", "cut: n1 n2", "isolate: n1", "ring", "slow: n1 n2 20ms",
           "split: n1,n2/n3,n4,n5", "throttle: n1 n2 1mbit", "slow-disk: n1 10ms", "full-disk: n1",
-          "failed-sync: n1", "power-loss: n1")
+          "failed-sync: n1", "power-loss: n1", "clock: n1 +1s")
 TERN = below(
     "tern", "schema: cluster", "config: three", "units render: three --out units",
     # It ends with 3 on a machine without etcd or systemd.
@@ -111,7 +111,7 @@ TERN = below(
     Step("logs", "--follow", until="test -s out", statuses=(130,)),
     *(step for fault in FAULTS for step in (fault, "heal: --all")),
     "add: n6 --learner", "promote: n6", "move-leader: n2", "remove: n6", "replace: n5", "upgrade: n5 --store tern",
-    "compact", "defrag: @all", "backup: five.db", "restore: five.db",
+    "corrupt: n4 wal", "compact", "defrag: @all", "backup: five.db", "restore: five.db",
     "reset: n1 n2", "pause: n1", "unpause: n1", "stop: n2", "start: n2", "restart: n3", "kill: n4", "down: --volumes",
     Step("pki explain", "$(tern exec -- printenv ETCDCTL_ENDPOINTS | cut -d, -f1) $(tern exec -- bash -c"
          " 'echo --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY')", before="tern up secure --store tern"),

@@ -54,23 +54,14 @@ extension CheckOutcome {
             if isWanted { self.doubt("The members' hashes could not be compared.") }
             return
         }
-        let listed = agreement.entries.map { "\($0.member) has \($0.text)" }
         switch agreement.agrees {
         case true?: return
         case false?:
-            self.findings.append(
-                Finding(
-                    kind: "members-differ",
-                    sentence: "The members hold different data.",
-                    detail: "Hashes at revision \(agreement.revision): "
-                        + "\(listed.joined(separator: ", ")).",
-                    witness: []
-                )
-            )
+            self.findings.append(agreement.difference)
         case nil:
             self.doubt(
                 "The members' hashes cannot be compared, because they were compacted to different"
-                    + " revisions: \(listed.joined(separator: ", "))."
+                    + " revisions: \(agreement.hashes)."
             )
         }
     }

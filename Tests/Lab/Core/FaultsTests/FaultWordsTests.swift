@@ -57,7 +57,10 @@ import Testing
     @Test(arguments: [
         ("", "the fault is empty: give one such as \"kill @leader\""),
         ("kil n1", "\"kil\" is not a fault; did you mean \"kill\"?"),
-        ("kill", "kill: a target is missing; write it as \"kill TARGET... [--signal NAME]\""),
+        (
+            "kill",
+            "kill: a target is missing; write it as \"kill TARGET... [--signal NAME] [--at POINT]\""
+        ),
         (
             "cut n1 n2 n3",
             "cut: unexpected argument \"n3\"; write it as \"cut A B [--one-way]\""
@@ -65,7 +68,7 @@ import Testing
         (
             "kill n1 --signal NOPE",
             "kill: \"NOPE\" is not a signal: choose from HUP, INT, QUIT, ILL, ABRT, FPE, KILL, SEGV,"
-                + " PIPE, ALRM, TERM or a number; write it as \"kill TARGET... [--signal NAME]\""
+                + " PIPE, ALRM, TERM or a number; write it as \"kill TARGET... [--signal NAME] [--at POINT]\""
         ),
         (
             "kill n1 --signal SIGSTOP",

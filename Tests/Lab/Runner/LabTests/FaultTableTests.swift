@@ -7,19 +7,24 @@ import Lab
 import Platform
 import TestSupport
 import Testing
+import Tracing
 import Verdicts
 
 /// A fault that reaches into a member's process or files.
 ///
 /// Every row gets all of `FaultTableTests`.
 struct FaultRow: Sendable, CustomTestStringConvertible {
-    static let all = [
-        FaultRow(fault: "slow-disk n1 100ms"),
-        FaultRow(fault: "slow-disk n1 forever"),
-        FaultRow(fault: "full-disk n1"),
-        FaultRow(fault: "failed-sync n1"),
-        FaultRow(fault: "power-loss n1"),
-        FaultRow(fault: "corrupt n1 wal", members: 3),
+    static let all =
+        [
+            FaultRow(fault: "slow-disk n1 forever"),
+            FaultRow(fault: "full-disk n1"),
+            FaultRow(fault: "failed-sync n1"),
+            FaultRow(fault: "power-loss n1"),
+            FaultRow(fault: "corrupt n1 wal", members: 3),
+            FaultRow(fault: "kill n1 --at sync"),
+        ] + (ProcessClock.obstacle == nil ? Self.traced : [])
+    private static let traced = [
+        FaultRow(fault: "clock n1 +1s --rate 2"), FaultRow(fault: "pause n1 --at wal.WAL.Save"),
     ]
 
     let fault: String
@@ -76,9 +81,8 @@ struct FaultRow: Sendable, CustomTestStringConvertible {
         let pid = try #require(victim == .run ? run.pid : supervisor)
         try #require(shell.processes().contains(pid))
         kill(pid, SIGKILL)
-        // Without its supervisor, the foreground command goes on to the end of the load.
         let isClean = try await eventually {
-            shell.processes().allSatisfy { $0 == run.pid } && guardian?.isAlive != true
+            shell.processes().isEmpty && guardian?.isAlive != true
         }
         #expect(isClean, "\(shell.processes())")
     }

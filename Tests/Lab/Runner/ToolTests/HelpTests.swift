@@ -34,7 +34,8 @@ import Testing
     /// Expects the help of a fault or an operation to list its own options, and no other kind's.
     private func expectOwnOptions(of verb: String, in help: String) {
         let own: [String: Set<Substring>] = [
-            "kill": ["--signal"], "cut": ["--one-way"], "isolate": ["--until"],
+            "kill": ["--signal", "--at"], "pause": ["--at"], "clock": ["--rate"],
+            "cut": ["--one-way"], "isolate": ["--until"],
             "add": ["--learner", "--force"], "promote": ["--force"], "remove": ["--force"],
             "replace": ["--force"], "upgrade": ["--store", "--binary", "--force"],
             "restore": ["--bump-revision", "--mark-compacted"],

@@ -28,7 +28,10 @@ import Testing
         (["status", "a", "b"], "unexpected argument \"b\"; see tern status --help"),
         (["down", "a", "-c", "b"], "give one cluster, not both a and b"),
         (["pause", "n1", "--force"], "unknown option \"--force\"; "),
-        (["kill"], "kill: a target is missing; write it as \"kill TARGET... [--signal NAME]\""),
+        (
+            ["kill"],
+            "kill: a target is missing; write it as \"kill TARGET... [--signal NAME] [--at POINT]\""
+        ),
         (
             ["kill", "n1", "--singal", "9"],
             "unknown option \"--singal\"; did you mean \"--signal\"?"

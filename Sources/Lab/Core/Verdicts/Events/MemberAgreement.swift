@@ -59,6 +59,20 @@ package struct MemberAgreement: Sendable, Hashable {
     /// revisions, because a compaction takes old ones away.
     package var isComparable: Bool { Set(self.entries.map(\.compactRevision)).count <= 1 }
 
+    var hashes: String {
+        self.entries.map { "\($0.member) has \($0.text)" }.joined(separator: ", ")
+    }
+
+    /// The violation if the members do not agree.
+    package var difference: Finding {
+        Finding(
+            kind: "members-differ",
+            sentence: "The members hold different data.",
+            detail: "Hashes at revision \(self.revision): \(self.hashes).",
+            witness: []
+        )
+    }
+
     /// Whether all members hold the same; nil when that cannot be told.
     package var agrees: Bool? {
         self.isComparable ? Set(self.entries.map(\.hash)).count <= 1 : nil

@@ -33,7 +33,7 @@ struct LoadClient: Sendable {
         while staysAtMember: () -> Bool
     ) async -> Int32? {
         var process = first
-        while !board.isViolated, let due = pace.next(from: self.recorder.clock.now) {
+        while !board.endsEarly, let due = pace.next(from: self.recorder.clock.now) {
             guard (try? await self.recorder.clock.sleep(until: due)) != nil else { return nil }
             guard staysAtMember() else { return process + Int32(self.clients) }
             let begun = self.recorder.begin(

@@ -67,7 +67,7 @@ struct ProgramRun: Sendable {
         let session = self.journal.session
         if let wait = self.program.wait {
             let deadline = ContinuousClock.now + .nanoseconds(wait)
-            for instance in self.instances where !session.board.isViolated {
+            for instance in self.instances where !session.board.endsEarly {
                 if await instance.exits(within: .zero) { continue }
                 session.printer.say(
                     "waiting up to \(SpanText.print(wait)) for \(instance.name) to exit"

@@ -13,9 +13,7 @@ final class NemesisDriver: Sendable {
     private let client: ControlClient
     private let events: RunEvents
     private let roster: RunRoster
-    private let recorder: RunRecorder
-    private let board: RunBoard
-    private let printer: ProgressPrinter
+    private let session: RunSession
     private let queue: FaultQueue
     private let instances: InstanceFaults?
 
@@ -34,16 +32,17 @@ final class NemesisDriver: Sendable {
         instances: InstanceFaults? = nil
     ) {
         self.instances = instances
-        self.board = session.board
-        self.printer = session.printer
+        self.session = session
         self.schedule = schedule
         self.duration = session.experiment.duration
         self.queue = FaultQueue(schedule)
         self.client = client
         self.events = events
         self.roster = roster
-        self.recorder = session.recorder
     }
+
+    private var recorder: RunRecorder { self.session.recorder }
+    private var board: RunBoard { self.session.board }
 
     /// Does every fault of the schedule, `start` being its time zero on the run's clock.
     func run(from start: Int64) async {
@@ -75,7 +74,7 @@ final class NemesisDriver: Sendable {
     /// Waits for a moment of the run's clock; false when the faults end before.
     private func waits(until due: Int64) async -> Bool {
         let clock = self.recorder.clock
-        while !self.board.isViolated {
+        while !self.board.endsEarly {
             let now = clock.now
             if now >= due { return !Task.isCancelled }
             let next = min(due, now + Self.napMax)
@@ -86,7 +85,7 @@ final class NemesisDriver: Sendable {
 
     /// Waits until a condition holds; false when the deadline or the end of the faults comes first.
     private func waits(until deadline: Int64, for condition: () async -> Bool) async -> Bool {
-        while !self.board.isViolated, !Task.isCancelled {
+        while !self.board.endsEarly, !Task.isCancelled {
             if await condition() { return true }
             guard self.recorder.clock.now < deadline else { break }
             try? await Task.sleep(for: .milliseconds(10))
@@ -98,7 +97,7 @@ final class NemesisDriver: Sendable {
     private func awaitTurn(of index: Int, start: Int64) async -> Bool {
         let end = start + self.duration
         if await self.waits(until: end, for: { self.queue.isClear(index) }) { return true }
-        guard !self.board.isViolated, !Task.isCancelled else { return false }
+        guard !self.board.endsEarly, !Task.isCancelled else { return false }
         let step = self.schedule.steps[index]
         guard !step.isOptional else {
             self.recorder.event(
@@ -132,7 +131,7 @@ final class NemesisDriver: Sendable {
             if (try? await self.client.send(.resolve(targets: [.leader]))) != nil { return true }
             isLed = false
         }
-        guard !self.board.isViolated, !Task.isCancelled else { return false }
+        guard !self.board.endsEarly, !Task.isCancelled else { return false }
         let reason = isLed ? "other faults were active" : "there was no leader"
         let waited = min(limit, (self.recorder.clock.now - begin) / 1_000_000 * 1_000_000)
         let sentence = "\(step): skipped because \(reason) for \(SpanText.print(waited))"
@@ -155,6 +154,12 @@ final class NemesisDriver: Sendable {
     private func inject(_ index: Int) async -> FaultRecord? {
         let step = self.schedule.steps[index]
         self.queue.noteStart(of: index)
+        // A member that is still damaged is about to be replaced, which would hide a divergence.
+        if step.fault.kind == .corrupt,
+            await RunFinale.findDifference(in: self.roster, session: self.session)
+        {
+            return nil
+        }
         do {
             var fault = step.fault
             var since: Int64?
@@ -220,6 +225,7 @@ final class NemesisDriver: Sendable {
     func healAll() async -> Bool {
         do {
             _ = try await self.client.send(.heal(id: nil))
+            try await self.awaitReplacements()
             let records = try await self.faults()
             for record in records { await self.events.take(record) }
             let aimed = records.filter { $0.fault.process?.point?.group != nil }
@@ -230,6 +236,20 @@ final class NemesisDriver: Sendable {
         } catch {
             self.doubt("The faults could not be healed: \(error).")
             return false
+        }
+    }
+
+    /// Waits while the supervisor replaces a member that has crashed on damaged files.
+    private func awaitReplacements() async throws {
+        guard self.schedule.steps.contains(where: { $0.fault.kind == .corrupt }) else { return }
+        let deadline = ContinuousClock.now + ClusterAdmin.runLimit
+        while ContinuousClock.now < deadline {
+            let (records, status) = (try await self.faults(), try await self.client.status())
+            let isDue = status.members.map(\.process).contains {
+                !$0.state.hasProcess && records.haveDamaged($0.member, at: .max)
+            }
+            guard isDue || !status.activeFaults.isEmpty else { return }
+            try await Task.sleep(for: .milliseconds(100))
         }
     }
 
@@ -254,6 +274,6 @@ final class NemesisDriver: Sendable {
     /// Makes the run doubtful, and says why where it is watched.
     private func doubt(_ sentence: String) {
         self.recorder.doubt(sentence)
-        self.printer.say(sentence)
+        self.session.printer.say(sentence)
     }
 }

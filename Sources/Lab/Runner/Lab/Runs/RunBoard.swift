@@ -16,6 +16,7 @@ package final class RunBoard: Sendable {
         package var violation: String?
         /// The members whose hosts were lost, which makes the run inconclusive.
         var lostMembers: Set<String> = []
+        var hasSupervisor = true
 
         package var active: [FaultRecord] {
             self.faults.filter { $0.effectiveStart != nil && $0.effectiveEnd == nil }
@@ -56,8 +57,10 @@ package final class RunBoard: Sendable {
         }
     }
 
-    /// Whether the online check found something, after which load and faults end.
-    package var isViolated: Bool { self.state.withLock { $0.violation != nil } }
+    func loseSupervisor() { self.state.withLock { $0.hasSupervisor = false } }
+
+    /// Whether load and faults must end, because a violation was found or the supervisor is gone.
+    package var endsEarly: Bool { self.state.withLock { $0.violation != nil || !$0.hasSupervisor } }
 
     /// Notes what the online check found; the first finding stays.
     package func violated(_ sentence: String) {

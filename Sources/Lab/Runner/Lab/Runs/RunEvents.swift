@@ -32,6 +32,9 @@ actor RunEvents {
                 [.init("text", "the supervisor's event stream ended: \(error)")]
             )
         }
+        guard (try? await client.status()) == nil, !Task.isCancelled else { return }
+        self.recorder.doubt("The cluster's supervisor ended during the run.")
+        self.board.loseSupervisor()
     }
 
     private func take(_ event: SupervisorEvent) {

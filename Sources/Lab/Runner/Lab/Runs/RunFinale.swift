@@ -133,6 +133,18 @@ struct RunFinale: Sendable {
         }
     }
 
+    /// Compares the members' hashes under load, and records a difference as a violation.
+    static func findDifference(in target: any LoadTarget, session: RunSession) async -> Bool {
+        let finale = RunFinale(target: target, session: session)
+        let agreement = await finale.agreement(until: session.recorder.clock.now + 2_000_000_000)
+        await finale.shutdown()
+        guard let agreement, agreement.agrees == false else { return false }
+        let event = CheckOutcome.event(of: agreement.difference, at: session.recorder.clock.now)
+        session.recorder.event(event.name, event.fields, at: event.time)
+        session.board.violated(agreement.difference.sentence)
+        return true
+    }
+
     private func agreement(until deadline: Int64) async -> MemberAgreement? {
         guard let revision = await self.newestRevision() else { return nil }
         var agreement = MemberAgreement(revision: "\(revision)", entries: [])
