@@ -51,6 +51,19 @@ struct Tern: AsyncParsableCommand {
             + [UnpauseCommand.self, HealCommand.self]
     }
 
+    /// In `tern run -- NAME`, which names no other experiment, the last word is not a program.
+    private static func parseCommandLine() throws -> any ParsableCommand {
+        do { return try Self.parseAsRoot() } catch {
+            let words = Array(CommandLine.arguments.dropFirst())
+            guard words.first == "run", words.dropLast().last == "--", let name = words.last,
+                let command = try? Self.parseAsRoot(
+                    words.dropLast(2) + [name.hasPrefix("-") ? "./\(name)" : name]
+                )
+            else { throw error }
+            return command
+        }
+    }
+
     /// Runs a command and ends with the status that its error names.
     ///
     /// One sentence a problem, and no usage text under a failure that has nothing to do with usage.
@@ -62,7 +75,7 @@ struct Tern: AsyncParsableCommand {
         // A run has a socket for each client, and its links have two.
         Limits.raiseOpenFiles()
         do {
-            var command = try Self.parseAsRoot()
+            var command = try Self.parseCommandLine()
             if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()
             } else {
