@@ -100,6 +100,22 @@ import Verdicts
         }
     }
 
+    /// After a kill, `ternd` sees the connections close and holds an election at once.
+    @Test func `the peers notice a power loss only by their election timeout`() async throws {
+        let shell = try Shell(
+            experiment:
+                "rate: 20\nduration: 3s\nschedule: [{at: 200ms, fault: power-loss @leader, for: 1s}]\nflags: {election-timeout: 3000}"
+        )
+        let course = RunCourse(of: try await shell.run(store: "tern"))
+        let fault = try #require(course.faults.first)
+        let early = fault.start..<fault.start + 900_000_000
+        #expect(
+            !course.timeline.leaders.contains {
+                !$0.member.isEmpty && early.contains($0.time.lowerBound)
+            }
+        )
+    }
+
     @Test func `a cluster without --disk-faults has only the faults of syncs`() async throws {
         try await Shell.use { shell in
             try shell.write(Self.cluster(), to: "one.yaml")

@@ -5,6 +5,9 @@ import Faults
 actor PowerLossDriver: FaultDriver {
     private let kill: ProcessFaultDriver
     private let injector: FaultInjector
+    /// Ends the cut of the peer links.
+    private var silence: Task<Void, any Error>?
+    private var isHealed = false
     private var disks: [String: MemberDisk] = [:]
     private var losses: [String: PowerLoss] = [:]
     /// The failure to revert a member's changes, which leaves its files in a state that proves nothing.
@@ -23,6 +26,7 @@ actor PowerLossDriver: FaultDriver {
 
     /// All disks stop before any process is killed, so that a blackout is simultaneous.
     func apply(_ fault: ActiveFault) async throws {
+        try await self.silencePeerLinks(fault)
         for (index, member) in fault.action.members.enumerated() {
             self.disks[member]?.cutPower(seed: fault.seed &+ UInt64(index))
         }
@@ -33,6 +37,32 @@ actor PowerLossDriver: FaultDriver {
             throw error
         }
         try killing.get()
+    }
+
+    /// A machine without power sends no FIN or RST, so the links are cut until a member is back.
+    private func silencePeerLinks(_ fault: ActiveFault) async throws {
+        let members = fault.action.members
+        let peers = await self.injector.members.map(\.name).filter { !members.contains($0) }
+        var cut = fault
+        cut.action.links = members.flatMap { member in
+            peers.map { Link(from: .member(member), to: .member($0)) }.flatMap {
+                [$0, $0.reversed]
+            }
+        }
+        let links = try await self.injector.driver(for: .isolate(.all))
+        let cutting = await Task { [cut] in try await links.apply(cut) }.result
+        self.silence = Task { [cut] in
+            while !self.isHealed, await !self.hasAnyReturned(members) {
+                try await Task.sleep(for: .milliseconds(10))
+            }
+            try await links.undo(cut)
+        }
+        try cutting.get()
+    }
+
+    private func hasAnyReturned(_ members: [String]) async -> Bool {
+        for member in members where await self.kill.haveReturned([member]) { return true }
+        return false
     }
 
     func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
@@ -57,6 +87,8 @@ actor PowerLossDriver: FaultDriver {
     }
 
     func undo(_ fault: ActiveFault) async throws {
+        self.isHealed = true
+        try await self.silence?.value
         if let failure = self.failure { throw failure }
         try await self.kill.undo(fault)
     }

@@ -3,7 +3,7 @@ package import Faults
 /// A fault that has fired and is not healed yet.
 package struct ActiveFault: Sendable {
     package internal(set) var record: FaultRecord
-    package let action: FaultAction
+    package internal(set) var action: FaultAction
     let driver: any FaultDriver
     /// The source of its random choices.
     package let seed: UInt64

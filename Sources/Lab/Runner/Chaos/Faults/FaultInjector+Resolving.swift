@@ -12,9 +12,7 @@ extension FaultInjector {
         seed: UInt64,
         patience: Duration
     ) async throws -> (driver: any FaultDriver, action: FaultAction, requested: Int64) {
-        guard let driver = self.drivers.lazy.compactMap({ $0(fault, self) }).first else {
-            throw ChaosError(.unusable, "\(fault)", "this cluster has no driver for it")
-        }
+        let driver = try self.driver(for: fault)
         let deadline = ContinuousClock.now + patience
         while true {
             let requested = MonotonicClock.now()
@@ -29,6 +27,13 @@ extension FaultInjector {
                 try await Task.sleep(for: .milliseconds(50))
             }
         }
+    }
+
+    func driver(for fault: Fault) throws -> any FaultDriver {
+        guard let driver = self.drivers.lazy.compactMap({ $0(fault, self) }).first else {
+            throw ChaosError(.unusable, "\(fault)", "this cluster has no driver for it")
+        }
+        return driver
     }
 
     /// Operations run one at a time, and no fault acts on a member that an operation has stopped.

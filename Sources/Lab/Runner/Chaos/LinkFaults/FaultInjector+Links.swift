@@ -25,10 +25,13 @@ extension FaultInjector {
         return nil
     }
 
-    /// Another fault on this direction of a link.
+    /// Another fault on this direction of a link; a power loss cuts the links of its members.
     func linkFault(on link: Link, besides id: Int) -> ActiveFault? {
         self.active.first { fault in
-            fault.id != id && !fault.isUndone && fault.action.links.contains { $0.covers(link) }
+            guard fault.id != id, !fault.isUndone else { return false }
+            let powerless = fault.record.fault.kind == .powerLoss ? fault.action.members : []
+            return fault.action.links.contains { $0.covers(link) }
+                || powerless.contains { [link.source, link.target].contains(.member($0)) }
         }
     }
 

@@ -65,7 +65,7 @@ actor ProcessFaultDriver: FaultDriver {
         return true
     }
 
-    private func haveReturned(_ members: [String]) async -> Bool {
+    func haveReturned(_ members: [String]) async -> Bool {
         for member in members where await self.injector.member(member) != nil {
             guard let process = try? await self.units.invocation(of: member),
                 process != self.processes[member]

@@ -207,10 +207,7 @@ package struct SetReport: Sendable {
                 $0.unfinished[FaultMeasure.newLeader.rawValue] != nil
             },
         ]
-        let powerLoss =
-            "The lab's power loss closes a member's connections, which a real one does not; compare it with a pause."
-        let hasPowerLoss = faults.contains { $0.fault.hasPrefix(FaultKind.powerLoss.rawValue) }
-        return self.set.notes + (hasPowerLoss ? [powerLoss] : [])
+        return self.set.notes
             + counts.filter { $0.value > 0 }.map { "\($0.key): \(Figures.count($0.value))." }
     }
 }
