@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
 # Power losses of one member and of all, some while a disk is slow. Each discards the data that was not
-# synced, so etcd with --unsafe-no-fsync loses acknowledged writes.
+# synced, so etcd with --unsafe-no-fsync loses acknowledged writes or cannot restart.
 #     tern run power
 apiVersion: tern/v1
 kind: Experiment

@@ -28,7 +28,7 @@ package enum TextWrap {
     }
 
     /// The parts of one line, of which all but the first are indented.
-    static func lines(_ line: Substring, width: Int, indent: Int) -> [String] {
+    package static func lines(_ line: Substring, width: Int, indent: Int) -> [String] {
         var (lines, rest, margin) = ([String](), line, "")
         while margin.count + rest.count > width {
             let words = rest.drop { $0 == " " }

@@ -53,6 +53,19 @@ extension Judgement {
         return "\(first) (and \(Figures.quantity(doubts.count - 1, "more reason")))"
     }
 
+    /// The parts of the schedule that did not happen as planned.
+    private var omissions: String {
+        let skipped = self.course.history.events.count {
+            $0.name == "note" && $0["text"]?.contains(ScheduledFault.skippedMark) == true
+        }
+        let missed = self.course.faults.count(where: \.missedItsPoint)
+        let parts = [
+            skipped > 0 ? "skipped \(Figures.quantity(skipped, "optional fault"))" : nil,
+            missed > 0 ? "missed \(Figures.quantity(missed, "crash point"))" : nil,
+        ].compactMap(\.self)
+        return parts.isEmpty ? "" : "The run \(parts.joined(separator: " and "))."
+    }
+
     private var success: String {
         let count = self.results.count
         let operations = Figures.quantity(self.course.history.operations.count, "operation")
@@ -76,8 +89,10 @@ extension Judgement {
             case 2: "Both cluster operations completed."
             default: "All \(Figures.count(changes)) cluster operations completed."
             }
-        return [met, faults, completed, self.restores.summary].filter { !$0.isEmpty }
-            .joined(separator: " ")
+        return [met, faults, completed, self.omissions, self.restores.summary].filter {
+            !$0.isEmpty
+        }
+        .joined(separator: " ")
     }
 }
 

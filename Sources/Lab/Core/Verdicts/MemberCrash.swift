@@ -61,10 +61,16 @@ package struct MemberCrash: Sendable {
                 at: self.time - origin
             )
         }
+        let last = faults.filter { $0.resolved.contains(self.member) && $0.start <= self.time }.max
+        { $0.start < $1.start }
+        let cause =
+            last?.fault.kind == .powerLoss
+            ? " after a power loss, which a store must survive" : ", and no fault explains it"
         let finding = Finding(
             kind: "member-crash",
-            sentence: "\(self.member) crashed with \(self.exit), and no fault explains it.",
-            detail: text.isEmpty ? "" : "Its log says:\n\(text)",
+            sentence: "\(self.member) crashed with \(self.exit)\(cause).",
+            detail: text.isEmpty
+                ? "" : (["Its log says:"] + self.lines).joined(separator: "\n    "),
             witness: []
         )
         return CheckOutcome.event(of: finding, at: self.time - origin)

@@ -1,4 +1,4 @@
-import Faults
+package import Faults
 import Histories
 import Verdicts
 
@@ -14,7 +14,7 @@ struct OutageWords {
     /// Nil if the fault took effect and was healed.
     static func problem(_ fault: FaultRecord) -> String? {
         switch fault.outcome {
-        case .effective: nil
+        case .effective: fault.missedItsPoint ? "missed its point" : nil
         case _ where fault.isOperation: "failed"
         case .ineffective: "did not take effect"
         case .notHealed: "did not heal"
@@ -25,7 +25,7 @@ struct OutageWords {
     func newLeader(_ outage: FaultOutage) -> String {
         switch outage.leadership {
         case _ where outage.isElectionCutShort: FaultOutage.notMeasurable
-        case .notHit: self.report.faults[outage.fault].isRestore ? "new cluster" : "unaffected"
+        case .notHit: self.report.leaderText(sparedBy: self.report.faults[outage.fault])
         case .kept(let member): "still \(member)"
         case .lost(after: 0): "no quorum"
         case .lost: "none elected"
@@ -80,6 +80,13 @@ struct OutageWords {
 }
 
 extension RunReport {
+    /// The column "new leader" for a fault that hit no leader.
+    package func leaderText(sparedBy fault: FaultRecord) -> String {
+        if fault.isRestore { return "new cluster" }
+        let leader = self.timeline.leaders.last { $0.time.lowerBound <= fault.requestedStart }
+        return leader?.member.isEmpty == true ? "none before" : "unaffected"
+    }
+
     /// The heading of the outage table's first column.
     package var outageSubject: String {
         switch self.faults.count(where: \.isOperation) {
@@ -93,9 +100,19 @@ extension RunReport {
         self.faults.allSatisfy(\.isOperation) ? "Operations and outages" : "Faults and outages"
     }
 
-    /// Explains the figures of the outage table that a restore affects.
+    /// Explains the figures of the outage table that a restore or a program affects.
     package var outageNotes: [String] {
         var notes: [String] = []
+        if self.history.program != nil {
+            notes.append(
+                "These figures describe the cluster and the built-in workload, not your program."
+            )
+        }
+        if let gap = self.judgement.course.program.longestGap {
+            notes.append(
+                "The longest time between two actions of your program was \(Figures.duration(gap))."
+            )
+        }
         if self.faults.contains(where: \.isRestore) {
             notes.append(
                 "A restore's own downtime counts against no limit, but an outage after it does."

@@ -1,7 +1,7 @@
 import Foundation
 import Platform
 
-/// The functions of a running Go program, from the table `.gopclntab`, which survives stripping.
+/// The functions of a Go program, from the table `.gopclntab`, which survives stripping.
 ///
 /// The table's header consists of 8-byte words. Its offsets are relative to the table.
 ///
@@ -24,6 +24,13 @@ package struct GoFunctions: Sendable {
     /// Nil unless the program was built with Go 1.16 or newer.
     package init?(of process: TracedProcess) throws {
         let file = process.path("exe")
+        try self.init(file: file) {
+            try process.mapping(named: Files.destination(ofLink: file)).lowerBound
+        }
+    }
+
+    /// The functions of an executable; `loadAddress` is needed if it is position-independent.
+    package init?(file: String, loadAddress: () throws -> Int = { 0 }) throws {
         let image = ELFImage(
             data: try Data(contentsOf: URL(filePath: file), options: .alwaysMapped)
         )
@@ -37,8 +44,7 @@ package struct GoFunctions: Sendable {
         let index = try table + image.number(at: table + 8 * (namesWord + 4))
         var base = isAbsolute ? 0 : try Self.codeStart(in: image, table: section, names: names)
         if try image.isPositionIndependent {
-            let mapping = try process.mapping(named: Files.destination(ofLink: file))
-            base += try mapping.lowerBound - image.baseAddress
+            base += try loadAddress() - image.baseAddress
         }
         for position in try 0..<image.number(at: table + 8) {
             let row = index + 2 * width * position

@@ -49,7 +49,11 @@ enum Interruption {
         let task = Task { try await work() }
         let watcher = Task {
             var count = 0
+            var first: ContinuousClock.Instant?
             for await _ in signals {
+                // A wrapper such as timeout or sudo forwards the signal that the terminal has sent too.
+                if let first, .now < first + .milliseconds(100) { continue }
+                first = .now
                 count += 1
                 if count > 1 { _exit(130) }
                 task.cancel()

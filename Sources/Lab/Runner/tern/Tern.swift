@@ -51,10 +51,14 @@ struct Tern: AsyncParsableCommand {
             + [UnpauseCommand.self, HealCommand.self]
     }
 
-    /// In `tern run -- NAME`, which names no other experiment, the last word is not a program.
     private static func parseCommandLine() throws -> any ParsableCommand {
-        do { return try Self.parseAsRoot() } catch {
-            let words = Array(CommandLine.arguments.dropFirst())
+        var words = Array(CommandLine.arguments.dropFirst())
+        if words.first == "clock" {
+            // The parser would take the jump -1h30s for the options -h and -s. A minus sign is no dash.
+            words = words.filter { $0 != "--" }.map { $0.replacing(/^-(?=[\d.])/, with: "−") }
+        }
+        do { return try Self.parseAsRoot(words) } catch {
+            // In `tern run -- NAME`, which names no other experiment, the last word is not a program.
             guard words.first == "run", words.dropLast().last == "--", let name = words.last,
                 let command = try? Self.parseAsRoot(
                     words.dropLast(2) + [name.hasPrefix("-") ? "./\(name)" : name]

@@ -62,7 +62,9 @@ enum UsageText {
         if let match = message.prefixMatch(of: /Unexpected argument '(.*)'/)
             ?? message.prefixMatch(of: /\d+ unexpected arguments: '(.*?)', '/)
         {
+            let isRun = CommandLine.arguments.dropFirst().first == "run"
             return "unexpected argument \"\(match.1)\""
+                + (isRun ? " (a program goes after --)" : "")
         }
         if let match = message.prefixMatch(of: /The option '(.*?)' does not take any value/) {
             return "\(match.1) takes no value"

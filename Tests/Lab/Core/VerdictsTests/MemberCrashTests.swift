@@ -80,6 +80,6 @@ import Verdicts
                 == "doubt"
         )
         let panic = try self.event(0...1, log: ["too many open files", "panic: planted"] + stacks)
-        #expect(panic?["detail"]?.hasPrefix("Its log says:\npanic: planted") == true)
+        #expect(panic?["detail"]?.hasPrefix("Its log says:\n    panic: planted") == true)
     }
 }

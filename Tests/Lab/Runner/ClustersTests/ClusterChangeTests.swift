@@ -36,7 +36,7 @@ import Testing
         let number = "members: 1\nstore: {flags: {election-timeout: 1s}}\n"
         #expect(
             try self.problems(number) == [
-                "f:5:35: etcd \(version) cannot parse \"1s\" as the value of --election-timeout"
+                "f:5:35: etcd \(version) cannot parse \"1s\" as the value of --election-timeout, which is in milliseconds"
             ]
         )
         let truth = "members: 1\nstore: {flags: {pre-vote: maybe}}\n"

@@ -41,7 +41,7 @@ struct ClockAndPointTests {
     {
         try await Self.withMember("etcd") { shell in
             let elapsed = try await Self.stopwatch(shell)
-            for jump in ["+1000s", "-1000s"] {
+            for jump in ["+1000s", "-1h30s"] {
                 try await shell.succeed("clock", "n1", jump)
                 #expect(try await (1_000..<1_500).contains(elapsed()))
                 #expect(
@@ -117,6 +117,19 @@ struct ClockAndPointTests {
                 )
             }
         }
+    }
+
+    @Test(arguments: [("etcd", "wal.WAL.Sav"), ("tern", "wal.WAL.Save")])
+    func `a run refuses an unknown function before it starts`(
+        _ store: String,
+        _ name: String
+    ) async throws {
+        let shell = try Shell(experiment: "schedule: [{at: 1s, fault: kill n1 --at \(name)}]")
+        let result = try await shell.tern("run", "--store", store, "--", "try.yaml")
+        #expect(
+            result.status == 64 && result.errors.contains("no such Go function"),
+            "\(result.errors)"
+        )
     }
 
     @Test func `a run allows for a jump, and applies its flags`() async throws {

@@ -61,7 +61,8 @@ import Verdicts
         let limit = try #require(PercentileLimit(name: "newLeaderWithin.p90", limit: 900_000_000))
         set.limits = [limit]
         let report = SetReport(set)
-        #expect(report.table[2].contains("10  0.55/0.90/1.00"))
+        #expect(report.table.contains { $0.contains("10  0.55/0.90/1.00") })
+        #expect(report.table.allSatisfy { $0.count <= 80 })
         #expect(report.variants.flatMap(\.expectations).map(\.status) == [.holds, .violated])
         #expect(report.status == .violated)
         #expect(try report.text(as: .junit).contains("tests=\"15\" failures=\"1\" errors=\"1\""))

@@ -76,8 +76,8 @@ extension FaultWords {
     }
 
     fileprivate mutating func clockJump() throws(FaultSyntaxError) -> Int64 {
-        let text = self.word { ($0.first == "+" || $0.first == "-") && !$0.hasPrefix("--") }
+        let text = self.word { ["+", "-", "−"].contains($0.first) && !$0.hasPrefix("--") }
         guard let text else { return 0 }
-        return try SpanText.parse(text.dropFirst()) * (text.first == "-" ? -1 : 1)
+        return try SpanText.parse(text.dropFirst()) * (text.first == "+" ? 1 : -1)
     }
 }

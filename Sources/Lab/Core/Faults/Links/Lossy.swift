@@ -10,8 +10,11 @@ extension FaultKind {
             """
     ) { words throws(FaultSyntaxError) in
         let oneWay = words.flag("--one-way")
+        let percentage = words.word { $0.hasSuffix("%") }
         let (one, other) = try words.pair()
-        return Fault(.lossy, LinkFault(try words.loss(), .between(one, other, oneWay: oneWay)))
+        let text = if let percentage { percentage } else { try words.word("a percentage") }
+        let loss = try words.loss(text)
+        return Fault(.lossy, LinkFault(loss, .between(one, other, oneWay: oneWay)))
     } draw: { drawing in
         drawing.pair.map { one, other in
             // 5% to 50%, in steps of 5.
@@ -23,8 +26,7 @@ extension FaultKind {
 
 extension FaultWords {
     /// The percent sign is required, because 0.2 could mean 20% or 0.2%.
-    fileprivate mutating func loss() throws(FaultSyntaxError) -> LinkEffect {
-        let text = try self.word("a percentage")
+    fileprivate func loss(_ text: String) throws(FaultSyntaxError) -> LinkEffect {
         let parts = text.dropLast().split(separator: ".", omittingEmptySubsequences: false)
         guard text.last == "%", parts.count == 1 || parts.count == 2 && parts[1].count == 1,
             let permille = Int(parts[0] + (parts.count == 2 ? parts[1] : "0"))

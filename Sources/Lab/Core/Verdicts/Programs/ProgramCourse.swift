@@ -34,7 +34,7 @@ package struct ProgramCourse: Sendable {
                 ? "\(failure.instance) did not exit within \(failure.text) after the cluster's recovery."
                 : "\(failure.instance) ended with \(failure.text) at \(Figures.moment(failure.time))"
                     + (failure.kind == .stopped ? ", after the lab's SIGTERM." : ".")
-            result.detail = "Its output is in logs/\(failure.instance).log."
+            result.detail = "Its output is in logs/\(failure.instance).log of the run's directory."
         } else if ends.isEmpty || ends.count < self.events.count(where: { $0.kind == .started }) {
             result.status = .inconclusive
             result.observed = "unknown"
@@ -46,5 +46,13 @@ package struct ProgramCourse: Sendable {
                 "The program exited at \(Figures.moment(end.time)), before the last fault."
         }
         return result
+    }
+}
+
+extension ProgramCourse {
+    /// The longest time between two consecutive actions of any instances; nil without two.
+    package var longestGap: Int64? {
+        let times = self.events.filter { $0.kind == .act }.map(\.time).sorted()
+        return zip(times.dropFirst(), times).map(-).max()
     }
 }

@@ -99,7 +99,7 @@ package actor CrashPointDriver: FaultDriver {
         let provoking = Task {
             while true {
                 try await Task.sleep(for: .milliseconds(100))
-                await self.provoke(member, self.point.group ?? .wal)
+                await self.provoke(member, self.point.group ?? .backend)
             }
         }
         let outcome = await trap.outcome(within: .nanoseconds(self.point.waitMax))

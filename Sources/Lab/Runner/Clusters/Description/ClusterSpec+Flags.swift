@@ -64,7 +64,10 @@ extension ClusterSpec {
             separator: " "
         )
         guard refusal.hasPrefix("flag provided but not defined") else {
-            let message = "\(store) cannot parse \"\(flag.value)\" as the value of --\(flag.name)"
+            let message =
+                "\(store) cannot parse \"\(flag.value)\" as the value of --\(flag.name)"
+                + (["election-timeout", "heartbeat-interval"].contains(flag.name)
+                    ? ", which is in milliseconds" : "")
             return self.problem(place, message)
         }
         let known = (try? BriefCommand.output(of: program.binary, ["--help"])) ?? ""

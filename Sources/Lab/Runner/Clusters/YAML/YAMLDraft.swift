@@ -103,7 +103,10 @@ private struct YAMLStumble: Error {
             .parser(let context, let problem, let mark, _),
             .composer(let context, let problem, let mark, _):
             let setting = context.map { " \($0.text)" } ?? ""
-            self.init(YAMLProblem(at(mark), "this is not valid YAML: \(problem)\(setting)"))
+            let hint =
+                problem.contains("cannot start any token")
+                ? "; quote a value that begins with @" : ""
+            self.init(YAMLProblem(at(mark), "this is not valid YAML: \(problem)\(setting)\(hint)"))
         case .duplicatedKeysInMapping(let keys, let context):
             let listed = keys.map { "\"\($0)\"" }.joined(separator: ", ")
             let message = "key \(listed) is given twice in one mapping"

@@ -3,7 +3,7 @@ import TerminalText
 
 /// The output of `tern ls`.
 package enum RunListText {
-    /// The narrowest that the summaries get beside long run IDs.
+    /// With less room beside the run IDs, each summary goes below its run.
     private static let summaryWidthMin = 24
 
     /// A row for each run.
@@ -14,8 +14,14 @@ package enum RunListText {
         let rows = [["RUN", "VERDICT", "SUMMARY"]] + runs.map(self.cells)
         guard let width else { return TextTable.lines(rows).joined(separator: "\n") }
         let margin = TextTable.padded(rows)[0].dropLast().reduce(0) { $0 + $1.count + 2 }
-        return TextTable.lines(rows, wrapping: 2, to: max(width, margin + self.summaryWidthMin))
-            .joined(separator: "\n")
+        guard margin + self.summaryWidthMin > width else {
+            return TextTable.lines(rows, wrapping: 2, to: width).joined(separator: "\n")
+        }
+        let heads = TextTable.lines(rows.map { Array($0.prefix(2)) })
+        let blocks = zip(heads, rows).dropFirst().flatMap { head, row in
+            [head] + TextWrap.lines(row[2][...], width: width - 2, indent: 0).map { "  " + $0 }
+        }
+        return ([heads[0]] + blocks).joined(separator: "\n")
     }
 
     /// The summary is the first sentence after the verdict, followed by the store, the cluster and the flags.

@@ -38,6 +38,13 @@ extension Experiment {
                 description: "\(self.name) has the fault corrupt, but \(obstacle)"
             )
         }
+        if let name = cluster.unknownFunction(in: schedule.steps.map(\.fault)) {
+            throw UnfitExperiment(
+                description:
+                    "\(self.name) has the crash point \"\(name)\", but the store has no such Go function;"
+                    + " correct the name, or use a group such as @wal"
+            )
+        }
         if self.workload.kind == .lock,
             schedule.steps.contains(where: { $0.fault.kind == .restore })
         {

@@ -1,4 +1,5 @@
 import Clusters
+import EtcdAPI
 import EtcdClient
 import Faults
 
@@ -7,8 +8,13 @@ extension ClusterAdmin {
     ///
     /// It never compacts, because that discards the users' history.
     func provoke(_ name: String, towards group: CrashPointGroup) async {
-        guard group == .defrag else { return await self.proposeFiller() }
         guard let member = await self.roster.cluster[name] else { return }
-        _ = try? await self.requestDefragmentation(of: member)
+        switch group {
+        case .defrag: _ = try? await self.requestDefragmentation(of: member)
+        // A filler leaves etcd's backend unchanged. A run has its workload for that.
+        case .backend where !self.isOwnedByRun:
+            _ = try? await self.clients.client(of: member).leaseGrant(LeaseGrantRequest(ttl: 1))
+        default: await self.proposeFiller()
+        }
     }
 }

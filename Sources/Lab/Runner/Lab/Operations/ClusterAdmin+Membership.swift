@@ -80,7 +80,7 @@ extension ClusterAdmin {
         let status = try await self.startAndCatchUp(member)
         return .result(
             member.name,
-            "has the new ID \(String(id, radix: 16)) and caught up to index \(status.raftAppliedIndex)"
+            "was replaced, has the new ID \(String(id, radix: 16)) and caught up to index \(status.raftAppliedIndex)"
                 + (aside.map { "; its old data is in \($0)" } ?? ""),
             passed: id != formerID && status.header?.memberID == id
         )

@@ -126,7 +126,7 @@ extension OperationDriver {
             try await self.admin.prepareToCorrupt(file, of: names[0])
             try await self.admin.requireHealth(
                 of: cluster.voters.map(\.name).filter { $0 != names[0] },
-                ", so \(names[0]) could not be replaced"
+                ", and a damaged \(names[0]) may need all others for its replacement"
             )
         case .upgrade:
             guard let store = self.store else { return }

@@ -78,7 +78,7 @@ extension Experiment {
         guard program.executable != nil, Files.isDirectory(program.directory) else {
             throw UnfitExperiment(
                 description:
-                    "cannot run \"\(name)\" in \(program.directory): there is no such executable file"
+                    "cannot run \"\(name)\" in \(program.directory): there is no such executable file; check its path and its permissions"
             )
         }
         if let fault = faults.first(where: {

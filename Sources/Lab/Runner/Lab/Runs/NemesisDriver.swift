@@ -102,7 +102,7 @@ final class NemesisDriver: Sendable {
         guard !step.isOptional else {
             self.recorder.event(
                 "note",
-                [.init("text", "\(step): skipped because the load ended first")]
+                [.init("text", "\(step)\(ScheduledFault.skippedMark)the load ended first")]
             )
             return false
         }
@@ -134,7 +134,7 @@ final class NemesisDriver: Sendable {
         guard !self.board.endsEarly, !Task.isCancelled else { return false }
         let reason = isLed ? "other faults were active" : "there was no leader"
         let waited = min(limit, (self.recorder.clock.now - begin) / 1_000_000 * 1_000_000)
-        let sentence = "\(step): skipped because \(reason) for \(SpanText.print(waited))"
+        let sentence = "\(step)\(ScheduledFault.skippedMark)\(reason) for \(SpanText.print(waited))"
         self.recorder.event("note", [.init("text", sentence)])
         return false
     }

@@ -80,6 +80,11 @@ package struct RunDirectory: Sendable, Hashable {
                 return path
             } catch CocoaError.fileWriteFileExists {
                 continue
+            } catch {
+                throw Failure(
+                    description: "cannot create a run in \(root): \(error.localizedDescription)",
+                    exitCode: 3
+                )
             }
         }
         throw Failure(description: "too many runs were started in the same second", exitCode: 3)

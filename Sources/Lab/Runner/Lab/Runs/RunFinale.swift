@@ -42,11 +42,15 @@ struct RunFinale: Sendable {
     /// Waits until a linearizable read succeeds through every member; returns the names of those
     /// through which none did in time.
     ///
-    /// It does not wait for a member that `hasFailed`, and so will not start again.
+    /// It does not wait for a member that `hasFailed`, and so will not start again, nor for any
+    /// member if the failed ones leave no quorum.
     func awaitRecovery(hasFailed: (String) async -> Bool = { _ in false }) async throws -> [String]
     {
         let deadline = self.recorder.clock.now + Self.recoveryMax
         var silent: [String] = []
+        var failed: [String] = []
+        for reader in self.readers where await hasFailed(reader.name) { failed.append(reader.name) }
+        guard failed.count * 2 < self.readers.count else { return failed }
         for reader in self.readers {
             while await !self.catchesUp(reader) {
                 guard self.recorder.clock.now < deadline, await !hasFailed(reader.name) else {

@@ -40,7 +40,7 @@ package enum RunOutcomeText {
         let leader =
             switch outage.leadership {
             case _ where outage.isElectionCutShort: FaultOutage.notMeasurable
-            case .notHit: fault.isRestore ? "new cluster" : "unaffected"
+            case .notHit: report.leaderText(sparedBy: fault)
             case .kept(let member): "still \(member)"
             case .lost(after: 0): "no quorum"
             case .lost: "none elected"
@@ -64,7 +64,7 @@ package enum RunOutcomeText {
             .map { $0.first == "/" ? "…/\($0.split(separator: "/").last ?? "")" : String($0) }
             .joined(separator: " ")
         return switch fault.outcome {
-        case .effective: title
+        case .effective: fault.missedItsPoint ? "\(title) (missed its point)" : title
         case _ where fault.isOperation: "\(title) (failed)"
         case .ineffective: "\(title) (did not take effect)"
         case .notHealed: "\(title) (did not heal)"

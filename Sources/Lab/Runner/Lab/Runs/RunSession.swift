@@ -89,7 +89,7 @@ struct RunSession: Sendable {
         let lines = [
             "run \(self.directory.id): \(experiment.name) on \(cluster), seed \(seed)",
             "workload \(experiment.workload.kind.rawValue), "
-                + "\(experiment.clients) clients, \(experiment.rateText) op/s for "
+                + "\(Figures.quantity(experiment.clients, "client")), \(experiment.rateText) op/s for "
                 + SpanText.print(experiment.duration),
         ]
         let flags = experiment.flags.map { "flag \($0.chosen(seed: seed).argument)" }

@@ -30,7 +30,9 @@ package struct RecordedRun: Sendable {
         let notes = history.events.filter { $0.name == "note" }.compactMap { $0["text"] }
         var experiment = try Experiment.load(file)
         experiment.name = String(sample.experiment.map { $0 == "/" ? "-" : $0 })
-        experiment.steps.removeAll { step in notes.contains { $0.hasPrefix("\(step): skipped") } }
+        experiment.steps.removeAll { step in
+            notes.contains { $0.hasPrefix("\(step)\(ScheduledFault.skippedMark)") }
+        }
         self.experiment = experiment
         let phases = history.events.filter { $0.name == "phase" }
         if let start = phases.first(where: { $0["name"] == "load" })?.time,
@@ -45,7 +47,7 @@ package struct RecordedRun: Sendable {
         self.untilViolation = experiment
         self.path = Screen.shortened(path: files.resolvedPath)
         self.violation = sample.violations.first
-        self.store = sample.store
+        self.store = sample.storeName
     }
 
     /// The options that run its resolved experiment.

@@ -182,8 +182,8 @@ package struct SetRunner: Sendable {
 
     private func add(_ sample: RunSample, of child: ChildRun, to set: inout RunSet) throws {
         set.runs.append(sample)
-        if let store = self.originalStore, !sample.store.isEmpty, sample.store != store {
-            set.notes = ["The original run used \(store), and the replay \(sample.store)."]
+        if let store = self.originalStore, !sample.store.isEmpty, sample.storeName != store {
+            set.notes = ["The original run used \(store), and the replay \(sample.storeName)."]
         }
         guard self.isSoak else { return }
         if sample.verdict == .violated {

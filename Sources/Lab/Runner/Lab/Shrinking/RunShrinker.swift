@@ -110,7 +110,9 @@ package struct RunShrinker: Sendable {
             result.sentence =
                 "The violation \(self.violation) appears with \(smallest.size), down from \(original.size)."
         }
-        if !result.complete { result.sentence += " The search was not finished." }
+        if !result.complete {
+            result.sentence += " The search was interrupted or used up its --budget."
+        }
         return result
     }
 }

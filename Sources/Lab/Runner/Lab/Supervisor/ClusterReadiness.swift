@@ -6,6 +6,7 @@ import GRPCTransport
 import NIOPosix
 import Platform
 import Synchronization
+import TerminalText
 
 /// Waits until members serve: how a cluster comes up, whoever wants it.
 package struct ClusterReadiness: Sendable {
@@ -234,7 +235,7 @@ enum LastWords {
         let lines = (try? MemberLog.lastLines(50, of: path)) ?? []
         let telling = lines.last { $0.contains("\"level\":\"fatal\"") || $0.contains(" C | ") }
         guard let line = telling ?? lines.last else { return "" }
-        return String(self.plain(String(line)).prefix(300))
+        return TextWrap.truncated(self.plain(String(line)), to: 500)
     }
 
     /// The same, of a program that has just ended: its last line may still be on its way to the log.

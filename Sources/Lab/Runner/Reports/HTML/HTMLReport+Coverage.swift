@@ -20,9 +20,10 @@ extension HTMLReport {
             "Coverage",
             lead:
                 "The faults that took effect, by the role of their members at the time of the request."
-                + " Operations on no existing member, such as compact and add, have no row.",
+                + " The operations compact, backup and add have no row.",
             (rows.isEmpty ? "" : Self.table("Coverage", heads, rows))
-                + (unused.isEmpty ? "" : "<p class=\"note\">Not tested in this run: \(unused).</p>")
+                + (unused.isEmpty
+                    ? "" : "<p class=\"note unused\">Not tested in this run: \(unused).</p>")
         )
     }
 }

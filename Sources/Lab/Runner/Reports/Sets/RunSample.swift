@@ -71,7 +71,9 @@ package struct RunSample: Sendable, Codable {
     package var violations: [String] = []
     package var faults: [FaultSample] = []
 
-    var storeName: String { StoreName.text(self.store, release: self.lab ?? "", short: true) }
+    package var storeName: String {
+        StoreName.text(self.store, release: self.lab ?? "", short: true)
+    }
 
     package init(verdict: RunStatus, sentence: String) {
         self.verdict = verdict

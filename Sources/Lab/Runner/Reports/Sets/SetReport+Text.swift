@@ -26,16 +26,23 @@ extension SetReport {
         let groups = self.variants.filter { !$0.shownRows.isEmpty }
         guard !groups.isEmpty else { return [] }
         let head = ["FAULT", "N"] + FaultMeasure.tabulated.map { $0.title.uppercased() }
-        let rows = groups.flatMap(\.shownRows).map {
-            ["  \($0.fault)", "\($0.count)"] + $0.cells("/")
+        func laidOut(withFaults: Bool) -> [String] {
+            let rows = groups.flatMap(\.shownRows).map {
+                [withFaults ? "  \($0.fault)" : "", "\($0.count)"] + $0.cells("/")
+            }
+            return TextTable.lines([head] + rows)
         }
-        var rest = TextTable.lines([head] + rows)[...]
+        // If the table is too wide, each fault gets a line of its own above its figures.
+        let fits = laidOut(withFaults: true).allSatisfy { $0.count <= TextWrap.standardWidth }
+        var rest = laidOut(withFaults: fits)[...]
         var lines = [rest.removeFirst()]
         for variant in groups {
             lines.append(
                 variant.name + (variant.electionBound.map { " (election bound \($0.text))" } ?? "")
             )
-            lines += variant.shownRows.map { _ in rest.removeFirst() }
+            lines += variant.shownRows.flatMap {
+                (fits ? [] : ["  \($0.fault)"]) + [rest.removeFirst()]
+            }
         }
         return lines
     }
@@ -61,7 +68,8 @@ extension SetReport {
     }
 
     var tableNotes: [String] {
-        let isCut = self.variants.contains { $0.shownRows.count < $0.faults.count }
+        let isCut =
+            !self.table.isEmpty && self.variants.contains { $0.shownRows.count < $0.faults.count }
         return self.notes
             + (isCut
                 ? ["Rare faults and faults without these times are only in \(RunSet.fileName)."]
@@ -100,7 +108,7 @@ extension SetReport {
         let count = self.comparisons.count(where: \.significant)
         let advice =
             count == 0
-            ? "With few runs, even a large difference can go unreported."
+            ? "Three runs of each variant can never show one, and ten are often needed."
             : "More runs can reveal others."
         return "The samples support a difference in \(count == 0 ? "none" : "\(count)") of "
             + "\(Figures.quantity(self.comparisons.count, "comparison")). \(advice)"

@@ -186,8 +186,9 @@ package struct SetReport: Sendable {
             "\(Figures.count(runs.count { $0.verdict == .holds })) of \(total) held\(others.joined())."
         )
         if self.set.planned > runs.count {
-            sentences.append(
-                "The set ended before run \(runs.count + 1) of \(Figures.count(self.set.planned)) finished."
+            sentences.insert(
+                "The set ended before run \(runs.count + 1) of \(Figures.count(self.set.planned)) finished.",
+                at: sentences.count - 1
             )
         }
         return sentences.joined(separator: " ")
@@ -200,9 +201,10 @@ package struct SetReport: Sendable {
             "Inconclusive runs, whose times are left out": self.set.runs.count {
                 $0.verdict == .inconclusive && !$0.faults.isEmpty
             },
-            "Faults on the leader that ended before another was elected": faults.count(
-                where: \.healedFirst
-            ),
+            "Faults on the leader that ended before another was elected (lengthen them)":
+                faults.count(
+                    where: \.healedFirst
+                ),
             "Elections that never finished, and are left out": faults.count {
                 $0.unfinished[FaultMeasure.newLeader.rawValue] != nil
             },

@@ -32,7 +32,7 @@ import Verdicts
         try shell.write(Self.cluster, to: "ops.yaml")
         let faults = try await shell.run(store: store).faults
         #expect(faults.map(\.title) == ["corrupt n1 snapshot", "replace n1", "corrupt n2 \(file)"])
-        #expect(faults.last?.probes.last?.detail.hasPrefix("has the new ID") == true)
+        #expect(faults.last?.probes.last?.detail.hasPrefix("was replaced") == true)
         #expect(try Files.readText(shell.latest.file("report.html")).contains("corrupt n2 \(file)"))
     }
 
