@@ -141,7 +141,7 @@ struct ClockAndPointTests {
             expectations: {lease: true}
             schedule:
             - {at: 500ms, fault: clock n1 +1h}
-            - {at: 1800ms, fault: kill n1 --at snap.Snapshotter.SaveSnap, for: 100ms}
+            - {at: 1800ms, fault: kill n1 --at snap.Snapshotter.save, for: 100ms}
             """
         let shell = try Shell(experiment: experiment, cluster: "ops.yaml")
         try shell.write(Self.cluster, to: "ops.yaml")

@@ -52,7 +52,7 @@ struct FaultRow: Sendable, CustomTestStringConvertible {
         }
     }
 
-    @Test(arguments: FaultRow.all, Victim.allCases)
+    @Test(arguments: FaultRow.all, Shell.isThorough ? Victim.allCases : [.supervisor])
     func `kill -9 of the lab during a fault leaves no process`(
         _ row: FaultRow,
         _ victim: Victim

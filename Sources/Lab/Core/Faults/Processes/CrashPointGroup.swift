@@ -42,7 +42,7 @@ public enum CrashPointGroup: String, CaseIterable, Sendable {
             ]
         case .snapshot:
             [
-                .function("snap.Snapshotter.SaveSnap"), .function("wal.WAL.SaveSnapshot"),
+                .function("snap.Snapshotter.save"), .function("wal.WAL.SaveSnapshot"),
                 .function("wal.WAL.ReleaseLockTo"),
                 .file(.write, pattern: "*.snap*"), .file(.sync, pattern: "*.snap*"),
             ]

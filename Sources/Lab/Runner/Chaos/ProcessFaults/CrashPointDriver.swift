@@ -66,7 +66,16 @@ package actor CrashPointDriver: FaultDriver {
             await trap.release()
             throw error
         }
-        await trap.release()
+        guard self.effect == .freeze, point.fileCall != nil,
+            let paused = await self.process.processes[fault.action.members[0]]
+        else { return await trap.release() }
+        // A released system call would complete before its thread stops.
+        Task {
+            while await self.injector.units.condition(of: paused) == .frozen {
+                try? await Task.sleep(for: .milliseconds(10))
+            }
+            await trap.release()
+        }
     }
 
     private func strike(_ fault: ActiveFault, isHeld: Bool) async throws {
