@@ -9,8 +9,9 @@ cluster: three
 workload:
   kind: lease
   ttl: 3
-  weights: {grant: 2, revoke: 1, keep-alive: 50}
-rate: 200
+  # A lease is abandoned after about seven renewals, so rare renewals let it outlast a stall.
+  weights: {grant: 2, revoke: 0, keep-alive: 9}
+rate: 150
 clients: 9
 duration: 1m
 nemesis:

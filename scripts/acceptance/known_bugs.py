@@ -54,8 +54,7 @@ SEARCHES = [
         Bug(13766, WRONG_STATE, "^kill .* @apply: a thread"),
         Bug(14685, WRONG_STATE, "^kill .* @defrag: a thread"),
         Bug(17780, WRONG_STATE, "^kill .* @compaction: a thread")]),
-    Search("crash-points --cluster one", "3.5.1", "3.5.16", [
-        Bug(14370, WRONG_STATE, "^kill .* @wal: a thread")]),
+    Search("power --cluster one", "3.5.1", "3.5.16", [Bug(14370, WRONG_STATE, "^power-loss")]),
     Search("stalls", "3.5.1", "3.5.16", [Bug(15247, "lease-early-expiry", "")]),
     Search("catch-up", "3.5.1", "3.5.16", [Bug(15271, "watch-(unique|ordered)", "")]),
     Search("long-pauses", "3.5.16", None, [Bug(20418, "stale-read", "^pause")]),
@@ -63,7 +62,7 @@ SEARCHES = [
 
 
 def last_fault(verdict: Verdict, violation: dict[str, Any]) -> str:
-    """The last kill or pause before the witness was complete; for a kill, on one of the witness's members.
+    """The last pause, or crash of one of the witness's members, before the witness was complete.
 
     The text ends in the probe's result if the fault had a crash point. It is empty without a witness.
     """
@@ -73,7 +72,7 @@ def last_fault(verdict: Verdict, violation: dict[str, Any]) -> str:
     text = ""
     for fault in verdict["faults"]:
         verb = fault["fault"].split()[0]
-        is_relevant = verb == "pause" or verb == "kill" and bool(members.intersection(fault["resolved"]))
+        is_relevant = verb == "pause" or verb in ("kill", "power-loss") and bool(members.intersection(fault["resolved"]))
         if is_relevant and fault["effective"] and fault["effective"]["from"] < end:
             points = [probe["detail"] for probe in fault["probes"] if probe["name"].startswith("point ")]
             text = ": ".join([fault["fault"], *points])

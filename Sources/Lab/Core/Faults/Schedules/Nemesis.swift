@@ -94,7 +94,8 @@ private struct NemesisDrawing {
 
     /// The compaction without which a fault would not reach its crash point.
     private func trigger(for step: ScheduledFault, last: Int64) -> [ScheduledFault] {
-        let time = step.at + 300_000_000
+        // Reading a program's function table and attaching to it takes a while on a busy machine.
+        let time = step.at + 1_000_000_000
         guard step.fault.process?.point == .group(.compaction), time < last else { return [] }
         return [
             ScheduledFault(
