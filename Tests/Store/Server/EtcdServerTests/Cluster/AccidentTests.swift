@@ -162,7 +162,7 @@ import Testing
         try Files.writeAtomically(bytes, to: path, mode: 0o600)
         let words = try await Self.refusal(of: member)
         #expect(
-            words.contains(isRow ? "is not a valid KeyValue" : "of the file is damaged"),
+            words.contains(isRow ? "checksum mismatch" : "of the file is damaged"),
             "\(words)"
         )
         #expect(words.contains("\(member.dataDirectory)/member"), "\(words)")
