@@ -105,6 +105,7 @@ import Testing
         ),
         Case(operation: "remove n3", result: "n1 tern, n2 tern"),
         Case(operation: "replace n3"),
+        Case(operation: "corrupt n3 wal"),
         Case(
             operation: "upgrade n1 n3 --store tern",
             members: Self.withEtcd,
