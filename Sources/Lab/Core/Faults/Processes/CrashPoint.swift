@@ -1,4 +1,4 @@
-/// The place in a member's execution at which `kill --at` or `pause --at` strikes.
+/// The place in a member's execution at which `kill --at` or `pause --at` is injected.
 public enum CrashPoint: Hashable, Sendable {
     public enum FileCall: String, CaseIterable, Sendable {
         case write, sync, rename

@@ -2,7 +2,7 @@
 public enum CrashPointGroup: String, CaseIterable, Sendable {
     case wal, apply, backend, compaction, defrag, snapshot
 
-    /// The functions are those of etcd 3.4 to 3.6; a release has only some of them.
+    /// The functions are those of etcd 3.5. One that a release lacks is never chosen.
     ///
     /// Each group also has a sync, which works on every store and in every cluster with disk faults.
     public var points: [CrashPoint] {

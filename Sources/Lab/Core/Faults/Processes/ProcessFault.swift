@@ -13,7 +13,7 @@ public struct ProcessFault: FaultClass, Hashable {
 
     public let effect: ProcessEffect
     public let targets: [Target]
-    /// The point at which it strikes; nil for at once.
+    /// The crash point that it waits for, if any.
     public let point: CrashPoint?
 
     init(_ effect: ProcessEffect, _ targets: [Target], at point: CrashPoint? = nil) {

@@ -33,7 +33,7 @@ public struct Nemesis: Codable, Hashable, Sendable {
     public var overlap: Int
     /// How long before the end every fault is healed, in nanoseconds.
     public var quiet: Int64
-    /// The crash points from which kills and pauses choose; a nil element strikes at once.
+    /// The crash points from which kills and pauses choose; a nil element means no point.
     public var crashPoints: [CrashPoint?]?
 
     public init(

@@ -80,7 +80,7 @@ package struct RunPlan: Sendable {
         var options = options
         let (experiment, written) = try options.experimentAndCluster()
         let seed = options.seed(for: experiment)
-        // A history begins with an empty store, and what lies where the file says is somebody's data.
+        // A run needs an empty store, and the cluster file's directories may hold a user's data.
         let spec = try experiment.applyingFlags(to: written, seed: seed).withoutData()
         self.experiment = experiment
         self.options = options
