@@ -14,7 +14,9 @@ AUTHORITIES = pathlib.Path("/usr/share/ca-certificates/mozilla")
 
 def archive(tree, programs, release):
     """The image's layout as a tar archive; `manifest.json` is what `docker load` looks for."""
-    name, files = f"tern:{release.version}", {}
+    # kubeadm compares tags as versions of etcd, and skips the upgrade to one that looks older.
+    tag = re.search(r"^etcd Version: (\S+)", output(programs / "ternd", "--version"), re.MULTILINE)[1]
+    name, files = f"tern:{tag}", {}
 
     def blob(kind, content):
         digest = hashlib.sha256(content).hexdigest()
@@ -43,13 +45,14 @@ def archive(tree, programs, release):
     }))
     manifest = blob("manifest.v1+json", encoded(
         {"schemaVersion": 2, "mediaType": TYPE + "manifest.v1+json", "config": config, "layers": [layer]}))
-    names = {"org.opencontainers.image.ref.name": release.version,
+    names = {"org.opencontainers.image.ref.name": tag,
              "io.containerd.image.name": f"docker.io/library/{name}"}
     files["index.json"] = File(encoded({
         "schemaVersion": 2, "mediaType": TYPE + "index.v1+json",
         "manifests": [{**manifest, "platform": platform, "annotations": names}]}))
     files["oci-layout"] = File(encoded({"imageLayoutVersion": "1.0.0"}))
-    files["manifest.json"] = File(encoded([{"Config": path(config), "RepoTags": [name], "Layers": [path(layer)]}]))
+    tags = [name, f"tern:{release.version}"]
+    files["manifest.json"] = File(encoded([{"Config": path(config), "RepoTags": tags, "Layers": [path(layer)]}]))
     return tar(files, release.time)
 
 

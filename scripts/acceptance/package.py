@@ -201,6 +201,9 @@ def try_image(archive, scratch):
         crun delete --force etcd""")
     hold("skopeo reads the image, and under crun its etcd is ternd and answers its etcdctl",
          "greeting\nhello\n" in said and "Git SHA: tern" in said and (bundle / "data/member").is_dir(), said)
+    index = json.loads(run("tar", "-xOf", archive, "--wildcards", "*index.json"))
+    tag = index["manifests"][0]["annotations"]["org.opencontainers.image.ref.name"]
+    hold("the image's tag is the etcd version that it shows", f"etcd Version: {tag}\n" in said, tag)
 
 
 def trial(programs, scratch, pool):
