@@ -31,6 +31,11 @@ ALLOWED = [
     Allowance("3.6", "fields leave out a revision of 0", r"-w fields", r'^"Revision" : 0$', ""),
     Allowance("3.6", "clientURLS is spelled clientURLs", r"member list --hex", r"clientURLS", "clientURLs"),
     Allowance("3.6", "a saved snapshot's version is told", r"snapshot save", r"^Server version [\d.]+$", ""),
+    *(Allowance("3.6", "a snapshot's status counts live keys and has a version", r"snapshot status", *rewrite) for rewrite in (
+        (r"^(\w+, \d+), \d+, .*", r"\1"),
+        (r"^(\| \w+ \| \d+ \|) \d+ \|( [^|]+\|).*", r"\1\2"),
+        (r'"totalKey":\d+|,"version":"[\d.]*"|^"(Keys|Version)" :.*| VERSION \|$|^\+[-+]+$', ""),
+    )),
     Allowance("3.6", "a learner is said to be one", r"member add", r" as learner", ""),
     Allowance("3.6", "defrag says how long it took", r"etcdctl defrag", r"\]?(\. took [0-9.]+[µm]?s)?$", ""),
     Allowance("3.6", "the bar of progress is on the error output", r"check datascale", r"^\s*0 / \d+ .*", ""),

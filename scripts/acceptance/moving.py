@@ -144,7 +144,8 @@ def snapshots(programs, directory, ours, saved):
         programs.ask(member, ROOT_USER, "snapshot", "save", theirs)
     for backup in (ours, theirs):
         said = [run(tool, "snapshot", "status", backup, "-w", "json") for tool in (programs.etcdutl, programs.ternctl)]
-        if said[0] != said[1]:
+        # etcdutl counts live keys only from 3.6 on.
+        if any(json.loads(said[0])[name] != json.loads(said[1])[name] for name in ("hash", "revision", "totalSize")):
             problems.append(f"the status of {backup.name} is {said[0]} by etcd's tool and {said[1]} by ternctl")
     if json.loads(run(programs.ternctl, "util", "hashkv", theirs, "-w", "json"))["hash"] != saved["HashKV"][0]:
         problems.append("util hashkv of etcd's snapshot is not that member's HashKV")

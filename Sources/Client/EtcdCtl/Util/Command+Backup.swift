@@ -8,7 +8,7 @@ extension Command {
             operands: "FILE",
             summary: "Verify a snapshot and print its status",
             details: """
-                Prints the hash, revision, total number of backend records, and size. FILE \
+                Prints the hash, revision, number of live keys, size and storage version. FILE \
                 may also be member/snap/db of a stopped member.
                 """,
             example: "\(group) status backup.db -w table",
@@ -23,15 +23,16 @@ extension Command {
                     numbers: [
                         ("hash", "Hash", Int64(status.hash)),
                         ("revision", "Revision", status.revision),
-                        ("totalKey", "Keys", Int64(status.rows)),
+                        ("totalKey", "Keys", Int64(status.keys)),
                         ("totalSize", "Size", Int64(status.bytes)),
                     ],
+                    version: status.version,
                     Table(
-                        headings: ["hash", "revision", "total keys", "total size"],
+                        headings: ["hash", "revision", "total keys", "total size", "version"],
                         rows: [
                             [
-                                hash, "\(status.revision)", "\(status.rows)",
-                                Spelling.size(status.bytes),
+                                hash, "\(status.revision)", "\(status.keys)",
+                                Spelling.size(status.bytes), status.version,
                             ]
                         ]
                     )
@@ -66,12 +67,25 @@ extension Command {
 }
 
 extension Answer {
-    /// A few numbers, each under its name in JSON and in fields, and as the one row of a table.
-    fileprivate init(numbers: [(json: String, field: String, value: Int64)], _ table: Table) {
+    /// A few numbers and perhaps a version, each under its name in JSON and in fields, and as the one row of
+    /// a table.
+    fileprivate init(
+        numbers: [(json: String, field: String, value: Int64)],
+        version: String? = nil,
+        _ table: Table
+    ) {
         self.init(
             simple: table.list,
-            fields: { for number in numbers { $0.field(number.field, number.value) } },
-            json: { $0.object { for number in numbers { $0.member(number.json, number.value) } } },
+            fields: {
+                for number in numbers { $0.field(number.field, number.value) }
+                if let version { $0.field("Version", version) }
+            },
+            json: {
+                $0.object {
+                    for number in numbers { $0.member(number.json, number.value) }
+                    if let version { $0.member("version", version) }
+                }
+            },
             table: table
         )
     }

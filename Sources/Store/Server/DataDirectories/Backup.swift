@@ -4,20 +4,23 @@ import Bolt
 import EtcdAPI
 import MVCC
 import Platform
+import ReplicaCore
 import StoreBasics
 import StorePlatform
 
 /// A file that `snapshot save` wrote, or the database of a member of either store that does not run.
 package struct Backup {
-    /// What `snapshot status` tells, counted as etcd 3.5 does.
+    /// What `snapshot status` tells, counted as etcd 3.6 does.
     package struct Status: Hashable, Sendable {
         /// The CRC-32C of all buckets' names and rows.
         package var hash: UInt32 = 0
         /// That of the last row of a key.
         package var revision: Int64 = 0
-        /// How many rows all buckets have.
-        package var rows = 0
+        /// The number of keys that exist at the last revision.
+        package var keys = 0
         package var bytes = 0
+        /// The storage version; empty before etcd 3.6.
+        package var version = ""
     }
 
     package struct KeysHash: Hashable, Sendable {
@@ -35,7 +38,7 @@ package struct Backup {
     /// Whether the file ends in the SHA-256 of what is before, as a saved one does and a copied one not.
     var hasHash: Bool { BoltFile.endsInHash(fileBytes: Files.size(self.rows.path) ?? 0) }
 
-    /// Reads all of the file in constant memory.
+    /// Reads all of the file, and holds the live keys in memory.
     ///
     /// - Throws: When it is damaged, or has a hash that is not its own.
     package func status() throws -> Status {
@@ -49,22 +52,30 @@ package struct Backup {
                 """
             )
         }
-        var status = Status(bytes: self.rows.bytes)
+        let version = MemberRows.storageVersion(self.rows)?.description ?? ""
+        var status = Status(bytes: self.rows.bytes, version: version)
+        var keys: Set<[UInt8]> = []
         for name in self.rows.names {
             status.hash = CRC32C.update(status.hash, name)
             let holdsKeys = name == Bucket.key.bytes
             try self.rows.walk(name) { key, value in
                 status.hash = CRC32C.update(CRC32C.update(status.hash, key), value)
-                status.rows += 1
                 guard holdsKeys else { return }
-                guard let revision = RevisionKey.parse(key)?.revision else {
+                guard let (revision, isDeletion) = RevisionKey.parse(key) else {
                     throw DataError(
                         "\(self.rows.path) is damaged: a record's key is not a valid revision"
                     )
                 }
                 status.revision = revision.main
+                guard let pair = try? KeyValue(decoding: value) else {
+                    throw DataError(
+                        "\(self.rows.path) is damaged: revision \(revision.main) cannot be decoded"
+                    )
+                }
+                if isDeletion { keys.remove(pair.key) } else { keys.insert(pair.key) }
             }
         }
+        status.keys = keys.count
         return status
     }
 

@@ -35,20 +35,33 @@ import Testing
         "util snapshot restore " + self.member.founding.joined(separator: " ")
     }
 
+    @Test func `a snapshot's status counts live keys and names the storage version`() async throws {
+        try await self.member.start("ternd")
+        for line in ["put a 1", "put a 2", "put b 1", "put c 1", "del b", "snapshot save backup"] {
+            try await self.ternctl("--endpoints=\(self.member.client) \(line)")
+        }
+        let endings = [
+            "simple": #/, 6, 2, \d+ kB, 3\.6\.0\n/#,
+            "json": #/"totalKey":2,"totalSize":\d+,"version":"3\.6\.0"\}\n/#,
+            "fields": #/"Keys" : 2\n"Size" : \d+\n"Version" : 3\.6\.0\n/#,
+            "table": #/TOTAL SIZE \| VERSION \|\n.*\n.* 2 \|.* 3\.6\.0 \|\n/#,
+        ]
+        for (form, ending) in endings {
+            let output = try await self.ternctl("snapshot status backup -w \(form)").output
+            #expect(output.contains(ending), "\(output)")
+        }
+    }
+
     @Test func `both stores start on a restore, as the member that etcd's tool makes`() async throws
     {
         let hash = try await self.save(from: "etcd")
-        for form in ["simple", "json", "fields", "table"] {
-            let theirs = try await self.member.stage.etcdctl(
-                self.member.client,
-                "snapshot",
-                "status",
-                "backup",
-                "-w",
-                form
-            )
-            #expect(try await self.ternctl("snapshot status backup -w \(form)").output == theirs)
-        }
+        // Beside its count of records, etcdctl 3.4 prints what etcdutl 3.6 does, which adds a version.
+        let theirs = try await Etcdctl().status("\(self.member.stage.path)/backup")
+        #expect(
+            try await self.ternctl("snapshot status backup -w json").output
+                == #"{"hash":\#(theirs.hash),"revision":31,"totalKey":30,"#
+                + #""totalSize":\#(theirs.totalSize),"version":""}\#n"#
+        )
         #expect(try await self.ternctl("util hashkv backup").output == "\(hash), 31, -1\n")
 
         let options = self.member.founding + ["--initial-cluster-token=t"]
