@@ -229,7 +229,7 @@ let package = Package(
                 "Access", "Backends", "Basics", "COpenSSL", "DataDirectories", "EtcdAPI",
                 "EtcdClient", "GRPCTransport", "HTTP", "MVCC", "PeerTransport", "Platform", "Raft",
                 "ReplicaCore", "Storage", "StoreBasics", "StorePlatform", "TLS", "V2", "YAMLChecks",
-                nioHTTP, yams,
+                nioHTTP, .product(name: "NIOWebSocket", package: "swift-nio"), yams,
             ] + nio
         ),
         edge(

@@ -57,7 +57,7 @@ import Testing
     }
 
     @Test
-    func `a WebSocket is refused, and no wish for another protocol holds up the next request`()
+    func `no wish for another protocol holds up the next request`()
         async throws
     {
         let fixture = try await ternd()
@@ -67,11 +67,6 @@ import Testing
             let common = ["-s", "--max-time", "20", "-w", " %{http_code}\n", url, url]
             return try await BuiltTool.run("/usr/bin/curl", common + arguments).output
         }
-        let words =
-            "WebSocket is not provided by ternd; use POST, which streams one response per line"
-        let refusal = #"{"code":12,"message":"\#(words)"} 501\#n"#
-        let refused = try await twice("/v3/watch", "-HConnection: Upgrade", "-HUpgrade: WebSocket")
-        #expect(refused == refusal + refusal)
         // So Java's HttpClient asks by default.
         let served = try await twice("/v3/kv/put", "--http2", "-d", Self.put)
         #expect(served.split(separator: "\n").map { $0.suffix(3) } == ["200", "200"])
@@ -111,7 +106,9 @@ import Testing
     }
 
     /// The page tells what it has heard by putting it, and the browser is ended when that is seen.
-    @Test func `a page of another origin follows a watch with fetch`() async throws {
+    @Test func `a page of another origin follows a watch with fetch and with a WebSocket`()
+        async throws
+    {
         let fixture = try await ternd()
         let member = fixture.members[0]
         let directory = try TemporaryDirectory()
@@ -125,7 +122,11 @@ import Testing
             let text = "";
             while (text.split("\\n").length < 3) text += (await lines.read()).value;
             const value = JSON.parse(text.split("\\n")[1]).result.events[0].kv.value;
-            await post("kv/put", {key: btoa("heard"), value});
+            const socket = new WebSocket("ws://127.0.0.1:\(member.clientPort)/v3/watch");
+            socket.onopen = () => socket.send(JSON.stringify({create_request: {key: btoa("said"), start_revision: 1}}));
+            socket.onmessage = ({data}) => {
+              if (JSON.parse(data).result.events?.[0].kv.value == value) post("kv/put", {key: btoa("heard"), value});
+            };
             </script>
             """
         try Files.writeAtomically(Array(page.utf8), to: "\(directory.path)/page.html")

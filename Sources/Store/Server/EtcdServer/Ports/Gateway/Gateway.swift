@@ -30,19 +30,28 @@ final class Gateway {
         guard let (route, method) = self.routes["/v3/" + request.path.dropFirst(root.count)] else {
             return BodilessReader { reply.send(self.dialect.notFound) }
         }
-        if request.headers[canonicalForm: "Upgrade"].contains(where: {
-            $0.lowercased() == "websocket"
-        }) {
-            let words =
-                "WebSocket is not provided by ternd; use POST, which streams one response per line"
-            let refusal = self.dialect.response(to: GRPCError(code: .unimplemented, message: words))
-            return BodilessReader { reply.send(refusal) }
+        if request.asksForWebSocket {
+            return BodilessReader {
+                self.upgrade(request, reply) {
+                    self.open(route, method, $0, from: request.peer, $1)
+                }
+            }
         }
         guard request.method == .POST else {
             return BodilessReader { reply.send(self.dialect.notPosted) }
         }
+        return self.open(route, method, request.headers, from: request.peer, reply)
+    }
+
+    private func open(
+        _ route: GatewayRoute,
+        _ method: Method,
+        _ headers: HTTPHeaders,
+        from peer: String,
+        _ reply: any ResponseWriter
+    ) -> any HTTPReader {
         do throws(GRPCError) {
-            let context = try Self.context(of: request, method.shape)
+            let context = try Self.context(of: headers, from: peer, method.shape)
             guard case .stream = method.serving else {
                 return GatewayCall(self, route, method, context, reply)
             }
@@ -53,12 +62,13 @@ final class Gateway {
     }
 
     private static func context(
-        of request: HTTPRequest,
+        of headers: HTTPHeaders,
+        from peer: String,
         _ shape: RPCShape
     ) throws(GRPCError) -> CallContext {
         var metadata = GRPCMetadata()
         var deadline: NIODeadline?
-        for (written, value) in request.headers {
+        for (written, value) in headers {
             let name = written.lowercased()
             if name == "authorization" || name.hasPrefix("grpc-metadata-") {
                 metadata.append(String(name.trimmingPrefix("grpc-metadata-")), value)
@@ -77,7 +87,7 @@ final class Gateway {
             path: shape.path,
             metadata: metadata,
             deadline: deadline,
-            peer: request.peer
+            peer: peer
         )
     }
 
@@ -93,9 +103,11 @@ final class Gateway {
 
     // Requests.
 
-    /// Refuses a text that is longer than the longest request can make it, with room to spare.
+    /// The length of the longest request in JSON, with room to spare.
+    var textBytesMax: Int { 2 * self.member.configuration.messageBytesMax }
+
     func check(textBytes: Int) throws(GRPCError) {
-        let limit = 2 * self.member.configuration.messageBytesMax
+        let limit = self.textBytesMax
         if textBytes > limit { throw .receivedTooLarge(textBytes, limit: limit) }
     }
 

@@ -10,8 +10,10 @@ final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
     private let gateway: Gateway
     private let route: GatewayRoute
     private let method: Method
-    private let reply: HTTPReply
+    private let reply: any ResponseWriter
     private var body: [UInt8] = []
+    /// A WebSocket may deliver further messages, which are ignored.
+    private var hasRequest = false
     private var alarm: Scheduled<Void>?
     private var cancelled: (() -> Void)?
     /// Nil unless the answer is long.
@@ -24,7 +26,7 @@ final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
         _ route: GatewayRoute,
         _ method: Method,
         _ context: CallContext,
-        _ reply: HTTPReply
+        _ reply: any ResponseWriter
     ) {
         self.gateway = gateway
         self.route = route
@@ -37,7 +39,7 @@ final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
     // The request.
 
     func received(_ piece: ByteBuffer) {
-        guard self.isOpen else { return }
+        guard self.isOpen, !self.hasRequest else { return }
         do throws(GRPCError) {
             try self.gateway.check(textBytes: self.body.count + piece.readableBytes)
             self.body += piece.readableBytesView
@@ -47,7 +49,8 @@ final class GatewayCall: HTTPReader, CallOutlet, PieceOutlet {
     }
 
     func bodyEnded() {
-        guard self.isOpen else { return }
+        guard self.isOpen, !self.hasRequest else { return }
+        self.hasRequest = true
         do throws(GRPCError) {
             let request = try self.gateway.request(try self.takeText(), self.route.request)
             self.gateway.member.call(self.method, request, self.context, .other(self))

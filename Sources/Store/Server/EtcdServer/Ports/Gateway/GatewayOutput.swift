@@ -24,7 +24,7 @@ final class GatewayOutput {
     private let encoder: GatewayEncoder
     private let pacer: LoopPacer
     private let schema: MessageSchema
-    private let reply: HTTPReply
+    private let reply: any ResponseWriter
     private let hasLines: Bool
     private var queue = CircularBuffer<Item>()
     private var joiner = JSONJoiner()
@@ -36,7 +36,7 @@ final class GatewayOutput {
     private var isStepping = false
 
     /// With `hasLines` each message is a line of a stream.
-    init(_ gateway: Gateway, _ schema: MessageSchema, _ reply: HTTPReply, hasLines: Bool) {
+    init(_ gateway: Gateway, _ schema: MessageSchema, _ reply: any ResponseWriter, hasLines: Bool) {
         self.encoder = gateway.encoder
         self.pacer = gateway.member.pacer
         self.schema = schema

@@ -12,10 +12,11 @@ final class GatewayStream: HTTPReader, StreamOutlet {
     let context: CallContext
     private let gateway: Gateway
     private let route: GatewayRoute
-    private let reply: HTTPReply
+    private let reply: any ResponseWriter
     private var handler: (any StreamHandler)?
     private var splitter = JSONSplitter()
     private var hasRequest = false
+    private var hasBodyEnded = false
     private var alarm: Scheduled<Void>?
     private let output: GatewayOutput
     private var hasAnswers = false
@@ -26,7 +27,7 @@ final class GatewayStream: HTTPReader, StreamOutlet {
         _ route: GatewayRoute,
         _ method: Method,
         _ context: CallContext,
-        _ reply: HTTPReply
+        _ reply: any ResponseWriter
     ) {
         self.gateway = gateway
         self.route = route
@@ -43,6 +44,7 @@ final class GatewayStream: HTTPReader, StreamOutlet {
     // Requests.
 
     func received(_ piece: ByteBuffer) {
+        guard !self.hasBodyEnded else { return }
         do throws(GRPCError) {
             for byte in piece.readableBytesView where !self.isOver {
                 if let text = try self.split(byte) { try self.take(text) }
@@ -66,8 +68,13 @@ final class GatewayStream: HTTPReader, StreamOutlet {
         self.handler?.received(try self.gateway.request(text, self.route.request))
     }
 
+    func messageEnded() {
+        if !self.route.shape.clientStreams { self.bodyEnded() }
+    }
+
     func bodyEnded() {
-        guard !self.isOver else { return }
+        guard !self.isOver, !self.hasBodyEnded else { return }
+        self.hasBodyEnded = true
         let rest = self.splitter.begun
         do throws(GRPCError) {
             // An object that has not ended is refused by its reader.

@@ -7,7 +7,7 @@ import NIOHTTP1
 /// has ended.
 ///
 /// A client that takes nothing is not read, and its next request waits until the last response has left.
-final class HTTPConnection: ChannelInboundHandler {
+final class HTTPConnection: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 
@@ -140,6 +140,39 @@ final class HTTPConnection: ChannelInboundHandler {
             let ended = context.writeAndFlush(Self.wrapOutboundOut(.end(nil)))
             guard !keepsAlive else { return }
             ended.assumeIsolated().whenComplete { _ in self.close() }
+        }
+    }
+
+    var channel: (any Channel)? { self.context?.channel }
+
+    /// Sends status 101 and takes the HTTP handlers out of the pipeline; `successor` adds its own.
+    func switchProtocols(_ headers: HTTPHeaders, _ successor: @escaping () throws -> Void) {
+        guard let context = self.context else { return }
+        let (channel, pipeline) = (context.channel, context.pipeline.syncOperations)
+        let decoderType = ByteToMessageHandler<HTTPRequestDecoder>.self
+        guard let decoder = try? pipeline.handler(type: decoderType) else { return self.abort() }
+        // The decoder leaves in a later task, and would drop frames that came before.
+        pipeline.removeHandler(decoder).assumeIsolated().whenComplete { _ in
+            guard self.context != nil else { return }
+            self.open = nil
+            let head = HTTPResponseHead(
+                version: .http1_1,
+                status: .switchingProtocols,
+                headers: headers
+            )
+            context.write(Self.wrapOutboundOut(.head(head)), promise: nil)
+            context.writeAndFlush(Self.wrapOutboundOut(.end(nil)), promise: nil)
+            do {
+                let handlers: [any RemovableChannelHandler] = [
+                    self, try pipeline.handler(type: NIOHTTPResponseHeadersValidator.self),
+                    try pipeline.handler(type: HTTPServerPipelineHandler.self),
+                    try pipeline.handler(type: HTTPResponseEncoder.self),
+                ]
+                for handler in handlers { pipeline.removeHandler(handler, promise: nil) }
+                try successor()
+            } catch {
+                channel.close(promise: nil)
+            }
         }
     }
 

@@ -3,7 +3,7 @@ import NIOCore
 import NIOHTTP1
 
 /// The way back for one response, whole or in pieces; what comes behind its end is dropped.
-final class HTTPReply {
+final class HTTPReply: ResponseWriter {
     /// What the response has besides its own headers.
     var headers: [(name: String, value: String)] = []
     private(set) var hasBegun = false
@@ -29,7 +29,7 @@ final class HTTPReply {
     }
 
     /// Sends the head; without a length the body is one of chunks, or for HTTP/1.0 ends with the connection.
-    func begin(_ response: HTTPResponse, length: Int? = nil) {
+    func begin(_ response: HTTPResponse, length: Int?) {
         guard !self.hasBegun else { return }
         self.hasBegun = true
         var headers = HTTPHeaders(self.headers + response.headers)
@@ -48,14 +48,11 @@ final class HTTPReply {
         )
     }
 
-    func write(_ bytes: [UInt8]) { self.write(ByteBuffer(bytes: bytes)) }
-
     func write(_ bytes: ByteBuffer) {
         guard self.request.method != .HEAD, bytes.readableBytes > 0 else { return }
         self.connection?.write(.body(.byteBuffer(bytes)))
     }
 
-    /// Closes the connection, which is how a client learns that a body that has begun is incomplete.
     func abort() {
         self.connection.take()?.abort()
     }
@@ -63,6 +60,32 @@ final class HTTPReply {
     func end() {
         self.connection?.endResponse(keepsAlive: self.keepsAlive)
         self.connection = nil
+    }
+
+    /// Completes the WebSocket handshake of a request that has ended, or refuses an invalid one.
+    ///
+    /// - Parameters:
+    ///   - headers: Additional headers of the handshake's response.
+    ///   - frameBytesMax: The limit of a received frame.
+    ///   - reader: Makes the reader of the connection's messages.
+    func upgrade(
+        headers: HTTPHeaders,
+        frameBytesMax: Int,
+        to reader: @escaping (any ResponseWriter) -> any HTTPReader
+    ) {
+        guard let channel = self.connection?.channel else { return }
+        WebSocketConnection.handshake(self.request, on: channel, adding: headers)
+            .assumeIsolated().whenComplete { result in
+                guard case .success(let headers) = result else {
+                    let sentence =
+                        "a WebSocket needs Sec-WebSocket-Key and Sec-WebSocket-Version 13"
+                    self.headers.append(("Sec-WebSocket-Version", "13"))
+                    return self.send(.text(400, sentence))
+                }
+                self.connection.take()?.switchProtocols(headers) {
+                    try WebSocketConnection.serve(channel, frameBytesMax: frameBytesMax, reader)
+                }
+            }
     }
 
     func pauseReading(_ isPaused: Bool) { self.connection?.pauseReading(isPaused) }
