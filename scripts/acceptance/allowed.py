@@ -168,8 +168,8 @@ ALLOWED = [
         r"^v2ctl-keys: .* updatedir /made ", r"^(?!etcdctl).*", "", only_beside="has no leader", only_for="^exit 0$",
     ),
     Allowance(
-        "ternd", "WebSocket is not provided",
-        r"GET /v3/watch .*websocket", rf"{ANSWER}|^Access-Control.*", "",
-        only_beside=r"^status 101$", only_for="WebSocket is not provided by ternd",
+        "ternd", "HEAD works wherever GET does",
+        r"^v2-members: HEAD /v2/members", r"^(status|X-|Content-Type|Allow).*", "",
+        only_beside=r"^status 405$", only_for=r"^status 200$",
     ),
 ]

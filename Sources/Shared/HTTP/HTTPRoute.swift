@@ -28,7 +28,8 @@ package struct HTTPRoute<Owner>: Sendable {
         guard let route = routes.first(where: { $0.takes(request.path) }) else {
             return answer(.notFound)
         }
-        guard request.method == route.method else {
+        // The connection drops the body of a response to HEAD.
+        guard (request.method == .HEAD ? .GET : request.method) == route.method else {
             return answer(.methodNotAllowed(route.method.rawValue))
         }
         var request = request

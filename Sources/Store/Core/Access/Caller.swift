@@ -11,6 +11,8 @@ public indirect enum Caller: Sendable {
     case signed(String, Principal?)
     /// A user, by the common name of a certificate that was verified.
     case certificate(commonName: String)
+    /// A user of API v3 or v2, by a password that matched these stored hashes. Valid while one is stored.
+    case password(name: String, hashes: [[UInt8]])
 }
 
 /// Who a caller turned out to be, as the header of a log entry says it.

@@ -44,6 +44,8 @@ public enum ReplicaRequest: Sendable {
     case login(InternalAuthenticateRequest)
     /// A write of the v2 API, answered with the bytes of a `V2Answer`.
     indirect case v2(V2Command)
+    /// `memberAdd`, `memberRemove` or `memberUpdate` through the v2 API, where v2's users count too.
+    indirect case v2Membership(ReplicaRequest)
     /// Hands leadership to a voter that answers now, before the member stops; answered with an empty
     /// message, at once when there is nobody or this member does not lead.
     case handOver

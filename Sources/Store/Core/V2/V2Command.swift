@@ -25,6 +25,8 @@ public struct V2Command: Equatable, Sendable {
     public var time: Int64 = 0
     /// Whether its client does not want to hear of the node that was written; no entry says it.
     public var isTerse = false
+    /// Whether the key was written with a final slash, which roles' patterns can match; not replicated.
+    public var hasFinalSlash = false
 
     public init(_ method: Method, _ path: V2Path, _ value: [UInt8] = []) {
         self.method = method

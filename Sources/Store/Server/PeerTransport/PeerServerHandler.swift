@@ -275,7 +275,7 @@ final class PeerServerHandler: ChannelInboundHandler {
         self.introduce(&head.headers)
         if close || isLast { head.headers.add(name: "Connection", value: "close") }
         context.write(Self.wrapOutboundOut(.head(head)), promise: nil)
-        if !response.body.isEmpty {
+        if !response.body.isEmpty, self.head.method != .HEAD {
             let body = ByteBuffer(bytes: response.body)
             context.write(Self.wrapOutboundOut(.body(.byteBuffer(body))), promise: nil)
         }

@@ -216,6 +216,28 @@ import V2
         #expect(try self.write(simulation, 1, V2Command(.put, V2Path("/0/version"))).isRefusal)
     }
 
+    @Test func `the core itself refuses a guest's changes`() throws {
+        let simulation = try self.started(seed: 11)
+        let guest = #"{"role":"guest","permissions":{"kv":{"read":[],"write":["/open/*"]}}}"#
+        for (path, value) in [("/2/roles/guest", guest), ("/2/enabled", "true")] {
+            let command = V2Command(.put, V2Path(path), Array(value.utf8))
+            #expect(try self.write(simulation, 1, command).isSuccess)
+        }
+        #expect(try self.write(simulation, 1, self.command(.put, "open/a")).isSuccess)
+        var removal = self.command(.delete, "open")
+        removal.isRecursive = true
+        let refused: [ReplicaRequest] = [
+            .v2(self.command(.put, "closed")), .v2(removal),
+            .v2(V2Command(.put, V2Path("/2/enabled"), Array("false".utf8))),
+            .v2Membership(.memberRemove(MemberRemoveRequest(id: 3))),
+        ]
+        for request in refused {
+            #expect(try simulation.call(1, request) == .failed(.permissionDenied))
+        }
+        removal.hasFinalSlash = true
+        #expect(try self.write(simulation, 1, removal).isSuccess)
+    }
+
     @Test func `users have a reserve beyond the quota, and no more`() throws {
         let simulation = try self.started(seed: 10, .init(quotaBytes: 100_000))
         let value = [UInt8](repeating: UInt8(ascii: "x"), count: 600_000)

@@ -12,6 +12,23 @@ import Testing
         #expect(askHTTP(port, "GET /nothing") == "404 404 page not found\n")
     }
 
+    @Test func `HEAD is answered as GET is, without the body`() async throws {
+        let fixture = try await ternd()
+        let member = fixture.members[0]
+        let paths = [
+            "/health", "/livez", "/readyz/non_learner", "/metrics", "/version", "/debug/vars",
+            "/v2/keys/", "/v2/members", "/v2/machines", "/v2/stats/self", "/v2/auth/enable",
+            "/v2/auth/users", "/v2/auth/roles/root",
+        ]
+        for path in paths {
+            #expect(askHTTP(member.clientPort, "HEAD \(path)") == "200 ", "\(path)")
+        }
+        #expect(askHTTP(member.clientPort, "HEAD /v2/auth/users/none") == "404 ")
+        for path in ["/version", "/members"] {
+            #expect(askHTTP(member.peerPort, "HEAD \(path)") == "200 ")
+        }
+    }
+
     @Test func `a client that ends its sending with its request is answered`() async throws {
         let fixture = try await ternd()
         let request = Array("GET /version HTTP/1.0\r\n\r\n".utf8)

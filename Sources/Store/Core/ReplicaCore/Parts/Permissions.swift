@@ -1,5 +1,6 @@
 import Access
 import Basics
+import EtcdAPI
 import MVCC
 
 /// Who may do what at this member.
@@ -18,12 +19,19 @@ struct Permissions {
         case .member: name = Accounts.root
         case .token(let token): name = self.tokens.use(token, at: now)
         case .certificate(let commonName): name = commonName
+        case .password(let user, let hashes):
+            name = self.accounts.passwordHash(of: user).map(hashes.contains) == true ? user : nil
         }
         return name.map { Principal(name: $0, revision: self.accounts.revision) }
     }
 }
 
 extension Accounts {
+    /// Nil if the user does not exist or cannot log in with a password.
+    func passwordHash(of name: String) -> [UInt8]? {
+        self.user(name).flatMap { $0.options?.noPassword == true ? nil : $0.password }
+    }
+
     init<Store: Backend>(rows store: borrowing Store) throws(ClusterError) {
         self.init()
         for table in Row.Table.allCases {

@@ -25,7 +25,9 @@ extension ReplicaCore {
             return self.answer(token, .notSupportedForLearner)
         }
         do throws(EtcdError) {
-            if self.permissions.accounts.isEnabled { try self.admit(request, by: caller) }
+            if self.permissions.accounts.isEnabled || request.isV2 {
+                try self.admit(request, by: caller)
+            }
             try self.take(token, request, caller)
         } catch {
             self.answer(token, error)
@@ -53,6 +55,7 @@ extension ReplicaCore {
             self.reads.next.append(self.read(token, .accounts(request), by: caller))
         case .login(let login): self.propose(token, .authenticate(login), by: .nobody)
         case .v2(let command): try self.propose(token, command)
+        case .v2Membership(let change): self.takeMember(token, change)
         case .compact(let compaction): self.propose(token, .compaction(compaction), by: caller)
         case .leaseGrant, .leaseRevoke, .leaseKeepAlive, .leaseTimeToLive, .leaseLeases:
             self.takeLease(token, request, caller)
@@ -198,6 +201,13 @@ extension ReplicaCore {
 }
 
 extension ReplicaRequest {
+    var isV2: Bool {
+        switch self {
+        case .v2, .v2Membership: true
+        default: false
+        }
+    }
+
     var isForLearners: Bool {
         switch self {
         // The barrier is no client's: the member asks itself whether it can serve.

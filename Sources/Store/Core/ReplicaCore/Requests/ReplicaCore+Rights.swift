@@ -49,8 +49,10 @@ extension ReplicaCore {
             for lease in self.keyspace.lessor.list() {
                 try rights.read(attached: { keys(lease.id) })
             }
+        case .v2(let command): try self.admit(V2Access(command), by: caller)
+        case .v2Membership: try self.admit(.membership, by: caller)
         case .compact, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .alarm, .hash,
-            .hashKV, .moveLeader, .downgrade, .handOver, .commitBarrier, .v2:
+            .hashKV, .moveLeader, .downgrade, .handOver, .commitBarrier:
             try self.rights(of: caller)?.beRoot()
         }
     }

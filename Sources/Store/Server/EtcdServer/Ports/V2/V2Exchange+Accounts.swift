@@ -9,10 +9,13 @@ import V2
 
 /// `/v2/auth`.
 extension V2Exchange {
+    /// Not to be kept: see `V2Accounts`.
+    private var accounts: V2Accounts { V2Accounts(self.member.core.v2Store) }
+
     func serveSwitch() {
         guard self.allows(.GET, .PUT, .DELETE) else { return }
-        let method = self.request.method
-        self.admit(method == .GET ? .look : .accounts) {
+        let method = self.method
+        self.admit(method == .GET ? .status : .accounts) {
             self.introduce()
             guard method != .GET else {
                 return self.send(line: Array("{\"enabled\":\(self.accounts.isEnabled)}".utf8))
@@ -45,7 +48,7 @@ extension V2Exchange {
 
     private func serveRole(_ name: String?) throws(V2Refusal) {
         guard let name else { return self.send(line: self.accounts.describeRoles()) }
-        switch self.request.method {
+        switch self.method {
         case .GET: self.send(line: try self.accounts.describeRole(name))
         case .PUT:
             self.carryOut { accounts throws(V2Refusal) in try accounts.plan(role: name, self.body) }
@@ -56,7 +59,7 @@ extension V2Exchange {
 
     private func serveUser(_ name: String?) throws(V2Refusal) {
         guard let name else { return self.send(line: self.accounts.describeUsers()) }
-        switch self.request.method {
+        switch self.method {
         case .GET: self.send(line: try self.accounts.describeUser(name))
         case .PUT: self.hashAndPut(try V2User(request: self.body, about: name))
         default:

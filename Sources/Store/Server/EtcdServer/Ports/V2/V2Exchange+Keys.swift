@@ -17,10 +17,9 @@ extension V2Exchange {
         } catch {
             return self.send(V2Answer(error))
         }
-        let need = Need.key(key, writes: self.isChange, isRecursive: asked.isRecursive)
         // etcd puts a read with `quorum` into the log.
         let isQuorum = if case .read(let isQuorum) = asked.wish { isQuorum } else { false }
-        self.admit(need, isQuorum: isQuorum) { self.serve(asked) }
+        self.admit(asked.access, isQuorum: isQuorum) { self.serve(asked) }
     }
 
     /// What the Content-Type says before its parameters.

@@ -10,7 +10,7 @@ import V2
 extension V2Exchange {
     func serveMachines() {
         guard self.allows(.GET, .HEAD) else { return }
-        self.admit(.look) {
+        self.admit(.status) {
             let text = self.member.core.members.flatMap(\.clientURLs).sorted().joined(
                 separator: ", "
             )
@@ -22,10 +22,10 @@ extension V2Exchange {
     /// - Parameter name: What the path has behind `/v2/members/`.
     func serveMembers(_ name: String) {
         guard self.allows(.GET, .POST, .DELETE, .PUT) else { return }
-        self.admit(self.request.method == .GET ? .look : .changeMembers) {
+        self.admit(self.method == .GET ? .status : .membership) {
             self.introduce()
             do throws(V2Refusal) {
-                switch self.request.method {
+                switch self.method {
                 case .GET: try self.describeMembers(name)
                 case .POST: try self.addMember()
                 case _ where name.isEmpty: self.send(.text(405, "Method Not Allowed"))
@@ -69,14 +69,14 @@ extension V2Exchange {
             throw V2Refusal(404, "No such member: \(name)")
         }
         let request: ReplicaRequest =
-            self.request.method == .DELETE
+            self.method == .DELETE
             ? .memberRemove(MemberRemoveRequest(id: id))
             : .memberUpdate(MemberUpdateRequest(id: id, peerURLs: try self.peerURLs()))
         self.change(id, request) { self.send(.empty(204)) }
     }
 
     private func change(_ id: UInt64, _ request: ReplicaRequest, _ done: @escaping () -> Void) {
-        self.ask(request) { result in
+        self.ask(.v2Membership(request)) { result in
             guard case .failure(let error) = result else { return done() }
             let name = String(id, radix: 16)
             switch error {

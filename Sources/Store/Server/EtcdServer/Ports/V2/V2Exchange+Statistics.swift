@@ -10,7 +10,7 @@ extension V2Exchange {
     func serveStatistics(_ name: String) {
         guard ["store", "self", "leader"].contains(name) else { return self.send(.notFound) }
         guard self.allows(.GET) else { return }
-        self.admit(.look) {
+        self.admit(.status) {
             let member = self.member
             var writer = JSONWriter()
             switch name {

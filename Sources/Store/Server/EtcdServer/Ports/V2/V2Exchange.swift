@@ -17,10 +17,9 @@ final class V2Exchange: HTTPReader {
     private(set) var body: [UInt8] = []
     /// Whether somebody still waits for the answer.
     private(set) var isOpen = true
-    /// What its caller asks to be admitted for.
-    var need = Need.look
-    /// One that came while no users were enabled was not asked, and stays nobody.
-    var proof = Proof.caller(.nobody)
+    var access = V2Access.status
+    /// A request that needed no login stays nobody's.
+    var caller = Caller.nobody
     /// The number of its watch, while it has one.
     var watch: UInt64?
 
@@ -31,7 +30,9 @@ final class V2Exchange: HTTPReader {
         self.reply = reply
     }
 
-    var isChange: Bool { self.request.method != .GET && self.request.method != .HEAD }
+    /// A HEAD request is served as a GET, and its reply drops the body.
+    var method: HTTPMethod { self.request.method == .HEAD ? .GET : self.request.method }
+    var isChange: Bool { self.method != .GET }
 
     func received(_ piece: ByteBuffer) {
         guard self.isOpen else { return }
@@ -110,7 +111,7 @@ final class V2Exchange: HTTPReader {
 
     /// Whether the request's method is one of these; it is answered if not.
     func allows(_ methods: HTTPMethod...) -> Bool {
-        if methods.contains(self.request.method) { return true }
+        if methods.contains(self.method) { return true }
         self.send(.methodNotAllowed(methods.map(\.rawValue).joined(separator: ",")))
         return false
     }
@@ -123,7 +124,6 @@ final class V2Exchange: HTTPReader {
         self.send(response)
     }
 
-    /// Has a write agreed on; its caller was admitted.
     func write(_ command: V2Command, _ body: @escaping (Result<V2Answer, EtcdError>) -> Void) {
         var command = command
         if command.time == 0 { command.time = V2Service.wallTime }
@@ -132,9 +132,8 @@ final class V2Exchange: HTTPReader {
         }
     }
 
-    /// Asks the core with all rights; the caller was admitted.
     func ask(_ request: ReplicaRequest, _ body: @escaping (Result<[UInt8], EtcdError>) -> Void) {
-        self.member.ask(request, by: .member) { outcome in
+        self.member.ask(request, by: self.caller) { outcome in
             switch outcome {
             case .message(let bytes): body(.success(bytes))
             case .failed(let error): body(.failure(error))
@@ -147,11 +146,19 @@ final class V2Exchange: HTTPReader {
 extension V2Error {
     /// etcd says 500 to all; what no other member would take either is the client's to hear.
     init(_ error: EtcdError) {
+        guard error != .permissionDenied else {
+            self.init(.unauthorized, V2Refusal.unauthorized.message)
+            return
+        }
         let status = error == .requestTooLarge ? 413 : error == .noSpace ? 409 : 500
         self.init(.raft, error.message, status: status)
     }
 }
 
 extension V2Refusal {
-    init(_ error: EtcdError) { self.init(V2Error(error).status, error.message) }
+    init(_ error: EtcdError) {
+        self =
+            error == .permissionDenied
+            ? .unauthorized : V2Refusal(V2Error(error).status, error.message)
+    }
 }

@@ -1,4 +1,5 @@
 import NIOHTTP1
+import ReplicaCore
 import V2
 
 /// What a request below `/v2/keys` asks for.
@@ -12,6 +13,7 @@ struct V2KeyRequest {
     let path: V2Path
     let isRecursive: Bool
     let wish: Wish
+    let access: V2Access
 
     /// Each directory on the way has its whole path in a snapshot, whose text nests by two for each.
     private static let depthMax = 128
@@ -20,6 +22,7 @@ struct V2KeyRequest {
     init(_ method: HTTPMethod, key: [UInt8], _ form: V2Form, at now: Int64) throws(V2Error) {
         self.path = V2Path.keys.appending(V2Text.mended(key))
         var command = V2Command(.put, self.path, form["value"] ?? [])
+        command.hasFinalSlash = key.last == UInt8(ascii: "/")
         command.prevIndex = try form.number("prevIndex", or: .indexNotNumber)
         let since = try form.number("waitIndex", or: .indexNotNumber)
         self.isRecursive = try form.boolean("recursive") ?? false
@@ -41,6 +44,12 @@ struct V2KeyRequest {
             self.wish =
                 waits && !isQuorum
                 ? .watch(since: since, isStream: isStream) : .read(isQuorum: isQuorum)
+            self.access = V2Access(
+                self.path,
+                hasFinalSlash: command.hasFinalSlash,
+                writes: false,
+                isRecursive: self.isRecursive
+            )
             return
         }
         guard kind == .delete || self.path.depth <= Self.depthMax + 1 else {
@@ -48,6 +57,7 @@ struct V2KeyRequest {
         }
         (command.method, command.isRecursive, command.time) = (kind, self.isRecursive, now)
         self.wish = .write(command)
+        self.access = V2Access(command)
     }
 
     private static func readLife(

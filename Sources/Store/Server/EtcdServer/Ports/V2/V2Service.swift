@@ -96,7 +96,7 @@ final class V2Service {
         let admission = Self.admission(member.core.accounts)
         if admission != self.admission || changes.contains(where: \.concernsAccounts) {
             self.admission = admission
-            self.watchers.filter { !$0.value.exchange.isAllowed }.keys.sorted().forEach(self.end)
+            self.watchers.filter { !$0.value.exchange.isAdmitted }.keys.sorted().forEach(self.end)
         }
         for change in changes {
             let ids = self.index.concerned(by: change)
