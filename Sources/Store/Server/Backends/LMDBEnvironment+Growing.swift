@@ -9,7 +9,9 @@ extension LMDBEnvironment {
     /// makes the commit fail, for later.
     func commit(_ batch: borrowing Batch, path: String) throws(LMDBError) {
         let wanted = self.room.used + 3 * batch.bytes + (8 << 20)
-        if wanted > self.room.map / 4 * 3 { _ = try self.grow(to: self.next(wanted)) }
+        if wanted > self.room.map / 4 * 3, let bytes = self.next(wanted) {
+            _ = try self.grow(to: bytes)
+        }
         while true {
             let code = self.write(batch)
             if code == 0 { return self.letGoOfGrowth() }
@@ -71,7 +73,13 @@ extension LMDBEnvironment {
     }
 
     private func growOrGiveUp(_ path: String) throws(LMDBError) {
-        let wanted = self.next(self.room.map + 1)
+        guard let wanted = self.next(self.room.map + 1) else {
+            throw LMDBError(
+                .failed,
+                "committing to \(path)",
+                "the file does not fit in the limit of virtual memory; raise ulimit -v or LimitAS"
+            )
+        }
         // A call of the owner's is over in microseconds, a snapshot may last.
         for _ in 0..<50 {
             if try self.grow(to: wanted) { return }
@@ -84,9 +92,17 @@ extension LMDBEnvironment {
         )
     }
 
-    private func next(_ wanted: Int) -> Int {
-        var bytes = max(self.room.map, 1 << 20)
+    /// The map's next size; nil if a limit of virtual memory leaves no room for it.
+    ///
+    /// LMDB unmaps the file first, so a failed attempt would leave the environment unusable.
+    private func next(_ wanted: Int) -> Int? {
+        let (map, step) = (self.room.map, 64 << 20)
+        var bytes = max(map, 1 << 20)
         while bytes / 4 * 3 < wanted { bytes *= 2 }
-        return bytes
+        guard AddressSpace.limit != nil else { return bytes }
+        // A step is left to the heap.
+        return [min(bytes, (wanted / 3 * 4 / step + 1) * step), map + step].first {
+            AddressSpace.hasRoom(for: $0 - map + step)
+        }
     }
 }

@@ -4,6 +4,18 @@ import Testing
 
 /// What etcd's own black-box tests (`tests/common` of 3.6) ask of members without room or without others.
 @Suite(.serialized) struct HardshipTests {
+    @Test func `a member starts, writes and defragments under ulimit -v of 4 GiB`() async throws {
+        let (stage, ports) = (try Stage(), try FreePorts.pick(2))
+        let (client, peer) = ("http://127.0.0.1:\(ports[0])", "http://127.0.0.1:\(ports[1])")
+        let limited = ["/bin/sh", "-c", #"ulimit -v 4194304 && exec "$@""#, "sh"]
+        let member = Stage.member(try BuiltTool.path("ternd"), "a", client: client, peer: peer)
+        try stage.start("a", limited + member)
+        try await stage.hear("a", Stage.ready)
+        _ = try await stage.etcdctl(client, "put", "key", "value")
+        for _ in 0..<10 { _ = try await stage.etcdctl(client, "defrag") }
+        #expect(try await stage.etcdctl(client, "get", "key") == "key\nvalue\n")
+    }
+
     /// Thirteen pages: a new database leaves room for a few values.
     private static let quota = "--quota-backend-bytes=\(13 * 4096)"
     private static let full = "etcdserver: mvcc: database space exceeded"
