@@ -72,6 +72,8 @@ public enum ReplicaEvent: Equatable, Sendable {
     case clusterVersion(String)
     /// A downgrade began or ended.
     case downgrade(Downgrade)
+    /// This leader found that every member runs the target version, and proposed to end the downgrade.
+    case downgradeCompleted(String)
     /// A member was added, promoted, changed or removed; `Effects.membershipChanged` is true, too.
     case memberChanged(UInt64, MemberChange)
     case snapshotSaved(index: UInt64, term: UInt64)

@@ -65,6 +65,7 @@ extension ReplicaCore {
         guard let goal = self.cluster.downgrade.goal, self.cluster.version == goal,
             self.reportedVersions.allSatisfy({ $0?.release == goal })
         else { return }
+        self.out.events.append(.downgradeCompleted(goal.description))
         self.proposeOwn(.downgradeInfoSet(DowngradeInfoSetRequest()), term: self.raft.term)
     }
 

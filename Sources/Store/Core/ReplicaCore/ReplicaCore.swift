@@ -109,7 +109,8 @@ public final class ReplicaCore<Store: Backend> {
         let term = MemberRows.term(store, beside: metadata)
         guard index >= metadata.index else {
             throw ReplicaStartError(
-                "the database has applied entry \(index), but the WAL starts after entry "
+                "failed to find database snapshot file (snap: snapshot file doesn't exist): "
+                    + "the database has applied entry \(index), but the WAL starts after entry "
                     + "\(metadata.index): restore the newer database, or "
                     + "\(StopReason.replacement)"
             )

@@ -188,8 +188,12 @@ private final class Counter: Sendable {
         }
         leader.resume()
         try await behind.restart()
-        let log = try Files.readText(behind.logPath)
-        #expect(log.contains("installed snapshot"))
+        try await behind.awaitLog("received and saved database snapshot", "applied snapshot")
+        let sender = try await EtcdMember.leader(of: members)
+        try await sender.awaitLog("saved snapshot", "sent database snapshot")
+        #expect(
+            askHTTP(sender.clientPort, "GET /metrics").contains(/send_success\{To="\w+"\} [1-9]/)
+        )
         #expect(try await behind.read("k\(count - 1)") == "v")
         var hashes: Set<Substring> = []
         for member in members {

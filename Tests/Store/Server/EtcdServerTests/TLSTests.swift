@@ -533,7 +533,7 @@ import Testing
         )
         try start(3, ["--initial-cluster-state=existing"])
         try await succeeds({ try await Self.etcdctl(stage, urls[3], "get", "k0") }, "k0\nv")
-        try await stage.hear("c", "receiving a database snapshot")
+        try await stage.hear("c", "receiving database snapshot")
     }
 
     @Test

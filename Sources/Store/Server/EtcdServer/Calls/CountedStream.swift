@@ -86,7 +86,7 @@ extension Member {
     }
 
     func countEnd(_ code: GRPCStatusCode, _ method: Int, began: Int64) {
-        self.counts.methods[method].end(with: code)
+        self.counts.methods[method].end(with: code, after: self.now - began)
         if self.configuration.timesCalls { self.counts.methods[method].times.add(self.now - began) }
     }
 }

@@ -112,6 +112,11 @@ extension Member {
     }
 
     func refuse(_ call: Call, _ error: GRPCError) {
+        if !call.isPeers, Method.all[call.method].shape.path == RPC.memberPromote {
+            // Other messages may quote the request, and would make ever new series.
+            let reason = EtcdError(code: error.code.rawValue, message: error.message)?.message
+            self.counts.failedPromotions[reason ?? "other", default: 0] += 1
+        }
         self.noteEnd(of: call, error.code)
         call.way.fail(error)
     }

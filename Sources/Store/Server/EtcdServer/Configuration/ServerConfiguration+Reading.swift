@@ -51,6 +51,7 @@ extension ServerConfiguration {
         self.snapshotCount = count == 0 ? compatibility.snapshotCount : UInt64(count)
         self.snapshotCatchUpEntries = UInt64(values.integer("snapshot-catchup-entries"))
         self.snapshotFilesMax = values.integer("max-snapshots")
+        self.bootstrapDefragMegabytes = values.integer("bootstrap-defrag-threshold-megabytes")
         let quota = values.integer("quota-backend-bytes")
         self.quotaBytes = quota == 0 ? 2 << 30 : Int64(quota)
         let interval = values.nanoseconds("backend-batch-interval")
@@ -82,6 +83,7 @@ extension ServerConfiguration {
         self.logins = try LoginConfiguration(values)
         self.autoCompaction = try Self.autoCompaction(values)
         self.corruptionChecks = CorruptionChecks(values)
+        self.features = FeatureGates.states(in: values)
         let slowApply = values.nanoseconds("warning-apply-duration")
         self.slowApply = slowApply > 0 ? slowApply : 100_000_000
         let slowCall = values.nanoseconds("warning-unary-request-duration")

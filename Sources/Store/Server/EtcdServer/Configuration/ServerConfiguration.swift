@@ -63,6 +63,8 @@ package struct ServerConfiguration: Sendable {
     package var snapshotCatchUpEntries: UInt64
     /// Snapshot files kept; 0 for all.
     package var snapshotFilesMax: Int
+    /// The reclaimable MiB from which the database is defragmented at startup; 0 for never.
+    package var bootstrapDefragMegabytes: Int
     /// Bytes of the database beyond which writes are refused; negative for no limit.
     package var quotaBytes: Int64
     /// Nanoseconds between database commits, and changes in one.
@@ -101,6 +103,7 @@ package struct ServerConfiguration: Sendable {
     package var slowApply: Int64
     /// Nanoseconds beyond which a call with one answer is told of in the log.
     package var slowCall: Int64
+    var features: [FeatureGates.State]
     /// Whether the metrics say how long calls take.
     package var timesCalls: Bool
 

@@ -1,3 +1,4 @@
+import Basics
 import Platform
 import StorePlatform
 
@@ -59,5 +60,32 @@ package struct Startup: Sendable {
             logger.warn("flag is no longer supported and is ignored", .text("flag", "-\(name)"))
         }
         for remark in self.configuration.remarks { logger.warn(remark) }
+        logger.write(.info, "starting an etcd server", self.configuration.summary)
+    }
+}
+
+extension ServerConfiguration {
+    /// The main settings, under the names that etcd logs them with.
+    fileprivate var summary: [LogField] {
+        [
+            .text("etcd-version", self.compatibility.serverVersion),
+            .text("tern-version", Release.number), .text("name", self.name),
+            .text("data-dir", self.dataDirectory), .text("wal-dir", self.walDirectory ?? ""),
+            .flag("force-new-cluster", self.forcesNewCluster),
+            .text("heartbeat-interval", "\(self.heartbeatMilliseconds)ms"),
+            .text("election-timeout", "\(self.electionMilliseconds)ms"),
+            .number("snapshot-count", self.snapshotCount),
+            .number("max-snapshots", self.snapshotFilesMax),
+            .number("snapshot-catchup-entries", self.snapshotCatchUpEntries),
+            .texts("initial-advertise-peer-urls", self.advertisePeerURLs.map(\.text)),
+            .texts("listen-peer-urls", self.listenPeerURLs.map(\.text)),
+            .texts("advertise-client-urls", self.advertiseClientURLs.map(\.text)),
+            .texts("listen-client-urls", self.listenClientURLs.map(\.text)),
+            .texts("listen-metrics-urls", self.listenMetricsURLs.map(\.text)),
+            .number("quota-backend-bytes", self.quotaBytes),
+            .number("max-request-bytes", self.requestBytesMax), .flag("pre-vote", self.preVotes),
+            .number("max-learners", self.learnersMax),
+            .text("v2-deprecation", self.servesV2 ? "not-yet" : "write-only"),
+        ]
     }
 }

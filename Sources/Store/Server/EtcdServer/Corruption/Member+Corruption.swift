@@ -16,6 +16,9 @@ extension Member {
             guard let corrupt = comparison?.corrupt,
                 corrupt == [0] || corrupt.contains(self.core.id)
             else {
+                if comparison?.corrupt.isEmpty == true {
+                    self.logger.info("initial corruption checking passed; no corruption")
+                }
                 return body()
             }
             self.fail(
@@ -48,6 +51,10 @@ extension Member {
             }
             self.compareHashes { comparison, compacted in
                 for id in comparison?.corrupt ?? [] { self.raiseCorruption(of: id) }
+                if comparison != nil {
+                    let kind = checked == nil ? "peer corruption" : "compaction hash"
+                    self.logger.info("finished \(kind) check")
+                }
                 let isChecked = checked != nil && comparison?.isComplete == true
                 self.check(every: nanoseconds, uncheckedAbove: isChecked ? compacted : checked)
             }

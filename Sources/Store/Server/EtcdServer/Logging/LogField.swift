@@ -5,7 +5,7 @@ package struct LogField: Sendable, Equatable {
     package let value: JSONText
 
     package static func text(_ name: String, _ value: String) -> LogField {
-        LogField(name: name, value: .string(value))
+        LogField(name: name, value: .string(Redaction.text(value)))
     }
 
     package static func number(_ name: String, _ value: some BinaryInteger) -> LogField {
@@ -22,7 +22,7 @@ package struct LogField: Sendable, Equatable {
     }
 
     package static func texts(_ name: String, _ value: [String]) -> LogField {
-        LogField(name: name, value: .strings(value))
+        LogField(name: name, value: .strings(value.map(Redaction.text)))
     }
 }
 

@@ -136,6 +136,7 @@ package final class Logger: Sendable {
         line: Int = #line
     ) {
         guard level >= self.level else { return }
+        let message = Redaction.text(message)
         let record = Record(level: level, message: message, fields: fields, file: file, line: line)
         let text = self.text(of: record)
         self.files.withLock { files in

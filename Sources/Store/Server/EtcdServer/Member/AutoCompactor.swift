@@ -69,15 +69,17 @@ extension Member {
                 isLeader: self.core.isLeader
             )
         else { return }
+        let mode =
+            if case .periodic = self.configuration.autoCompaction { "periodic" } else { "revision" }
         self.ask(.compact(.init(revision: revision)), by: .member) { outcome in
             switch outcome {
             case .message:
-                self.logger.info("completed auto compaction", .number("revision", revision))
+                self.logger.info("completed auto \(mode) compaction", .number("revision", revision))
             case .failed(.compacted):
                 // Nothing happened since the last time.
                 break
             case .failed(let error):
-                self.logger.warn("auto compaction failed", .text("error", error.message))
+                self.logger.warn("failed auto \(mode) compaction", .text("error", error.message))
             case .forward:
                 break
             }

@@ -88,6 +88,10 @@ extension Member {
         wanted.removeAll { excluded.contains($0.rawValue) }
         let isVerbose = !request.values("verbose").isEmpty
         self.run(wanted[...], []) { results in
+            for (check, failure) in results {
+                let labels = [String(root.dropFirst()), check.rawValue]
+                self.counts.healthChecks[labels, default: .init()].add(isPassing: failure == nil)
+            }
             let lines = results.map { result in
                 result.failure.map { "[-]\(result.check.rawValue) failed: \($0)\n" }
                     ?? "[+]\(result.check.rawValue) ok\n"

@@ -38,6 +38,12 @@ extension Member: PeerTransportDelegate {
     }
 
     func snapshotSent(to id: UInt64, succeeded: Bool) {
+        self.counts.snapshotEnded(to: id, succeeded: succeeded)
+        if succeeded {
+            self.logger.info("sent database snapshot", .id("remote-peer-id", id))
+        } else {
+            self.logger.warn("failed to send database snapshot", .id("remote-peer-id", id))
+        }
         self.core.snapshotSent(to: id, succeeded: succeeded)
         self.scheduleTurn()
     }
@@ -48,13 +54,9 @@ extension Member: PeerTransportDelegate {
 
     func wasRemoved(accordingTo id: UInt64) {
         if self.refusers.insert(id).inserted {
-            self.logger.warn(
-                """
-                a peer reports that this member was removed from the cluster; shutting down \
-                without serving clients
-                """,
-                .id("local-member-id", self.core.id),
-                .id("remote-peer-id", id)
+            self.logRemoval(
+                "peer \(String(id, radix: 16)) reports the removal; shutting down without "
+                    + "serving clients"
             )
         }
         self.beginTurn()
@@ -63,29 +65,29 @@ extension Member: PeerTransportDelegate {
     }
 
     func observed(_ event: PeerEvent) {
+        self.log(event)
         switch event {
         case .streamOpened(let id, let kind, .reading):
             self.readStreams[id, default: 0] += 1
-            if self.readStreams[id] == 1 { self.core.peerConnected(id) }
+            if self.readStreams[id] == 1 {
+                self.core.peerConnected(id)
+                self.logger.info("peer became active", .id("peer-id", id))
+            }
             // Both of a peer's streams open together; one question is enough.
             if kind == .message { self.askVersion(of: id) }
-            self.logger.info(event.description)
             self.foundIfComplete()
-        case .streamClosed(let id, _, .reading, _):
+        case .streamClosed(let id, _, .reading, let reason):
             self.readStreams[id, default: 1] -= 1
-            if self.readStreams[id] == 0 {
-                self.core.peerDisconnected(id)
-                self.core.peerVersion(id, nil)
-            }
-            self.logger.warn(event.description)
-        case .streamOpened:
-            self.logger.info(event.description)
-            self.foundIfComplete()
-        case .streamClosed, .dialFailed, .postFailed, .refused:
-            self.logger.warn(event.description)
-        case .dropped:
-            // Once for every turn in which a peer is not there: the cause is told elsewhere.
-            self.logger.debug(event.description)
+            guard self.readStreams[id] == 0 else { return }
+            self.core.peerDisconnected(id)
+            self.core.peerVersion(id, nil)
+            self.logger.warn(
+                "peer became inactive (message send to peer failed)",
+                .id("peer-id", id),
+                .text("error", reason)
+            )
+        case .streamOpened: self.foundIfComplete()
+        case .streamClosed, .dialFailed, .postFailed, .refused, .dropped: break
         }
     }
 

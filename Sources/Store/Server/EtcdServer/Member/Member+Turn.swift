@@ -38,7 +38,7 @@ extension Member {
         for message in self.effects.snapshotsToSend { self.sendSnapshot(message) }
         if let file = self.effects.install { self.install(file) }
         if self.effects.membershipChanged { self.updatePeers() }
-        if !self.effects.events.isEmpty { self.tell(self.effects.events) }
+        if !self.effects.events.isEmpty { self.log(self.effects.events) }
         if self.effects.leaderChanged { self.noteLeader() }
         if let reason = self.effects.stop { self.stop(because: reason) }
         if self.effects.hasMore { self.scheduleNextTurn() }
@@ -48,6 +48,7 @@ extension Member {
 
     private func timeApplying(behind index: UInt64) {
         let took = MonotonicClock.sinceBoot() - self.now
+        self.counts.applies.add(took)
         guard took > self.configuration.slowApply else { return }
         self.counts.slowApplies += 1
         self.logger.warn(
@@ -232,74 +233,8 @@ extension Member {
         }
     }
 
-    // What there is to say.
-
-    private func tell(_ events: [ReplicaEvent]) {
-        let own = LogField.id("local-member-id", self.core.id)
-        // Every change of term comes with an event.
-        self.logger.set(.term, to: "\(self.core.term)")
-        for event in events {
-            switch event {
-            case .election(let step): self.log(step)
-            case .leaderChanged(let leader, let term):
-                if leader != 0 { self.counts.leaderChanges += 1 }
-                self.counts.leaderSince = V2Service.wallTime
-                let members =
-                    self.fields("local-member", self.core.id) + self.fields("leader-member", leader)
-                self.logger.write(.info, "leader changed", members + [.number("term", term)])
-            case .leads(let term):
-                let fields = self.fields("local-member", self.core.id) + [.number("term", term)]
-                self.logger.write(.info, "this member became leader", fields)
-            case .stoppedLeading(let term):
-                let fields = self.fields("local-member", self.core.id) + [.number("term", term)]
-                self.logger.write(.info, "this member is no longer leader", fields)
-            case .published:
-                self.logger.info(
-                    "published local member to cluster through raft",
-                    own,
-                    .texts("client-urls", self.configuration.advertiseClientURLs.map(\.text))
-                )
-            case .clusterVersion(let version):
-                self.logger.info("cluster version", own, .text("cluster-version", version))
-            case .downgrade(let downgrade) where downgrade.isEnabled:
-                self.logger.info(
-                    "downgrade started",
-                    own,
-                    .text("target-version", downgrade.target)
-                )
-            case .downgrade: self.logger.info("downgrade ended", own)
-            case .memberChanged(let id, let change):
-                self.logger.info("member \(change)", own, .id("changed-member-id", id))
-                if change == .promoted, self.core.isLeader { self.counts.promotions += 1 }
-                if id == self.core.id, change == .removed {
-                    self.logger.warn(
-                        """
-                        removed from the cluster; shutting down once the other members have \
-                        learned of the removal
-                        """
-                    )
-                }
-            case .snapshotSaved(let index, let term):
-                let fields = [LogField.number("index", index), .number("term", term)]
-                self.logger.write(.info, "saved snapshot", [own] + fields)
-            case .snapshotInstalled(let index, let term):
-                let fields = [LogField.number("index", index), .number("term", term)]
-                self.logger.write(.info, "installed snapshot", [own] + fields)
-            case .alarmsChanged(let alarms):
-                let words = alarms.map { alarm in
-                    "\(String(alarm.memberID, radix: 16)):\(Self.name(of: alarm.alarm))"
-                }
-                self.logger.warn("alarms changed", own, .texts("alarms", words))
-            case .compactionBegan(let revision):
-                self.logger.info("compaction started", .number("compact-revision", revision))
-            case .compactionFinished(let revision):
-                self.counts.compactedAt = Int(MonotonicClock.wallSeconds())
-                self.logger.info("compaction finished", .number("compact-revision", revision))
-            }
-        }
-    }
-
     private func stop(because reason: StopReason) {
+        if reason == .removed { self.logger.warn("data-dir used by this member must be removed") }
         self.finish(reason.sentence.map { ProgramError($0) })
     }
 }

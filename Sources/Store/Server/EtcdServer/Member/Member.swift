@@ -89,6 +89,7 @@ final class Member {
     private var isOver = false
     var compactor: AutoCompactor?
     var counts = MemberCounts()
+    var logged = LoggedState()
 
     init(_ parts: MemberParts, loop: any EventLoop) throws {
         loop.preconditionInEventLoop()
@@ -131,6 +132,7 @@ final class Member {
         self.logger.set(.memberID, to: String(self.core.id, radix: 16))
         self.logger.set(.clusterID, to: String(self.core.header.clusterID, radix: 16))
         self.logger.set(.term, to: "\(self.core.term)")
+        self.logged.clusterVersion = self.core.cluster.version?.description
         self.transport = transport
         self.updatePeers()
         transport.serve(listener)

@@ -16,6 +16,8 @@ struct Histogram {
         self.init(bounds: (0..<count).map { first << $0 })
     }
 
+    var isEmpty: Bool { self.counts.allSatisfy { $0 == 0 } }
+
     mutating func add(_ nanoseconds: Int64) {
         self.counts[self.bounds.firstIndex { nanoseconds <= $0 } ?? self.bounds.count] += 1
         self.sum &+= nanoseconds

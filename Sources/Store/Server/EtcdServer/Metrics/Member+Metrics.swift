@@ -26,7 +26,7 @@ extension Member {
         var writer = JSONWriter()
         writer.object { writer in
             writer.name("cmdline")
-            writer.strings(CommandLine.arguments)
+            writer.strings(Redaction.arguments(CommandLine.arguments))
             writer.name("file_descriptor_limit")
             writer.uint64(OwnUsage.openFilesMax)
             writer.name("raft.status")
@@ -108,6 +108,50 @@ extension Member {
         Method.all.flatMap { make($0.shape.labels, self.counts.methods[$0.number]) }
     }
 
+    func healthCheckSeries(_ make: (Series.Labels, HealthCheckCounts) -> [Series]) -> [Series] {
+        self.counts.healthChecks.sorted { $0.key.lexicographicallyPrecedes($1.key) }.flatMap {
+            make([("name", $0.key[1]), ("type", $0.key[0])], $0.value)
+        }
+    }
+
+    func snapshotSeries(
+        _ label: String,
+        _ make: (Series.Labels, SnapshotCounts) -> Series
+    ) -> [Series] {
+        self.counts.snapshots.sorted { $0.key < $1.key }.map {
+            make([(label, String($0.key, radix: 16))], $0.value)
+        }
+    }
+
+    var knownPeerSeries: [Series] {
+        let local = String(self.core.id, radix: 16)
+        return self.core.members.map {
+            Series([("Local", local), ("Remote", String($0.id, radix: 16))], 1)
+        }
+    }
+
+    /// Reading the client's version from every call's metadata would cost more than it tells.
+    var clientRequestSeries: [Series] {
+        [false, true].map { isStream in
+            let count = Method.all.filter { $0.shape.serverStreams == isStream }
+                .reduce(0) { $0 + self.counts.methods[$1.number].started }
+            let type = isStream ? "stream" : "unary"
+            return Series([("client_api_version", "unknown"), ("type", type)], count)
+        }
+    }
+
+    var requestDurationSeries: [Series] {
+        Method.all.flatMap { method in
+            method.shape.requestType.map {
+                self.counts.methods[method.number].durations.series([("type", $0)])
+            } ?? []
+        }
+    }
+
+    func ownDurations(of path: String) -> CallDurations? {
+        self.counts.methods[Method.at(path).number].ownDurations
+    }
+
     var statusSeries: [Series] {
         self.methodSeries { labels, counts in
             GRPCStatusCode.allCases.map {
@@ -117,7 +161,30 @@ extension Member {
     }
 }
 
+extension CallDurations {
+    /// As in etcd, a series appears with its first call.
+    func series(_ labels: Series.Labels) -> [Series] {
+        [("false", self.failed), ("true", self.succeeded)].filter { !$0.1.isEmpty }.map {
+            Series([("success", $0.0)] + labels, $0.1)
+        }
+    }
+}
+
 extension RPCShape {
+    /// etcd's name for a request that reads keys or goes through the Raft log; nil for others.
+    fileprivate var requestType: String? {
+        let parts = self.path.split(separator: "/").map(String.init)
+        switch self.path {
+        case RPC.compact: return "Compaction"
+        case RPC.range, RPC.put, RPC.deleteRange, RPC.txn, RPC.leaseGrant, RPC.leaseRevoke,
+            RPC.alarm:
+            return parts[1]
+        case _ where parts[0] == "etcdserverpb.Auth":
+            return "Auth" + parts[1].trimmingPrefix("Auth")
+        default: return nil
+        }
+    }
+
     fileprivate var labels: Series.Labels {
         let parts = self.path.split(separator: "/").map(String.init)
         let kind =

@@ -1,5 +1,6 @@
 import Access
 import Backends
+import EtcdAPI
 import MVCC
 import PeerTransport
 import Platform
@@ -9,7 +10,8 @@ import StorePlatform
 /// Names, kinds, labels and buckets are etcd's, its gauges that end in `_total` included.
 extension Metric {
     static let all: [Metric] = [
-        Self.server, Self.keyspace, Self.disk, Self.network, Self.calls, Self.process,
+        Self.server, Self.requests, Self.keyspace, Self.disk, Self.network, Self.snapshots,
+        Self.calls, Self.process,
     ].flatMap(\.self)
 
     private static let server: [Metric] = [
@@ -96,6 +98,44 @@ extension Metric {
         },
         Metric(
             .gauge,
+            "etcd_server_healthcheck",
+            "1 if the last run of a check of /livez or /readyz passed.",
+            each: { $0.healthCheckSeries { [Series($0, $1.isPassing ? 1 : 0)] } }
+        ),
+        Metric(
+            .counter,
+            "etcd_server_healthchecks_total",
+            "Runs of the checks of /livez and /readyz, by result.",
+            each: {
+                $0.healthCheckSeries { labels, counts in
+                    [("error", counts.failed), ("success", counts.passed)].map {
+                        Series([labels[0], ("status", $0.0), labels[1]], $0.1)
+                    }
+                }
+            }
+        ),
+        Metric(
+            .gauge,
+            "etcd_server_feature_enabled",
+            "1 if a feature gate is on and has an effect.",
+            each: {
+                $0.configuration.features.map {
+                    Series([("name", $0.name), ("stage", $0.stage)], $0.isOn ? 1 : 0)
+                }
+            }
+        ),
+        Metric(
+            .counter,
+            "etcd_server_learner_promote_failures",
+            "Failed promotions that clients asked this member for.",
+            each: {
+                $0.counts.failedPromotions.sorted { $0.key < $1.key }.map {
+                    Series([("Reason", $0.key)], $0.value)
+                }
+            }
+        ),
+        Metric(
+            .gauge,
             "etcd_server_snapshot_apply_in_progress_total",
             "1 while a received snapshot is installed."
         ) { $0.core.isInstallingSnapshot ? 1 : 0 },
@@ -104,6 +144,52 @@ extension Metric {
             "etcd_debugging_server_alarms",
             "1 for each active alarm.",
             each: { $0.alarmSeries }
+        ),
+    ]
+
+    private static let requests: [Metric] = [
+        Metric(
+            .counter,
+            "etcd_server_client_requests_total",
+            "Calls of clients.",
+            each: { $0.clientRequestSeries }
+        ),
+        Metric(
+            .histogram,
+            "etcd_server_request_duration_seconds",
+            "Time to answer a request, by its type.",
+            each: { $0.requestDurationSeries }
+        ),
+        Metric(
+            .histogram,
+            "etcd_server_range_duration_seconds",
+            "Time to answer a Range request.",
+            each: { $0.ownDurations(of: RPC.range)?.series([]) ?? [] }
+        ),
+        Metric(
+            .histogram,
+            "etcd_server_apply_duration_seconds",
+            "Time to apply the entries of one event loop iteration.",
+            each: {
+                [
+                    Series(
+                        [("op", "Batch"), ("success", "true"), ("version", "v3")],
+                        $0.counts.applies
+                    )
+                ]
+            }
+        ),
+        Metric(
+            .histogram,
+            "etcd_mvcc_hash_rev_duration_seconds",
+            "Time to answer a HashKV request.",
+            each: { $0.ownDurations(of: RPC.hashKV).map { [Series([], $0.succeeded)] } ?? [] }
+        ),
+        Metric(
+            .histogram,
+            "etcd_disk_backend_snapshot_duration_seconds",
+            "Time to stream a backup to a client.",
+            each: { $0.ownDurations(of: RPC.snapshot).map { [Series([], $0.succeeded)] } ?? [] }
         ),
     ]
 
@@ -131,6 +217,12 @@ extension Metric {
             "etcd_debugging_mvcc_db_compaction_last",
             "End time of the last compaction, in seconds since the epoch."
         ) { $0.counts.compactedAt },
+        Metric(
+            .histogram,
+            "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
+            "Time to finish a compaction.",
+            each: { [Series([], $0.counts.compactions, unit: 1_000_000)] }
+        ),
         Metric(.gauge, "etcd_debugging_mvcc_keys_total", "Current number of keys.") {
             $0.core.keyspace.keyCount
         },
@@ -248,6 +340,12 @@ extension Metric {
         ),
         Metric(
             .gauge,
+            "etcd_network_known_peers",
+            "1 for each member of the cluster.",
+            each: { $0.knownPeerSeries }
+        ),
+        Metric(
+            .gauge,
             "etcd_network_active_peers",
             "1 while a stream from the peer is active.",
             each: { $0.linkSeries { isActive, _ in isActive ? 1 : 0 } }
@@ -257,6 +355,39 @@ extension Metric {
             "etcd_network_disconnected_peers_total",
             "Peer disconnections.",
             each: { $0.linkSeries { $1.disconnections } }
+        ),
+    ]
+
+    private static let snapshots: [Metric] = [
+        Metric(
+            .counter,
+            "etcd_network_snapshot_send_success",
+            "Snapshots sent to a peer.",
+            each: { $0.snapshotSeries("To") { Series($0, $1.sent) } }
+        ),
+        Metric(
+            .counter,
+            "etcd_network_snapshot_send_failures",
+            "Snapshots that could not be sent to a peer.",
+            each: { $0.snapshotSeries("To") { Series($0, $1.failed) } }
+        ),
+        Metric(
+            .gauge,
+            "etcd_network_snapshot_send_inflights_total",
+            "1 while a snapshot is sent to a peer.",
+            each: { $0.snapshotSeries("To") { Series($0, $1.sendBegan == nil ? 0 : 1) } }
+        ),
+        Metric(
+            .histogram,
+            "etcd_network_snapshot_send_total_duration_seconds",
+            "Time to send a snapshot to a peer.",
+            each: { $0.snapshotSeries("To") { Series($0, $1.sendTimes) } }
+        ),
+        Metric(
+            .counter,
+            "etcd_network_snapshot_receive_success",
+            "Snapshots received from a peer.",
+            each: { $0.snapshotSeries("From") { Series($0, $1.received) } }
         ),
     ]
 

@@ -67,22 +67,22 @@ struct Series {
         self.samples = [Sample(value: String(seconds))]
     }
 
-    init(_ labels: Labels, _ histogram: Histogram) {
+    /// `unit` is in nanoseconds.
+    init(_ labels: Labels, _ histogram: Histogram, unit: Int64 = 1_000_000_000) {
+        // As Go writes it, since queries name a bucket by its text: `1`, not `1.0`.
+        func text(_ nanoseconds: Int64) -> String {
+            nanoseconds % unit == 0
+                ? String(nanoseconds / unit) : String(Double(nanoseconds) / Double(unit))
+        }
         var samples: [Sample] = []
         var count = 0
-        for (bound, own) in zip(histogram.bounds.map(Self.seconds) + ["+Inf"], histogram.counts) {
+        for (bound, own) in zip(histogram.bounds.map(text) + ["+Inf"], histogram.counts) {
             count += own
             samples.append(Sample(suffix: "_bucket", bound: bound, value: String(count)))
         }
-        samples.append(Sample(suffix: "_sum", value: Self.seconds(histogram.sum)))
+        samples.append(Sample(suffix: "_sum", value: text(histogram.sum)))
         samples.append(Sample(suffix: "_count", value: String(count)))
         self.labels = labels
         self.samples = samples
-    }
-
-    /// As Go writes it, since queries name a bucket by its text: `1`, not `1.0`.
-    private static func seconds(_ nanoseconds: Int64) -> String {
-        nanoseconds % 1_000_000_000 == 0
-            ? String(nanoseconds / 1_000_000_000) : String(Double(nanoseconds) / 1e9)
     }
 }

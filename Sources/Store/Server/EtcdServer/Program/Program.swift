@@ -10,6 +10,7 @@ public enum Program {
         Signals.exitAtTerminationAsProcessOne()
         Signals.unblock([Signals.terminate, Signals.interrupt])
         Limits.raiseOpenFiles()
+        AddressSpace.conserve()
         let arguments = Array(CommandLine.arguments.dropFirst())
         do throws(ProgramError) {
             switch try CommandLineFlags.parse(arguments) {
@@ -28,7 +29,7 @@ public enum Program {
 
     private static func end(_ error: ProgramError) -> Never {
         if error.showsUsage {
-            let text = Array("\(error.description)\n\(HelpText.usage)\n".utf8)
+            let text = Array("\(Redaction.text(error.description))\n\(HelpText.usage)\n".utf8)
             try? Files.write(text, to: 2, path: "standard error")
         } else {
             Logger.initial.fatal("cannot start", .text("error", error.description))
@@ -44,7 +45,7 @@ public enum Program {
         )
         let logger = try Logger(start.configuration.logging)
         logger.set(.member, to: start.configuration.name)
-        logger.info("running", .texts("args", CommandLine.arguments))
+        logger.info("Running: ", .texts("args", Redaction.arguments(CommandLine.arguments)))
         start.tell(logger, ignored: ignored)
         Self.blameDatabase("\(start.configuration.dataDirectory)/member/snap/db", logger)
         let signal: Int32
@@ -54,7 +55,7 @@ public enum Program {
             logger.fatal("the server stopped", .text("error", error.description))
             exit(error.status)
         }
-        logger.info("ended")
+        logger.info("closed etcd server")
         logger.flush()
         // As etcd: the sender sees its signal, and a container that was stopped gracefully exits with 0.
         if signal != 0, !Signals.isProcessOne { Signals.exit(by: signal) }
@@ -66,8 +67,11 @@ public enum Program {
             let remedy = "if this happens again, \(StopReason.replacement)"
             Self.die(logger, "the database cannot be read", "\(path): \(reason); \(remedy)")
         }
+        // A failed allocation traps too.
+        let memory =
+            AddressSpace.limit == nil ? "" : "first try a higher ulimit -v or LimitAS; otherwise, "
         Signals.adviseAtTraps(
-            "if this happens at every start, \(path) is damaged: \(StopReason.replacement)"
+            "\(memory)if this happens at every start, \(path) is damaged: \(StopReason.replacement)"
         )
     }
 

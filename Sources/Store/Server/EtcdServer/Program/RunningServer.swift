@@ -93,6 +93,7 @@ final class RunningServer: Sendable {
             try started.wait()
             // Whoever asks how the member is may do so before it has a leader.
             probePort.serve()
+            self.logListeners()
             return try self.ended.futureResult.wait()
         } catch let error as ProgramError {
             throw error
@@ -182,10 +183,20 @@ final class RunningServer: Sendable {
         member.start(transport, listener)
     }
 
+    private func logListeners() {
+        for url in self.configuration.listenPeerURLs {
+            self.logger.info("serving peer traffic", .text("address", url.address))
+        }
+        for url in self.configuration.listenMetricsURLs {
+            self.logger.info("serving metrics", .text("address", url.text))
+        }
+        self.logger.info("now serving peer/client/metrics")
+    }
+
     private func tellReady(_ member: Member) {
         self.logger.info("ready to serve client requests")
         for url in self.configuration.listenClientURLs {
-            let how = url.isSecure ? "securely" : "insecurely"
+            let how = url.isSecure ? "securely" : "insecurely; this is strongly discouraged!"
             self.logger.info("serving client traffic \(how)", .text("address", url.address))
         }
         ServiceStatus.tell(["READY=1", "STATUS=\(member.serviceStatus)"])
@@ -248,6 +259,7 @@ final class RunningServer: Sendable {
             "received signal; shutting down",
             .text("signal", Signals.name(of: signal))
         )
+        self.logger.info("closing etcd server", .text("name", self.configuration.name))
         ServiceStatus.tellStopping()
         let ended = self.ended
         // The last commit waits for room on a full disk, and only spares the next start a replay.

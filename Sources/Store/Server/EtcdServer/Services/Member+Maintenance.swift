@@ -13,16 +13,17 @@ extension Member {
         let before = self.database.sizeOnDisk
         self.ask(.commitBarrier, by: call.caller) { outcome in
             if case .failed(let error) = outcome { return self.refuse(call, self.status(error)) }
+            self.logger.info("starting defragment")
             self.counts.defragmenting += 1
             self.rewrite { failure in
                 self.counts.defragmenting -= 1
                 self.counts.defragmentations.add(MonotonicClock.sinceBoot() - call.began)
                 if let failure {
-                    self.logger.error("defragmenting failed", .text("error", failure))
+                    self.logger.error("failed to defragment", .text("error", failure))
                     return self.refuse(call, GRPCError(code: .unknown, message: failure))
                 }
                 self.logger.info(
-                    "finished defragmenting",
+                    "finished defragmenting directory",
                     .number("bytes-before", before),
                     .number("bytes-after", self.database.sizeOnDisk)
                 )

@@ -14,7 +14,8 @@ extension Member {
 
     /// Sends a follower the committed database behind its message.
     func sendSnapshot(_ message: Message) {
-        self.logger.info("sending a database snapshot", .id("remote-peer-id", message.to))
+        self.logger.info("sending database snapshot", .id("remote-peer-id", message.to))
+        self.counts.snapshots[message.to, default: .init()].sendBegan = MonotonicClock.now()
         self.export(pieceBytes: Self.pieceBytes) { result in
             switch result {
             case .success(let outlet): self.transport?.sendSnapshot(message, body: outlet)
@@ -63,7 +64,8 @@ extension Member {
         guard !self.core.isInstallingSnapshot else {
             throw ProgramError("another snapshot is being installed")
         }
-        self.logger.info("receiving a database snapshot", .id("remote-peer-id", message.from))
+        let sender = LogField.id("remote-snapshot-sender-id", message.from)
+        self.logger.info("receiving database snapshot", sender)
         let file = StoredFile.receivedDatabase(index: snapshot.metadata.index)
         let database = ReceivedDatabase(
             path: self.directory.path(of: file),
@@ -77,7 +79,11 @@ extension Member {
             on: WorkThread(),
             loop: self.loop,
             building: { try database.build(for: snapshot, program: program) },
-            built: { self.receivedDatabases[file] = $0 }
+            built: {
+                self.receivedDatabases[file] = $0
+                self.counts.snapshots[message.from, default: .init()].received += 1
+                self.logger.info("received and saved database snapshot", sender)
+            }
         )
     }
 

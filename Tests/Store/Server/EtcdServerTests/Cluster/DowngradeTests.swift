@@ -78,6 +78,7 @@ import Testing
         try await Self.reach("3.5.0", members)
         for member in members {
             #expect(askHTTP(member.peerPort, "GET /downgrade/enabled") == "200 true")
+            try await member.awaitLog("The server is ready to downgrade")
             _ = member.terminate()
             try member.launch(adding: ["--compat-version=3.5"])
             try await member.untilHealthy(deadline: .now + .seconds(120))
@@ -87,6 +88,8 @@ import Testing
                 askHTTP(members[0].peerPort, "GET /downgrade/enabled") == "200 false"
             }
         )
+        let logs = try members.map { try Files.readText($0.logPath) }
+        #expect(logs.contains { $0.contains("the cluster has been downgraded") })
         #expect(Self.ask(members[0], "CANCEL") == "no inflight downgrade job")
         #expect(try await members[2].read("kept") == "yes")
     }

@@ -163,6 +163,10 @@ private func read(
             ["--cipher-suites=TLS_RSA_WITH_NULL_SHA"],
             #"unexpected TLS cipher suite "TLS_RSA_WITH_NULL_SHA""#
         ),
+        (
+            ["--listen-metrics-urls=https://127.0.0.1:1"],
+            "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url"
+        ),
         (["--logger=capnslog"], #"unknown logger option "capnslog""#),
         (["--log-level=loud"], #"unrecognized level: "loud""#),
         (["--log-outputs=default,stderr"], #"multi logoutput for "default" is not supported yet"#),

@@ -95,8 +95,8 @@ import Testing
     static let refusals = [
         (
             "--v2-deprecation=not-yet",
-            #"invalid value "not-yet" for flag -v2-deprecation: etcd 3.6 takes write-only, "#
-                + "write-only-skip-check, write-only-drop-data, gone"
+            #"invalid value "not-yet" for flag -v2-deprecation: invalid value "not-yet"; "#
+                + "etcd 3.6 takes write-only, write-only-skip-check, write-only-drop-data, gone"
         ),
         ("--v2-deprecation=not-yet --compat-version=3.5", "taken"),
         (
@@ -161,19 +161,22 @@ import Testing
         (
             "--experimental-corrupt-check-time=0s",
             [
-                "--experimental-corrupt-check-time is deprecated in 3.6 and removed in 3.7; use"
-                    + " --corrupt-check-time instead"
+                "--experimental-corrupt-check-time is deprecated in v3.6 and will be "
+                    + "decommissioned in v3.7. Use '--corrupt-check-time' instead."
             ]
         ),
         ("--experimental-corrupt-check-time=0s --compat-version=3.5", []),
         (
             "--experimental-compact-hash-check-enabled=false",
             [
-                "--experimental-compact-hash-check-enabled is deprecated in 3.6 and removed in 3.7; use"
-                    + " --feature-gates=CompactHashCheck=false instead"
+                "--experimental-compact-hash-check-enabled is deprecated in v3.6 and will be "
+                    + "decommissioned in v3.7. Use '--feature-gates=CompactHashCheck=false' instead."
             ]
         ),
-        ("--max-snapshots=5", ["--max-snapshots is deprecated in 3.6 and removed in 3.8"]),
+        (
+            "--max-snapshots=5",
+            ["--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8."]
+        ),
         (
             "--proxy=off --enable-v2 --compat-version=3.5",
             ["--proxy is deprecated in 3.5 and removed in 3.6"]

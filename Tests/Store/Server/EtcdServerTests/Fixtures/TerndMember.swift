@@ -2,6 +2,7 @@ import EtcdAPI
 import EtcdClient
 import Glibc
 import NIOPosix
+import Platform
 import TLS
 import TestSupport
 import Testing
@@ -66,6 +67,14 @@ extension EtcdMember {
     /// Reads a key through this member once it answers; empty when the key is not there.
     func read(_ key: String) async throws -> String {
         try await self.etcdctl.run(["get", key, "--print-value-only"]).trimmingNewline
+    }
+
+    /// Waits until the server log has each of the texts.
+    func awaitLog(_ texts: String...) async throws {
+        for text in texts {
+            let isLogged = try await eventually { try Files.readText(self.logPath).contains(text) }
+            try #require(isLogged, "\(self.name) does not log \(text)")
+        }
     }
 
     func leads() async throws -> Bool {

@@ -108,12 +108,12 @@ import Testing
             await logged "\"won election\".*\"granted-by\":.*\"$follower \(" TERN_MEMBER=$leader \
                 TERN_MEMBER_ID=$id TERN_CLUSTER_ID=$cluster TERN_TERM=$term PRIORITY=6
             await logged "\"granted vote\".*\"candidate$named,\"reason\":" -u ternd@$follower
-            await logged "\"leader changed\".*\"leader$named" TERN_MEMBER=$follower TERN_TERM=$term
+            await logged "\"raft.node: .* leader .*\"leader$named" TERN_MEMBER=$follower TERN_TERM=$term
 
             timeout 60 systemctl start shutdown.target
             for member in n1 n2; do
                 has $member ActiveState '^inactive$'
-                await logged '"msg":"ended"' -u ternd@$member
+                await logged '"msg":"closed etcd server"' -u ternd@$member
             done
             """#
         )
@@ -130,7 +130,7 @@ import Testing
             ternctl defrag
             ternctl snapshot save /srv/backup
             systemctl kill -s CONT systemd-journald
-            await logged '"finished defragmenting"' TERN_MEMBER=alone
+            await logged '"finished defragmenting directory"' TERN_MEMBER=alone
             """#
         )
     }

@@ -59,7 +59,7 @@ struct CommandLineFlags {
     private mutating func take(_ argument: String) throws(ProgramError) -> Bool {
         let body = argument.dropFirst(argument.hasPrefix("--") ? 2 : 1)
         guard let first = body.first, first != "-", first != "=" else {
-            throw .usage("bad flag syntax: \(argument)")
+            throw .usage("bad flag syntax: \(Redaction.arguments([argument])[0])")
         }
         let equals = body.firstIndex(of: "=")
         let name = String(body[..<(equals ?? body.endIndex)])

@@ -35,11 +35,11 @@ enum EnvironmentFlags {
                 )
             }
             values.set(flag.name, value)
-            remarks.append(Self.used(variable, value))
+            remarks.append(Self.used(variable, Redaction.value(value, ofFlag: flag.name)))
         }
         for variable in environment.keys.sorted()
         where variable.hasPrefix("ETCD_") && !known.contains(variable) {
-            remarks.append(Self.unrecognized("\(variable)=\(environment[variable] ?? "")"))
+            remarks.append(Self.unrecognized(variable))
         }
         return remarks
     }
@@ -71,11 +71,12 @@ enum EnvironmentFlags {
         )
     }
 
-    private static func unrecognized(_ assignment: String) -> Remark {
+    /// The value is left out, because images keep passwords in variables such as `ETCD_ROOT_PASSWORD`.
+    private static func unrecognized(_ variable: String) -> Remark {
         Remark(
             isWarning: true,
             message: "unrecognized environment variable",
-            fields: [.text("environment-variable", assignment)]
+            fields: [.text("environment-variable", variable)]
         )
     }
 }

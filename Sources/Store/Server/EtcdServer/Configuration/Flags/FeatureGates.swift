@@ -30,6 +30,28 @@ struct FeatureGates {
         ),
     ]
 
+    /// The features that `ternd` implements.
+    private static let effective = ["CompactHashCheck", "InitialCorruptCheck"]
+
+    struct State: Equatable, Sendable {
+        let name: String
+        let stage: String
+        let isOn: Bool
+    }
+
+    /// Every feature; one that has no effect here is off.
+    static func states(in values: FlagValues) -> [State] {
+        let gates = FeatureGates(values["feature-gates"])
+        return self.all.map { gate in
+            let isWanted = gates.isOn(gate.name) ?? gate.oldFlag.map(values.boolean) ?? false
+            return State(
+                name: gate.name,
+                stage: gate.isBeta ? "BETA" : "ALPHA",
+                isOn: isWanted && self.effective.contains(gate.name)
+            )
+        }
+    }
+
     /// Switches of all features of one stage at once.
     private static let stages = ["AllAlpha": false, "AllBeta": true]
 
@@ -50,7 +72,7 @@ struct FeatureGates {
     /// Those that the text names and that switch nothing here.
     var idle: [String] {
         Self.all.map(\.name).filter {
-            self.names($0) && !["CompactHashCheck", "InitialCorruptCheck"].contains($0)
+            self.names($0) && !Self.effective.contains($0)
         }
     }
 

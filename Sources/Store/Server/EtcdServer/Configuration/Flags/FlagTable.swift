@@ -551,8 +551,7 @@ enum FlagTable {
                     "\(prefix)bootstrap-defrag-threshold-megabytes",
                     .unsigned,
                     "0",
-                    "Minimum reclaimable space for a defragmentation at startup.",
-                    .notYet
+                    "Minimum reclaimable space for a defragmentation at startup; 0 to disable."
                 ),
                 Flag(
                     "\(prefix)snapshot-catchup-entries",

@@ -19,8 +19,9 @@ extension FlagValues {
             guard case .choice(let words, _)? = FlagTable.byName[name]?.kind,
                 !words.contains(self[name])
             else { continue }
+            let invalid = "invalid value \(GoValue.quoted(self[name]))"
             throw .usage(
-                "invalid value \(GoValue.quoted(self[name])) for flag -\(name): "
+                "\(invalid) for flag -\(name): \(invalid); "
                     + "etcd 3.6 takes \(words.joined(separator: ", "))"
             )
         }
@@ -64,6 +65,14 @@ extension FlagValues {
     }
 
     private func checkEncryption() throws(ProgramError) {
+        if self.urls("listen-metrics-urls").contains(where: \.isSecure), self["cert-file"].isEmpty,
+            !self.boolean("auto-tls")
+        {
+            throw ProgramError(
+                "client TLS key/cert (--cert-file, --key-file) must be provided for metrics "
+                    + "secure url"
+            )
+        }
         let versions = ["TLS1.2", "TLS1.3"]
         let (least, most) = (self["tls-min-version"], self["tls-max-version"])
         for version in [least, most] where !version.isEmpty && !versions.contains(version) {

@@ -22,18 +22,17 @@ extension FlagValues {
             return "--\(name) is deprecated in 3.5 and removed in 3.6"
         }
         guard self.compatibility == .v36 else { return nil }
-        if let new = FlagTable.graduated(name) {
-            return "--\(name) is deprecated in 3.6 and removed in 3.7; use --\(new) instead"
-        }
+        let deprecated = "--\(name) is deprecated in v3.6 and will be decommissioned in v3.7."
+        if let new = FlagTable.graduated(name) { return "\(deprecated) Use '--\(new)' instead." }
         if let gate = FeatureGates.gate(insteadOf: name) {
-            return "--\(name) is deprecated in 3.6 and removed in 3.7; use "
-                + "--feature-gates=\(gate)=\(self.boolean(name)) instead"
+            return "\(deprecated) Use '--feature-gates=\(gate)=\(self.boolean(name))' instead."
         }
         switch name {
-        case "max-snapshots": return "--max-snapshots is deprecated in 3.6 and removed in 3.8"
+        case "max-snapshots":
+            return "--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8."
         case "v2-deprecation":
-            return "--v2-deprecation is deprecated in 3.6 and removed in 3.8; its value is "
-                + "ignored and the default applies"
+            return "--v2-deprecation is deprecated and scheduled for removal in v3.8. The "
+                + "default value is enforced, ignoring user input."
         default: return nil
         }
     }

@@ -23,7 +23,9 @@ struct MemberStart {
     /// Finds the member that is there, founds a cluster, or joins one.
     func prepare() throws(ProgramError) -> MemberParts {
         do {
-            return try self.attempt()
+            let parts = try self.attempt()
+            self.defragmentIfWorthwhile(parts.database)
+            return parts
         } catch let error as ProgramError {
             throw error
         } catch let error as StorageError {
@@ -63,6 +65,24 @@ struct MemberStart {
         return self.configuration.clusterState == .existing ? try start.join() : try start.found()
     }
 
+    /// A failure leaves the database as it was.
+    private func defragmentIfWorthwhile(_ database: LMDBDatabase) {
+        let threshold = self.configuration.bootstrapDefragMegabytes
+        guard threshold > 0 else { return }
+        let before = LogField.number("bytes-before", database.sizeOnDisk)
+        guard (database.sizeOnDisk - database.sizeInUse) >> 20 >= threshold else {
+            let used = LogField.number("bytes-in-use", database.sizeInUse)
+            return self.logger.info("Skipping defragmentation", before, used)
+        }
+        do throws(LMDBError) {
+            try database.defragment()
+            let after = LogField.number("bytes-after", database.sizeOnDisk)
+            self.logger.info("finished defragmenting directory", before, after)
+        } catch {
+            self.logger.error("failed to defragment", .text("error", error.description))
+        }
+    }
+
     // A new cluster.
 
     private func found() throws -> MemberParts {
@@ -96,9 +116,10 @@ struct MemberStart {
     private func join() throws -> MemberParts {
         let found = try RemoteCluster.find(self.configuration, self.loop)
         self.logger.info(
-            "joining a cluster",
+            "starting local member",
             .id("local-member-id", found.ownID),
-            .id("cluster-id", found.clusterID)
+            .id("cluster-id", found.clusterID),
+            .text("detail", "joining a running cluster")
         )
         return try self.create(
             WALMetadata(nodeID: found.ownID, clusterID: found.clusterID),
@@ -174,7 +195,10 @@ struct MemberStart {
                 rows: try LMDBBackend(database),
                 into: &steps
             )
-            self.logger.warn("forced a new one-member cluster")
+            self.logger.warn(
+                "forcing restart member",
+                .text("detail", "as a new one-member cluster")
+            )
         }
         DiskWork.perform(steps, disk, self.logger)
         self.logger.info(

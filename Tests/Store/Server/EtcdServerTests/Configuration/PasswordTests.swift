@@ -1,0 +1,56 @@
+import EtcdServer
+import Platform
+import TestSupport
+import Testing
+
+@Suite struct PasswordTests {
+    @Test(arguments: [
+        ("--discovery-password s3 --name a", "--discovery-password xxxxx --name a"),
+        ("-discovery-password=s3=x --name=a", "-discovery-password=xxxxx --name=a"),
+        ("--discovery-password --s3=x", "--discovery-password xxxxx"),
+        ("--discovery-user=u:s3 --discovery-user u", "--discovery-user=u:xxxxx --discovery-user u"),
+        (
+            "--x=http://u:s/@3@h:1,http://h:2,http://v:s3@h",
+            "--x=http://u:xxxxx@h:1,http://h:2,http://v:xxxxx@h"
+        ),
+        ("--data-dir /a@b:c http://u@h:1", "--data-dir /a@b:c http://u@h:1"),
+    ])
+    func `passwords are masked in a command line`(line: String, masked: String) {
+        let arguments = line.split(separator: " ").map(String.init)
+        #expect(Redaction.arguments(arguments).joined(separator: " ") == masked)
+    }
+
+    @Test func `no password reaches the log, an error or the debug variables`() async throws {
+        let (stage, ports) = (try Stage(), try FreePorts.pick(2))
+        let member = Stage.member(
+            try BuiltTool.path("ternd"),
+            "a",
+            client: "http://127.0.0.1:\(ports[0])",
+            peer: "http://127.0.0.1:\(ports[1])"
+        )
+        try stage.start(
+            "a",
+            ["ETCD_ROOT_PASSWORD=hunter2"] + member + ["--discovery-password", "hunter2"]
+        )
+        try await stage.hear("a", Stage.ready)
+        var texts = [
+            askHTTP(ports[0], "GET /debug/vars"), try Files.readText("\(stage.path)/a.log"),
+        ]
+        #expect(
+            texts[0].contains("--discovery-password") && texts[1].contains("ETCD_ROOT_PASSWORD")
+        )
+        // These end at once: the ports are taken, or the flags are refused.
+        let commands = [
+            ["ETCD_DISCOVERY_PASSWORD=hunter2"] + member,
+            ["ETCD_DISCOVERY=http://u:hunter2@127.0.0.1:1/t"] + member,
+            member + ["--listen-metrics-urls=ftp://u:hunter2@127.0.0.1:1"],
+            member + ["---discovery-password=hunter2"],
+        ]
+        for command in commands {
+            let errors = try await stage.run(command).errors
+            #expect(errors.contains("xxxxx"), "\(errors)")
+            texts.append(errors)
+        }
+        for text in texts { #expect(!text.contains("hunter2")) }
+    }
+}
