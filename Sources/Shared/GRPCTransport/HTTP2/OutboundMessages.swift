@@ -59,6 +59,12 @@ struct OutboundMessages {
         self.push(Chunk(bytes: piece))
     }
 
+    /// Appends bytes of a body that does not consist of messages.
+    mutating func appendUnframed(_ piece: ByteBuffer) {
+        self.byteCount += piece.readableBytes
+        self.push(Chunk(bytes: piece))
+    }
+
     @inline(__always)
     private mutating func push(_ chunk: consuming Chunk) {
         if self.head == nil { self.head = chunk } else { self.tail.append(chunk) }

@@ -28,7 +28,11 @@ public final class GRPCService: Sendable {
     }
 
     /// Does the same on a loop whose connections share a budget of output.
-    package func attach(to channel: any Channel, pacedBy pacer: LoopPacer?) throws {
+    package func attach(
+        to channel: any Channel,
+        pacedBy pacer: LoopPacer?,
+        otherRequests: HTTP2Exchange.Accept? = nil
+    ) throws {
         let connections = self.connections
         let id = connections.nextID()
         let handler = ServerHandler(
@@ -40,6 +44,7 @@ public final class GRPCService: Sendable {
             ended: { connections.remove(id) }
         )
         handler.pacer = pacer
+        handler.acceptExchange = otherRequests
         connections.add(id, NIOLoopBound(handler, eventLoop: channel.eventLoop), channel)
         try channel.pipeline.syncOperations.addHandler(handler)
     }

@@ -15,6 +15,11 @@ final class ServerCall: HTTP2Stream {
     var metadata = GRPCMetadata()
     var hasRequest = false
 
+    // For a request that is not gRPC; see `HTTP2Exchange`.
+    var otherMethod = ""
+    var httpHeaders: [(String, String)] = []
+    var isExchange = false
+
     var deadline: NIODeadline?
 
     var request: ByteBuffer?
@@ -56,6 +61,8 @@ final class ServerCall: HTTP2Stream {
         self.isTimeoutMalformed = false
         if !self.metadata.isEmpty { self.metadata = [] }
         self.hasRequest = false
+        if !self.httpHeaders.isEmpty { self.httpHeaders = [] }
+        self.isExchange = false
         self.deadline = nil
         self.request = nil
         self.isUnary = false

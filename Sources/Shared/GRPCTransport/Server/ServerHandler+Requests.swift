@@ -9,12 +9,19 @@ extension ServerHandler {
     ) {
         // gRPC gives request trailers no meaning.
         guard !call.hasRequest, !call.hasLongHeaders else { return }
+        // The path has come by now, because pseudo-headers are first.
+        if call.method == nil, name.first != UInt8(ascii: ":"), self.acceptExchange != nil {
+            call.httpHeaders.append(
+                (String(decoding: name, as: UTF8.self), String(decoding: value, as: UTF8.self))
+            )
+        }
         switch RequestField(name) {
         case .path:
             call.method = self.table.index(of: value)
             if call.method == nil { call.unknownPath = String(decoding: value, as: UTF8.self) }
         case .method:
             call.isPost = HeaderText.equal(value, "POST")
+            if !call.isPost { call.otherMethod = String(decoding: value, as: UTF8.self) }
         case .contentType:
             call.isGRPC = HeaderText.isGRPCContentType(value)
         case .timeout:
@@ -37,6 +44,11 @@ extension ServerHandler {
             return
         }
         call.hasRequest = true
+        if !call.isGRPC, call.method == nil, let accept = self.acceptExchange {
+            self.beginExchange(call, accept)
+            if endsStream { self.takeEnd(call) }
+            return
+        }
         guard self.admit(call), let index = call.method else { return }
         if let timeout = call.timeout { call.deadline = .now() + timeout }
         switch self.table.methods[index].kind {
@@ -119,6 +131,9 @@ extension ServerHandler {
     // Messages.
 
     func takeData(_ call: ServerCall, _ bytes: UnsafeRawBufferPointer) {
+        if call.isExchange, !call.isAnswered {
+            return self.deliver(ByteBuffer(bytes: bytes), credit: bytes.count, to: call)
+        }
         var rest = bytes
         while !call.isAnswered {
             let before = rest.count

@@ -7,6 +7,8 @@ final class ServerHandler: HTTP2Handler {
     let table: MethodTable
     let peer: String
     let commonName: String?
+    /// Takes the requests that are not gRPC; without it they are refused.
+    var acceptExchange: HTTP2Exchange.Accept?
 
     private let ended: @Sendable () -> Void
 
@@ -159,8 +161,10 @@ final class ServerHandler: HTTP2Handler {
     }
 
     override func lastDataTaken(_ stream: HTTP2Stream, flags: inout UInt32) {
+        let call = unsafeDowncast(stream, to: ServerCall.self)
+        guard !call.isExchange else { return }
         flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM.rawValue
-        self.submitTrailers(unsafeDowncast(stream, to: ServerCall.self))
+        self.submitTrailers(call)
     }
 
     override func flushed() {

@@ -121,7 +121,7 @@ final class ClientPort: Sendable {
     }
 }
 
-/// What is served to clients: gRPC and HTTP/1.1.
+/// What is served to clients: gRPC and HTTP.
 final class ClientService {
     private let grpc: GRPCService
     private let router: ClientRouter
@@ -138,20 +138,36 @@ final class ClientService {
 
     /// Serves whichever a new connection speaks.
     func accept(_ channel: any Channel) throws {
-        let detector = ProtocolDetector(http1: self.acceptHTTP, http2: self.acceptGRPC)
+        let detector = ProtocolDetector(http1: self.acceptHTTP, http2: self.acceptHTTP2)
         try channel.pipeline.syncOperations.addHandler(detector)
     }
 
     func acceptGRPC(_ channel: any Channel) throws {
-        guard !self.isDismissing else { throw ChannelError.ioOnClosedChannel }
-        try self.grpc.attach(to: channel, pacedBy: self.pacer)
+        try self.attach(channel, otherRequests: nil)
     }
 
     func acceptHTTP(_ channel: any Channel) throws {
+        try HTTPConnection.serve(channel, self.router(for: channel).route)
+    }
+
+    /// As in etcd, HTTP/2 carries the HTTP routes too if it runs over TLS, and otherwise only gRPC.
+    private func acceptHTTP2(_ channel: any Channel) throws {
+        let router = self.router(for: channel)
+        guard router.isSecure else { return try self.acceptGRPC(channel) }
+        let (peer, loop) = (channel.remoteAddress, channel.eventLoop)
+        try self.attach(channel) { HTTP2Responder($0, from: peer, on: loop, router.route) }
+    }
+
+    private func attach(_ channel: any Channel, otherRequests: HTTP2Exchange.Accept?) throws {
+        guard !self.isDismissing else { throw ChannelError.ioOnClosedChannel }
+        try self.grpc.attach(to: channel, pacedBy: self.pacer, otherRequests: otherRequests)
+    }
+
+    private func router(for channel: any Channel) -> ClientRouter {
         var router = self.router
         router.isSecure = TLSHandler.of(channel) != nil
         router.commonName = TLSHandler.of(channel)?.commonName
-        try HTTPConnection.serve(channel, router.route)
+        return router
     }
 
     /// Stops listening and sends GOAWAY; the result succeeds when all gRPC connections are closed.

@@ -53,12 +53,11 @@ final class RunningServer: Sendable {
         let clientLimit = ConnectionLimit.make(descriptors.clients, on: self.loop)
         let listener = try self.bindPeerPort(connectionsMax: descriptors.peers)
         defer { try? listener.close().wait() }
-        // HTTP/2 carries gRPC alone here, whose clients offer nothing else.
         let isShared = self.configuration.listenClientHTTPURLs.isEmpty
         let port = try self.bind(
             self.configuration.listenClientURLs,
             flag: "listen-client-urls",
-            protocols: isShared ? ["http/1.1", "h2"] : ["h2"],
+            protocols: isShared ? ["h2", "http/1.1"] : ["h2"],
             limit: clientLimit,
             self.clients
         )

@@ -7,7 +7,7 @@ import NIOHTTP1
 /// has ended.
 ///
 /// A client that takes nothing is not read, and its next request waits until the last response has left.
-final class HTTPConnection: ChannelInboundHandler, RemovableChannelHandler {
+final class HTTPConnection: ChannelInboundHandler, RemovableChannelHandler, HTTPOutput {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 

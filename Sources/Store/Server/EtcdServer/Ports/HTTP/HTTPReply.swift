@@ -9,10 +9,10 @@ final class HTTPReply: ResponseWriter {
     private(set) var hasBegun = false
     private let request: HTTPRequestHead
     /// Nil once the response has ended, or the connection.
-    private var connection: HTTPConnection?
+    private var connection: (any HTTPOutput)?
     private var keepsAlive: Bool
 
-    init(to request: HTTPRequestHead, on connection: HTTPConnection) {
+    init(to request: HTTPRequestHead, on connection: any HTTPOutput) {
         self.request = request
         self.connection = connection
         // NIO reads no further request behind one that asks for another protocol.
@@ -73,7 +73,10 @@ final class HTTPReply: ResponseWriter {
         frameBytesMax: Int,
         to reader: @escaping (any ResponseWriter) -> any HTTPReader
     ) {
-        guard let channel = self.connection?.channel else { return }
+        // HTTP/2 has no Upgrade header.
+        guard let channel = (self.connection as? HTTPConnection)?.channel else {
+            return self.abort()
+        }
         WebSocketConnection.handshake(self.request, on: channel, adding: headers)
             .assumeIsolated().whenComplete { result in
                 guard case .success(let headers) = result else {
@@ -82,7 +85,7 @@ final class HTTPReply: ResponseWriter {
                     self.headers.append(("Sec-WebSocket-Version", "13"))
                     return self.send(.text(400, sentence))
                 }
-                self.connection.take()?.switchProtocols(headers) {
+                (self.connection.take() as? HTTPConnection)?.switchProtocols(headers) {
                     try WebSocketConnection.serve(channel, frameBytesMax: frameBytesMax, reader)
                 }
             }
