@@ -197,7 +197,7 @@ let package = Package(
                 "Storage", "StoreBasics", "StorePlatform",
             ]
         ),
-        edge("Shared/TLS", ["COpenSSL"] + nio),
+        edge("Shared/TLS", ["COpenSSL", "CResolver"] + nio),
         edge("Shared/HTTP", ["Basics", "TLS", nioHTTP] + nio),
         edge("Store/Server/PeerTransport", ["Basics", "HTTP", "Raft", "TLS", nioHTTP] + nio),
         edge("Shared/GRPCTransport", ["Basics", "CNGHTTP2", "TLS"] + nio),

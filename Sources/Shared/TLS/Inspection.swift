@@ -5,14 +5,14 @@ import NIOPosix
 package enum Inspection {
     /// A line for each certificate of a file, and whether all are valid by this clock.
     package static func file(_ path: String) throws(TLSError) -> (lines: [String], isTimely: Bool) {
-        let all = try PEM.certificates(try Watched<Identity>.read(path), path)
+        let all = try PEM.certificates(try CredentialFile(path).content, path)
         let lines = all.map { certificate in
             let hosts = (certificate.hosts.names + certificate.hosts.addresses).map(
                 Certificate.quoted
             )
             let usages = [(true, "client"), (false, "server")]
                 .filter { certificate.misuse(asClient: $0.0) == nil }.map(\.1)
-            return "\(path): \(certificate.title) from \(certificate.issuer);"
+            return "\(path): \(certificate.title) from \(certificate.issuerTitle);"
                 + " usage: \(usages.isEmpty ? "none" : usages.joined(separator: ", "));"
                 + " hosts: \(hosts.isEmpty ? "none" : hosts.joined(separator: ", "));"
                 + " \(certificate.untimeliness ?? "valid until \(certificate.end)")"

@@ -39,8 +39,12 @@ package struct Issuance: Sendable {
         let (key, made) = (tern_new_p256_key(), X509_new())
         defer { EVP_PKEY_free(key) }
         defer { X509_free(made) }
-        let issuer = authority?.identity.certificate.pointer ?? made
-        guard key != nil, made != nil, X509_set_version(made, 2) == 1,
+        let signer = authority.flatMap {
+            LibraryCertificate.decode($0.identity.certificate.encoding)
+        }
+        defer { X509_free(signer) }
+        let issuer = authority == nil ? made : signer
+        guard key != nil, made != nil, issuer != nil, X509_set_version(made, 2) == 1,
             let name = X509_get_subject_name(made),
             subject.allSatisfy({
                 $1.isEmpty
@@ -51,7 +55,9 @@ package struct Issuance: Sendable {
             extensions.allSatisfy({ $1.isEmpty || Self.add($0, $1, to: made, of: issuer) }),
             let secret = Self.text({ PEM_write_bio_PrivateKey($0, key, nil, nil, 0, nil, nil) })
         else { throw Self.failure() }
-        return (try Self.sign(made, with: authority?.identity.key ?? key, days: self.days), secret)
+        defer { withExtendedLifetime(authority) {} }
+        let signingKey = authority?.identity.key.pointer ?? key
+        return (try Self.sign(made, with: signingKey, days: self.days), secret)
     }
 
     /// Gives a certificate a serial number and its time, and returns it in PEM.
@@ -115,10 +121,12 @@ package struct Authority {
     private let path: String
 
     package init(_ pair: TLSSettings.Pair) throws(TLSError) {
-        let contents = try [pair.certificate, pair.key].map(Watched<Identity>.read)
+        let contents = try [pair.certificate, pair.key].map { path throws(TLSError) in
+            try CredentialFile(path).content
+        }
         self.identity = try Identity(pair, contents, for: TLSContext.anonymous.library.pointer)
         self.path = pair.certificate
-        guard X509_check_ca(self.identity.certificate.pointer) != 0 else {
+        guard self.identity.certificate.missingAuthority(asRoot: true) == nil else {
             throw TLSError("\(self.path) is not a CA certificate")
         }
         if let rule = self.identity.certificate.untimeliness {
@@ -128,17 +136,15 @@ package struct Authority {
 
     /// One of its certificates with the same key, names and usages, and a new time; in PEM.
     package func renew(_ path: String, days: Int32) throws(TLSError) -> [UInt8] {
-        let all = try PEM.certificates(try Watched<Identity>.read(path), path)
-        // An array may let go of its elements at its last use, which is before their pointers' is.
-        defer { withExtendedLifetime(all) { ERR_clear_error() } }
-        guard X509_verify(all[0].pointer, self.identity.key) == 1 else {
+        let all = try PEM.certificates(try CredentialFile(path).content, path)
+        guard all[0].library.isSigned(by: self.identity.certificate.library) else {
             throw TLSError("\(path) was not issued by \(self.path)")
         }
         guard all.count == 1 else {
             throw TLSError("\(path) contains a certificate chain and is left unchanged")
         }
-        let copy = X509_dup(all[0].pointer)
+        let copy = LibraryCertificate.decode(all[0].encoding)
         defer { X509_free(copy) }
-        return try Issuance.sign(copy, with: self.identity.key, days: days)
+        return try Issuance.sign(copy, with: self.identity.key.pointer, days: days)
     }
 }

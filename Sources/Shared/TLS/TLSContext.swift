@@ -97,6 +97,15 @@ public final class TLSContext: Sendable {
 final class LibraryContext: @unchecked Sendable {
     let pointer: OpaquePointer
 
+    /// Go's limit on the certificates of one handshake.
+    private static let certificateBytesMax = 256 << 10
+    /// Go's without SHA-1, and those for Ed448 and RSA-PSS keys.
+    private static let signatureSchemes =
+        ["ed25519", "ed448"]
+        + ["256", "384", "512"].flatMap {
+            ["ECDSA+SHA\($0)", "rsa_pss_rsae_sha\($0)", "rsa_pss_pss_sha\($0)"]
+        } + ["RSA+SHA256", "RSA+SHA384", "RSA+SHA512"]
+
     init(_ settings: TLSSettings) throws(TLSError) {
         let suites = try CipherSuites.list(settings.cipherSuites)
         let least = suites.isEmpty ? .v13 : settings.versionMin
@@ -110,10 +119,15 @@ final class LibraryContext: @unchecked Sendable {
         SSL_CTX_set_options(pointer, TERN_SSL_OPTIONS)
         SSL_CTX_set_num_tickets(pointer, 0)
         SSL_CTX_ctrl(pointer, SSL_CTRL_SET_SESS_CACHE_MODE, Int(SSL_SESS_CACHE_OFF), nil)
+        // The strength of keys and signatures is a matter of `CertificateRules` and of these lists.
+        SSL_CTX_set_security_level(pointer, 0)
+        SSL_CTX_ctrl(pointer, SSL_CTRL_SET_MAX_CERT_LIST, Self.certificateBytesMax, nil)
+        var signatures = Array(Self.signatureSchemes.joined(separator: ":").utf8CString)
         let suites13 = "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256"
         guard SSL_CTX_ctrl(pointer, SSL_CTRL_SET_MIN_PROTO_VERSION, least.rawValue, nil) == 1,
             SSL_CTX_ctrl(pointer, SSL_CTRL_SET_MAX_PROTO_VERSION, settings.versionMax.rawValue, nil)
                 == 1,
+            SSL_CTX_ctrl(pointer, SSL_CTRL_SET_SIGALGS_LIST, 0, &signatures) == 1,
             SSL_CTX_set_ciphersuites(pointer, suites13) == 1,
             suites.isEmpty || SSL_CTX_set_cipher_list(pointer, suites) == 1
         else {

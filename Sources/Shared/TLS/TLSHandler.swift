@@ -30,6 +30,8 @@ package final class TLSHandler: ChannelDuplexHandler {
     private var isReadWanted = false
     private var hasDelivered = false
     private var timer: Scheduled<Void>?
+    /// Done when close_notify has left, or has waited long enough; nil until it is written.
+    private var notified: EventLoopFuture<Void>?
 
     /// How long a client may take over its handshake; whoever dials has a patience of its own.
     private static let patience: TimeAmount = .seconds(10)
@@ -76,8 +78,8 @@ package final class TLSHandler: ChannelDuplexHandler {
 
     /// The common name of the other end's certificate, if that has one and has met every rule.
     package var commonName: String? {
-        guard self.state == .open, let name = self.session.verified?.commonName else { return nil }
-        return name.isEmpty ? nil : name
+        guard self.state == .open, let subject = self.session.verified?.subject else { return nil }
+        return subject.commonName.isEmpty ? nil : subject.commonName
     }
 
     // The handshake.
@@ -244,10 +246,23 @@ package final class TLSHandler: ChannelDuplexHandler {
         if self.state == .open, mode != .input {
             self.state = .ending
             self.session.end()
-            self.sendOwn(context)
+            // A peer that has stopped reading would not get it.
+            if context.channel.isWritable { self.notified = self.sendCloseNotify(context) }
         }
         if mode == .all { self.becomeClosed(ChannelError.ioOnClosedChannel) }
-        context.close(mode: mode, promise: promise)
+        guard let notified = self.notified else {
+            return context.close(mode: mode, promise: promise)
+        }
+        notified.assumeIsolated().whenComplete { _ in context.close(mode: mode, promise: promise) }
+    }
+
+    /// Closing discards unsent bytes, and a flush is put off while another one is under way.
+    private func sendCloseNotify(_ context: ChannelHandlerContext) -> EventLoopFuture<Void> {
+        let done = context.eventLoop.makePromise(of: Void.self)
+        let timer = context.eventLoop.scheduleTask(in: .seconds(1)) {}
+        timer.futureResult.whenComplete { _ in done.succeed() }
+        context.writeAndFlush(self.takeOutput()).whenComplete { _ in timer.cancel() }
+        return done.futureResult
     }
 
     package func channelInactive(context: ChannelHandlerContext) {

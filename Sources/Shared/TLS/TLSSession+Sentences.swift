@@ -6,7 +6,7 @@ extension TLSSession {
 
     /// Which end, which certificate and which rule, as far as this end can know.
     func explain(_ failure: LibraryFailure) -> TLSError {
-        if let breach = self.breach { return TLSError("the \(self.other)'s \(breach.words)") }
+        if let found = self.rejection { return TLSError("the \(self.other)'s \(found.words)") }
         if let alert = failure.alert { return TLSError(self.explain(alert: alert, failure.words)) }
         let words =
             switch failure.reason {
@@ -16,6 +16,7 @@ extension TLSSession {
             case SSL_R_UNSUPPORTED_PROTOCOL, SSL_R_VERSION_TOO_LOW:
                 "supports none of the allowed TLS versions"
             case SSL_R_NO_SHARED_CIPHER: "supports none of the allowed cipher suites"
+            case SSL_R_NO_APPLICATION_PROTOCOL: "offers no version of HTTP by ALPN"
             default: "violated the TLS protocol: \(failure.words)"
             }
         return TLSError("the \(self.other) \(words)")
@@ -32,7 +33,9 @@ extension TLSSession {
             return "the \(self.other) refused the handshake: no cipher suite is shared"
                 + (certificate == nil ? ", or it requires a certificate and none was sent" : "")
         case SSL_AD_UNKNOWN_CA:
-            rule = certificate.map { "is from the wrong CA: \($0.issuer) is not trusted there" }
+            rule = certificate.map {
+                "is from the wrong CA: \($0.issuerTitle) is not trusted there"
+            }
         case SSL_AD_CERTIFICATE_REVOKED: rule = "is revoked"
         case SSL_AD_CERTIFICATE_EXPIRED:
             rule = certificate?.untimeliness ?? "has expired by the remote clock, or its CA has"

@@ -15,7 +15,7 @@ final class TLSSession {
     /// The host that is dialled; nil for a server.
     let server: String?
     let identity: Identity?
-    private(set) var breach: CertificateRules.Breach?
+    private(set) var rejection: Rejection?
     private let pointer: OpaquePointer
     private let rules: CertificateRules?
     /// The application protocols, the preferred first, each behind its length.
@@ -48,16 +48,22 @@ final class TLSSession {
         SSL_set_connect_state(self.pointer)
         SSL_set_alpn_protos(self.pointer, self.protocols, UInt32(self.protocols.count))
         // RFC 6066 §3 has names there, never addresses.
-        guard (try? SocketAddress(ipAddress: server, port: 0)) == nil else { return }
-        var name = Array(server.utf8CString)
+        guard IPAddress(text: server) == nil else { return }
+        var name = Array(
+            String(server.hasSuffix(".") ? server.dropLast() : server[...]).utf8CString
+        )
         SSL_ctrl(self.pointer, SSL_CTRL_SET_TLSEXT_HOSTNAME, Int(TLSEXT_NAMETYPE_host_name), &name)
     }
 
     private func prepareServing() {
         SSL_set_accept_state(self.pointer)
         // Clients with several certificates choose by these; a whole bundle would not fit the message.
-        guard let known = self.rules?.authorities.certificates, known.count <= 32 else { return }
-        for authority in known { SSL_add_client_CA(self.pointer, authority.pointer) }
+        guard let known = self.rules?.authorities, self.rules?.settings.authorities != nil,
+            known.pool.certificates.count <= 32
+        else { return }
+        for authority in known.pool.certificates {
+            SSL_add_client_CA(self.pointer, authority.library.pointer)
+        }
     }
 
     /// Goes on with the handshake; whether it is complete.
@@ -126,7 +132,9 @@ final class TLSSession {
                 let own = TLSSession.at(SSL_get_ex_data(session, 0)).protocols
                 let offers = UnsafeBufferPointer(start: offered, count: Int(count))
                 guard let offered, let place = TLSSession.choice(own, offers) else {
-                    return SSL_TLSEXT_ERR_NOACK
+                    // As in Go, a client of another protocol is refused (RFC 7301 §3.2).
+                    let isHTTP = TLSSession.choice(TLSSession.httpVersions, offers) != nil
+                    return isHTTP ? SSL_TLSEXT_ERR_NOACK : SSL_TLSEXT_ERR_ALERT_FATAL
                 }
                 chosen?.pointee = offered + place + 1
                 length?.pointee = offers[place]
@@ -135,6 +143,8 @@ final class TLSSession {
             nil
         )
     }
+
+    private static let httpVersions = Array("\u{2}h2\u{8}http/1.1\u{8}http/1.0".utf8)
 
     /// Where in the offers the first of this end's protocols stands.
     private static func choice(_ own: [UInt8], _ offers: UnsafeBufferPointer<UInt8>) -> Int? {
@@ -152,16 +162,20 @@ final class TLSSession {
     }
 
     private func judge(_ search: OpaquePointer?) -> Bool {
+        // In a handshake this stack begins with the other end's own certificate.
+        let stack = X509_STORE_CTX_get0_untrusted(search)
+        let received = (0..<max(0, OPENSSL_sk_num(stack))).map {
+            LibraryCertificate(received: OpaquePointer(OPENSSL_sk_value(stack, $0)))
+        }
         guard let rules = self.rules else { return true }
-        guard let leaf = X509_STORE_CTX_get0_cert(search).map(Certificate.init(sharing:)) else {
+        guard let leaf = received.first, leaf.pointer == X509_STORE_CTX_get0_cert(search) else {
             return false
         }
         do {
-            try rules.check(leaf, shown: X509_STORE_CTX_get0_untrusted(search), server: self.server)
-            self.verified = leaf
+            self.verified = try rules.check(received, server: self.server)
             return true
         } catch {
-            self.breach = error
+            self.rejection = error
             X509_STORE_CTX_set_error(search, error.code)
             return false
         }

@@ -1,6 +1,7 @@
 /// How one end of a connection proves itself, and whom it trusts.
 ///
 /// Files are PEM. They are read for every handshake, so that what replaces them counts from the next one.
+/// A pipe is read once.
 public struct TLSSettings: Hashable, Sendable {
     /// A certificate, followed by those of its intermediate authorities, and its key.
     public struct Pair: Hashable, Sendable {

@@ -1,0 +1,47 @@
+/// A certificate's public key, as far as its form is restricted.
+///
+/// OpenSSL decodes the key itself.
+struct PublicKeyInfo {
+    let bits: DER.Bytes
+    /// Whether Go implements its type and curve.
+    private(set) var isCommon = false
+    /// Zero for other types.
+    private(set) var rsaBitCount = 0
+    /// False for an RSA exponent that is 1, even, or longer than 31 bits.
+    private(set) var canVerify = true
+
+    static let rsa: DER.Bytes = [0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 1, 1, 1]
+    static let ellipticCurve: DER.Bytes = [0x2A, 0x86, 0x48, 0xCE, 0x3D, 2, 1]
+    private static let rsaPSS: DER.Bytes = [0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 1, 1, 10]
+    private static let ed25519: DER.Bytes = [0x2B, 0x65, 0x70]
+    /// P-224, P-256, P-384 and P-521.
+    private static let curves: [DER.Bytes] = [
+        [0x2B, 0x81, 4, 0, 33], [0x2A, 0x86, 0x48, 0xCE, 0x3D, 3, 1, 7], [0x2B, 0x81, 4, 0, 34],
+        [0x2B, 0x81, 4, 0, 35],
+    ]
+
+    init(from reader: inout DER) throws {
+        var fields = try reader.enter()
+        var algorithm = try fields.enter()
+        let type = try algorithm.objectIdentifier()
+        self.bits = try fields.bitString()
+        if type == Self.rsa || type == Self.rsaPSS {
+            self.isCommon = type == Self.rsa
+            try DER.require(!self.isCommon || algorithm.rest == [5, 0])
+            var key = DER(self.bits)
+            var numbers = try key.enter()
+            let (modulus, exponent) = (try numbers.bigInteger(), try numbers.integer())
+            let first = modulus[modulus.startIndex]
+            try DER.require(first < 0x80 && modulus != [0] && exponent > 0)
+            self.rsaBitCount = modulus.count * 8 - first.leadingZeroBitCount
+            self.canVerify = (3..<1 << 31).contains(exponent) && !exponent.isMultiple(of: 2)
+        } else if type == Self.ellipticCurve {
+            self.isCommon = Self.curves.contains(try algorithm.objectIdentifier())
+            // A point is compressed or not (RFC 5480 §2.2).
+            try DER.require((2...4).contains(self.bits.first ?? 0))
+        } else if type == Self.ed25519 {
+            self.isCommon = true
+            try DER.require(algorithm.isEmpty && self.bits.count == 32)
+        }
+    }
+}
