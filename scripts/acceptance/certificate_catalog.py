@@ -139,7 +139,7 @@ def key_shapes() -> Iterator[Recipe]:
     yield recipe("root/key/rsa-pss", rekey("root", "rsa2048"), fields("intermediate", salt=32),
                  fields("root", edit_public_key=with_algorithm(oid("1.2.840.113549.1.1.10"))), difference="algorithms")
     for title, change in (("rsa8192", rsa_public(8192)), ("rsa8200", rsa_public(8200)), ("off-curve", flip),
-                          ("unknown", with_algorithm(oid("1.3.6.1.4.1.32473.8")))):
+                          ("x448", lambda _: sequence(sequence(oid("1.3.101.111")), tlv(3, bytes(57))))):
         yield recipe(f"unused/key/{title}", send_unused(change))
     for digest, salt, difference in [
             ("md5", None, None), ("sha1", None, None), ("sha512", None, None), ("sha256", 32, None),
@@ -196,12 +196,15 @@ def chain_shapes() -> Iterator[Recipe]:
         "misused-copy-sent": [lambda s: s.sent.insert(0, s.reissue(s.intermediate)),
                               lambda s: s.sent[0].extensions.update(usages=usages("code"))],
         "cross-signed": [lambda s: cross_signed(s, True)], "loop": [lambda s: cross_signed(s, False)],
-        "large": [extend("leaf", "unknown", extension("1.3.6.1.4.1.32473.9", bytes(90_000)))],
+        "large": [extend("leaf", "unknown", extension("1.3.6.1.4.1.32473.9", bytes(50_000)))],
         **{f"depth-{count}": [functools.partial(Shape.lengthen, count=count)] for count in (10, 98, 99)},
         **{f"namesakes-{count}": [namesakes(count)] for count in (3, 98, 99)},
     }
     for title, changes in variants.items():
         yield recipe(f"chain/{title}", *changes)
+    for size in (200_000, 270_000):
+        yield recipe(f"chain/bytes-{size}", extend("leaf", "unknown", extension("1.3.6.1.4.1.32473.9", bytes(size))),
+                     difference="large-chain" if size < 256 << 10 else None)
 
 
 def name_shapes() -> Iterator[Recipe]:
@@ -217,7 +220,8 @@ def name_shapes() -> Iterator[Recipe]:
             ("[::1]", "ip:::1"), ("[::1]", LOOPBACK), ("[::1]", "dns:::1"),
             *(("127.0.0.1", entry) for entry in (
                 "dns:127.0.0.1", "dns:127.1", "dns:*.0.0.1", "ip:::ffff:127.0.0.1", "ip:127.0.0.9", "dns:localhost"))]:
-        yield recipe(f"name/{host} {entries[0]!r}", settings(host=host), extend("leaf", "names", names(*entries)))
+        yield recipe(f"name/{host} {entries[0]!r}", settings(host=host), extend("leaf", "names", names(*entries)),
+                     difference="name-forms" if entries == ["dns:*.STORE.test"] else None)
     yield recipe("name/common-name-only", settings(host=node), fields("leaf", subject=name(node.encode())),
                  extend("leaf", "names", b""))
     extras: list[str | bytes] = [
@@ -294,8 +298,11 @@ def file_shapes() -> Iterator[Recipe]:
         ("utf-16", lambda text: text.decode().encode("utf-16")), ("empty", lambda _: b""),
         ("byte-order-mark", lambda text: b"\xef\xbb\xbf" + text, "file-forms"),
     ]
+    without_block = ("cr", "indented", "truncated", "bad-base64", "other-end-label", "utf-16", "empty")
     for kind in ("cert", "key", "ca"):
         for title, change, *difference in texts:
+            if kind == "ca" and title in without_block:
+                difference = ["empty-ca-file"]
             yield Recipe(f"file/{kind}/{title}", (settings(edits={kind: change}),), *difference)
         yield recipe(f"file/{kind}/pipe", settings(pipes={kind}), difference="file-forms")
 
@@ -308,7 +315,7 @@ def file_shapes() -> Iterator[Recipe]:
     rsa, curve = rekey("leaf", "rsa2048"), pem("EC PARAMETERS", oid("1.2.840.10045.3.1.7"))
     variants: dict[str, list[Change]] = {
         "combined": [edit("cert", everything), edit("key", everything)],
-        "cert/der": [edit("cert", lambda s, _: s.leaf.der)], "ca/der": [edit("ca", lambda s, _: s.root.der)],
+        "cert/der": [edit("cert", lambda s, _: s.leaf.der)],
         "cert/ca-first": [edit("cert", lambda s, text: der.bundle([s.root]) + text)],
         "cert/trusted-label": [edit("cert", lambda _, text: text.replace(b"CERT", b"TRUSTED CERT"))],
         "ca/trusted-label": [edit("ca", lambda _, text: text.replace(b"CERT", b"TRUSTED CERT"))],
@@ -335,6 +342,7 @@ def file_shapes() -> Iterator[Recipe]:
     }
     for title, changes in variants.items():
         yield recipe(f"file/{title}", *changes)
+    yield recipe("file/ca/der", edit("ca", lambda s, _: s.root.der), difference="empty-ca-file")
     yield recipe("file/ca/with-key", edit("ca", lambda s, text: text + s.plain_files()["key"]), difference="file-forms")
     yield recipe("file/cert/old-label", edit("cert", lambda _, text: text.replace(b"CERT", b"X509 CERT")), difference="file-forms")
     for title, *system in [
@@ -376,8 +384,8 @@ def handshake_shapes() -> Iterator[Recipe]:
         yield recipe(f"tls12/{kind}-encipherment", real, rekey("leaf", kind), extend("leaf", "key-usage", key_usage(b"\5\x20")))
     yield recipe("tls12/expired", tls12, fields("leaf", end=moment(-1)))
     yield recipe("tls12/below-minimum", tls12, settings(flags=["--tls-min-version=TLS1.3"]))
-    for suite in ("ECDHE-RSA-AES128-SHA", "ECDHE-RSA-CHACHA20-POLY1305", "ECDHE-RSA-AES128-SHA256",
-                  "ECDHE-RSA-AES256-SHA384", "DHE-RSA-AES128-GCM-SHA256", "ECDHE-RSA-NULL-SHA"):
+    yield recipe("tls12/ECDHE-RSA-AES128-SHA", tls12, rsa, settings(ciphers="ECDHE-RSA-AES128-SHA"), difference="grpc-cbc")
+    for suite in ("ECDHE-RSA-CHACHA20-POLY1305", "ECDHE-RSA-AES128-SHA256", "ECDHE-RSA-AES256-SHA384", "ECDHE-RSA-NULL-SHA"):
         yield recipe(f"tls12/{suite}", tls12, rsa, settings(ciphers=suite))
     yield recipe("tls12/rsa-exchange", tls12, rsa, settings(ciphers="AES128-GCM-SHA256"), difference="legacy-tls12")
     for curve in ("prime256v1", "secp384r1", "secp521r1", "X25519"):

@@ -16,6 +16,7 @@ from certificate_shape import Shape
 from cluster import AcceptanceError, eventually
 
 PATIENCE = 60
+SSL_CTRL_SET_GROUPS_LIST = 92
 ROLES = {
     "own": "the member starts with the certificate and key, and serves with them",
     "server": "its client port accepts a client with the certificate",
@@ -27,15 +28,14 @@ ROLES = {
 }
 
 
-def replace_certificate(context: ssl.SSLContext, encoding: bytes) -> None:
-    """Replaces the leaf and keeps its chain and key. `load_cert_chain` refuses a leaf with invalid extensions."""
+def call_openssl(function: str, context: ssl.SSLContext, *arguments: object) -> None:
+    """Configures a context in a way that `ssl` does not offer."""
     library = ctypes.CDLL("libssl.so.3")
     # In CPython, OpenSSL's context is the first field of the object.
-    pointer = ctypes.c_void_p.from_address(id(context) + object.__basicsize__)
-    is_replaced = library.SSL_CTX_use_certificate_ASN1(pointer, len(encoding), encoding) == 1
+    result = library[function](ctypes.c_void_p.from_address(id(context) + object.__basicsize__), *arguments)
     library.ERR_clear_error()
-    if not is_replaced:
-        raise AcceptanceError("OpenSSL cannot present the certificate")
+    if result != 1:
+        raise AcceptanceError(f"{function} failed")
 
 
 class Trial:
@@ -147,10 +147,11 @@ class Trial:
         if self.shape.tls12:
             context.maximum_version = ssl.TLSVersion.TLSv1_2
         if self.shape.curve:
-            context.set_ecdh_curve(self.shape.curve)
+            call_openssl("SSL_CTX_ctrl", context, SSL_CTRL_SET_GROUPS_LIST, ctypes.c_long(0), self.shape.curve.encode())
         if is_server or self.shape.sends_certificate:
             context.load_cert_chain(self.directory / "stand-in", self.directory / "plain-key")
-            replace_certificate(context, self.shape.leaf.der)
+            # `load_cert_chain` would refuse a leaf with invalid extensions.
+            call_openssl("SSL_CTX_use_certificate_ASN1", context, len(self.shape.leaf.der), self.shape.leaf.der)
         return context
 
     def request(self, port: int, handshake_only: bool = False) -> bool:

@@ -59,7 +59,7 @@ class Comparison:
         self.etcd = find(arguments.etcd)
         self.etcdctl = os.path.join(os.path.dirname(self.etcd), "etcdctl")
         self.ternd, self.ternctl = (str(arguments.programs.resolve() / name) for name in ("ternd", "ternctl"))
-        self.scratch, self.listed = scratch, listed_differences()
+        self.scratch, self.listed, self.prints_logs = scratch, listed_differences(), arguments.logs
 
     def run(self, number: int, shape: Shape, etcd_files: dict[str, bytes],
             tern_files: dict[str, bytes]) -> tuple[Results, Results]:
@@ -71,6 +71,8 @@ class Comparison:
                 trial = Trial(shape, files, pathlib.Path(directory), 2000 + number % 4000 * 6 + side * 3)
                 try:
                     results.append(trial.run(store, client, self.etcdctl))
+                    if self.prints_logs and number:
+                        print(pathlib.Path(directory, "log").read_text(errors="replace"))
                 except (AcceptanceError, OSError) as error:
                     log = pathlib.Path(directory, "log").read_text(errors="replace")[-600:]
                     raise AcceptanceError(f"{store}: {error}\n{log}") from error
@@ -147,6 +149,7 @@ def main() -> int:
     parser.add_argument("--only", metavar="REGEX", help="run only the shapes with a matching name")
     parser.add_argument("--jobs", type=int, default=4)
     parser.add_argument("--verbose", action="store_true", help="print the result of every shape")
+    parser.add_argument("--logs", action="store_true", help="print the logs of the stores and their command lines")
     arguments = parser.parse_args()
     scratch = ROOT / ".build/certificates"
     try:
