@@ -235,15 +235,23 @@ let package = Package(
         edge(
             "Lab/Runner/Reports",
             ["Basics", "Checkers", "Faults", "Histories", "TerminalText", "Verdicts"],
-            resources: [.embedInCode("HTML/report.css"), .embedInCode("HTML/report.js")]
+            resources: ["report.css", "report.js", "timeline.js"].map { .embedInCode("HTML/\($0)") }
+        ),
+        edge(
+            "Lab/Runner/Board",
+            ["HTTP", "Platform", "Reports", nioHTTP] + nio,
+            resources: [
+                "index.html", "board.css", "board.js", "actions.js", "catalog.js", "dom.js",
+                "log.js", "ring.js",
+            ].map { .embedInCode("Page/\($0)") }
         ),
         edge(
             "Lab/Runner/Lab",
             [
-                "Basics", "Chaos", "Checkers", "Clusters", "Disks", "EtcdAPI", "EtcdClient",
-                "Faults", "GRPCTransport", "Histories", "HTTP", "LabPlatform", "Platform",
-                "Reports", "Simulator", "TerminalText", "TLS", "Verdicts", "WorkloadMessages",
-                "Workloads",
+                "Basics", "Board", "Chaos", "Checkers", "Clusters", "Disks", "EtcdAPI",
+                "EtcdClient", "Faults", "GRPCTransport", "Histories", "HTTP", "LabPlatform",
+                "Platform", "Reports", "Simulator", "TerminalText", "TLS", "Verdicts",
+                "WorkloadMessages", "Workloads",
             ] + nio
         ),
 
@@ -251,8 +259,9 @@ let package = Package(
         .executableTarget(
             name: "tern",
             dependencies: [
-                "Basics", "Chaos", "Checkers", "Clusters", "Disks", "Faults", "Histories", "Lab",
-                "Platform", "Reports", "Simulator", "TLS", "Verdicts", "Workloads", arguments,
+                "Basics", "Board", "Chaos", "Checkers", "Clusters", "Disks", "Faults", "Histories",
+                "Lab", "Platform", "Reports", "Simulator", "TLS", "Verdicts", "Workloads",
+                arguments,
             ],
             path: "Sources/Lab/Runner/tern",
             swiftSettings: strict

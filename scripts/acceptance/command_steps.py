@@ -109,6 +109,8 @@ TERN = below(
     "up: five --store tern --disk-faults", "ps", "status", "env", "exec: -- true", "logs: --tail 5",
     "check: kubernetes --endpoint $(tern exec -- printenv ETCDCTL_ENDPOINTS | cut -d, -f1)",
     Step("logs", "--follow", until="test -s out", statuses=(130,)),
+    Step("status", "--watch", until="grep -q MEMBER out", statuses=(130,)),
+    Step("board", until="grep -q http://127.0.0.1 out", statuses=(130,)),
     *(step for fault in FAULTS for step in (fault, "heal: --all")),
     "add: n6 --learner", "promote: n6", "move-leader: n2", "remove: n6", "replace: n5", "upgrade: n5 --store tern",
     "corrupt: n4 wal", "compact", "defrag: @all", "backup: five.db", "restore: five.db",
@@ -118,7 +120,7 @@ TERN = below(
     "down: --volumes",
     Step("lossy", "n1 n2 20%", before="tern up netns --store tern"), "down: --volumes",
     # On a busy machine a run is inconclusive.
-    Step("run", "quick --store tern", statuses=(0, 2)), "ls", Step("check", ".tern/runs/latest", statuses=(0, 2)),
+    Step("run", "quick --store tern --board", statuses=(0, 2)), "ls", Step("check", ".tern/runs/latest", statuses=(0, 2)),
     "report: latest", "sim: --seeds 2 --first 8 --seconds 2 --operations 100",
     # The seed does not fail.
     Step("sim shrink", "--seed 8 --seconds 2 --operations 100", statuses=(1,)),

@@ -24,7 +24,8 @@ struct Tern: AsyncParsableCommand {
     )
 
     private static let clusterCommands: [any ParsableCommand.Type] = [
-        UpCommand.self, DownCommand.self, StatusCommand.self, PsCommand.self, LogsCommand.self,
+        UpCommand.self, DownCommand.self, StatusCommand.self, BoardCommand.self, PsCommand.self,
+        LogsCommand.self,
         EnvCommand.self, ExecCommand.self, SuperviseCommand.self,
     ]
 

@@ -4,6 +4,7 @@ import Histories
 import Lab
 import TestSupport
 import Testing
+import Verdicts
 import Workloads
 
 @Suite struct RunPaceTests {
@@ -69,7 +70,7 @@ import Workloads
         healed.effectiveEnd = 3
         let progress = Self.progress {
             $0.faults = [healed]
-            $0.violation = "A stale read."
+            $0.finding = Finding(kind: "stale-read", sentence: "A stale read.", witness: [])
         }
         #expect(progress.line().contains("| no leader term 0 | no fault |"))
         #expect(progress.line(width: 32) == "12s/45s load | VIOLATION FOUND…")

@@ -197,7 +197,7 @@ struct Browser {
         const svg = document.querySelector("#timeline-chart > svg"), r = svg.getBoundingClientRect();
         const plot = svg.querySelector(".zoom");
         const x = (plot.x.baseVal.value + plot.width.baseVal.value * .451) / svg.viewBox.baseVal.width;
-        svg.dispatchEvent(new PointerEvent("pointermove", { clientX: r.left + r.width * x, clientY: r.top + 40 }));
+        svg.dispatchEvent(new PointerEvent("pointermove", { bubbles: true, clientX: r.left + r.width * x, clientY: r.top + 40 }));
         result.tip = document.querySelector("#tip").textContent;
         document.querySelector("[data-act=in]").click();
         document.querySelector("[data-act=in]").click();

@@ -238,7 +238,7 @@ package enum ClusterText {
         return status.leader.isEmpty ? "stale leader" : "second leader"
     }
 
-    private static func cells(_ member: MemberStatus, of status: ClusterStatus) -> [String] {
+    static func cells(_ member: MemberStatus, of status: ClusterStatus) -> [String] {
         let process = member.process
         let answer = member.observation.flatMap {
             $0.isReachable && process.state.hasProcess ? $0 : nil

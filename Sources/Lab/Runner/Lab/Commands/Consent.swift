@@ -7,10 +7,14 @@ import TerminalText
 /// The questions that precede faults on an installed cluster, and the loss of data that others may need.
 package struct Consent: Sendable {
     private let isGiven: Bool
+    private let asker: String?
 
     /// With `isGiven`, as for `--yes`, nothing is asked.
-    package init(isGiven: Bool) {
+    ///
+    /// An `asker` names a server, which refuses instead of asking at its terminal.
+    package init(isGiven: Bool, asker: String? = nil) {
         self.isGiven = isGiven
+        self.asker = asker
     }
 
     /// Asks before the first fault on an installed cluster, and before every operation that discards its data.
@@ -33,6 +37,12 @@ package struct Consent: Sendable {
     /// Lists a cluster's hosts and units, and asks whether to perform an action there.
     package func require(_ action: String, on cluster: ResolvedCluster) throws {
         guard !self.isGiven else { return }
+        if let asker = self.asker {
+            throw ControlError(
+                "this needs confirmation on cluster \(cluster.name); start \(asker) with --yes",
+                exitCode: 64
+            )
+        }
         let rows = cluster.members.map { member in
             [member.name, member.remoteHost ?? "this machine", cluster.unitName(of: member)]
                 + [member.unit == nil ? cluster.storage(of: member).joined(separator: ", ") : "-"]

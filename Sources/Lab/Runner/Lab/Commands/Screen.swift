@@ -21,6 +21,15 @@ package struct Screen: Sendable {
         return Int(size.ws_col)
     }
 
+    /// The terminal's height, or 24 lines if it has none.
+    var height: Int {
+        var size = winsize()
+        guard ioctl(self.descriptor, UInt(TIOCGWINSZ), &size) == 0, size.ws_row > 1 else {
+            return 24
+        }
+        return Int(size.ws_row)
+    }
+
     /// The terminal's width; nil for a file or a pipe.
     package var terminalWidth: Int? { isatty(self.descriptor) == 1 ? self.width : nil }
 

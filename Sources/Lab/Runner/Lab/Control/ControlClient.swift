@@ -1,3 +1,4 @@
+import Faults
 import NIOCore
 import NIOPosix
 import Platform
@@ -30,6 +31,21 @@ package struct ControlClient: Sendable {
             throw ControlError("the supervisor at \(self.path) did not return a status")
         }
         return status
+    }
+
+    /// Every fault that the supervisor has begun.
+    func faults() async throws -> [FaultRecord] {
+        guard case .faults(let records) = try await self.send(.faults) else {
+            throw ControlError("the supervisor did not return its faults")
+        }
+        return records
+    }
+
+    /// Keeps the supervisor of an installed cluster from ending as idle, until the task is cancelled.
+    func keepAlive() -> Task<Void, Never> {
+        Task {
+            while (try? await Task.sleep(for: .seconds(10))) != nil { _ = try? await self.status() }
+        }
     }
 
     /// What happens to the cluster from now on, until the supervisor ends.

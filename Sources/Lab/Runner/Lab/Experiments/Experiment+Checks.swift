@@ -20,13 +20,7 @@ extension Experiment {
             )
         }
         for step in schedule.steps {
-            let obstacle =
-                step.fault.disk != nil
-                ? cluster.obstacleToDiskFaults
-                : cluster.obstacle(toLinkFault: step.fault)
-            guard let obstacle = obstacle ?? cluster.obstacleToTracing(for: step.fault) else {
-                continue
-            }
+            guard let obstacle = cluster.obstacle(to: step.fault) else { continue }
             throw UnfitExperiment(
                 description: "\(self.name) has the fault \"\(step.fault)\", but \(obstacle)"
             )
@@ -60,6 +54,14 @@ extension Experiment {
                     + " \(self.clusterFile), or run with --cluster secure"
             )
         }
+    }
+}
+
+extension ResolvedCluster {
+    /// The reason why its launcher or its links cannot have a fault; nil if they can.
+    func obstacle(to fault: Fault) -> String? {
+        (fault.disk != nil ? self.obstacleToDiskFaults : self.obstacle(toLinkFault: fault))
+            ?? self.obstacleToTracing(for: fault)
     }
 }
 

@@ -10,10 +10,14 @@ extension Experiment {
     /// schedule that a nemesis drew.
     ///
     /// It can be run itself, from wherever it lies, and then does the same again, as far as a real
-    /// cluster can.
-    package func resolvedText(schedule: FaultSchedule, seed: UInt64) -> String {
+    /// cluster can. `clusterPath` replaces the absolute path of its cluster file.
+    package func resolvedText(
+        schedule: FaultSchedule,
+        seed: UInt64,
+        clusterPath: String? = nil
+    ) -> String {
         // Fails only when the working directory is gone.
-        let clusterFile = (try? Files.absolute(self.clusterFile)) ?? self.clusterFile
+        let clusterFile = clusterPath ?? (try? Files.absolute(self.clusterFile)) ?? self.clusterFile
         var lines = [
             "# \(UnitText.comment(self.file)), with all random choices generated from seed \(seed).",
             "apiVersion: tern/v1",

@@ -35,6 +35,8 @@ struct LoadClient: Sendable {
         var process = first
         while !board.endsEarly, let due = pace.next(from: self.recorder.clock.now) {
             guard (try? await self.recorder.clock.sleep(until: due)) != nil else { return nil }
+            // A cluster that has gone meanwhile may have left its ports to another.
+            guard !board.endsEarly else { return nil }
             guard staysAtMember() else { return process + Int32(self.clients) }
             let begun = self.recorder.begin(
                 client: self.number,

@@ -67,7 +67,10 @@ final class ProgramJournal: Sendable {
         let recorded = event.event
         self.session.recorder.event(recorded.name, recorded.fields, at: recorded.time)
         if event.violates(exitStatus: self.session.experiment.expectations.exitStatus ?? 0) {
-            self.session.board.violated("\(event.instance) failed")
+            let sentence = "\(event.instance) failed."
+            self.session.board.violated(
+                Finding(kind: "exitStatus", sentence: sentence, witness: [])
+            )
         }
     }
 }

@@ -9,8 +9,8 @@ import Workloads
 
 /// A run on a cluster that the lab starts.
 package struct ExperimentRun: Sendable {
-    private let plan: RunPlan
-    private let session: RunSession
+    let plan: RunPlan
+    let session: RunSession
 
     private var recorder: RunRecorder { self.session.recorder }
     private var board: RunBoard { self.session.board }

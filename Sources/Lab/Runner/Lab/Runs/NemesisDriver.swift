@@ -206,12 +206,7 @@ final class NemesisDriver: Sendable {
     }
 
     /// Every fault that the supervisor has begun.
-    func faults() async throws -> [FaultRecord] {
-        guard case .faults(let records) = try await self.client.send(.faults) else {
-            throw ControlError("the supervisor did not return its faults")
-        }
-        return records
-    }
+    func faults() async throws -> [FaultRecord] { try await self.client.faults() }
 
     /// Whether a member has exited and its unit will not restart it.
     func hasFailed(_ member: String) async -> Bool {

@@ -1,5 +1,7 @@
 package import Faults
+import Platform
 import Synchronization
+package import Verdicts
 
 /// What is going on in a run right now, for the progress line and for deciding.
 package final class RunBoard: Sendable {
@@ -13,10 +15,17 @@ package final class RunBoard: Sendable {
         /// The faults that have begun, by number, each in its newest state.
         package var faults: [FaultRecord] = []
         /// The first violation the online check found.
-        package var violation: String?
+        package var finding: Finding?
+        /// The reason why the online check has stopped.
+        var checkProblem: String?
+        /// The start of the load on the monotonic clock.
+        var loadStart: Int64?
+        var isLoadStopped = false
         /// The members whose hosts were lost, which makes the run inconclusive.
         var lostMembers: Set<String> = []
         var hasSupervisor = true
+
+        package var violation: String? { self.finding?.sentence }
 
         package var active: [FaultRecord] {
             self.faults.filter { $0.effectiveStart != nil && $0.effectiveEnd == nil }
@@ -32,7 +41,10 @@ package final class RunBoard: Sendable {
     package var snapshot: Snapshot { self.state.withLock { $0 } }
 
     package func enter(_ phase: String) {
-        self.state.withLock { $0.phase = phase }
+        self.state.withLock {
+            $0.phase = phase
+            if phase == "load" { $0.loadStart = MonotonicClock.now() }
+        }
     }
 
     /// Notes who leads, nobody with an empty name.
@@ -59,11 +71,17 @@ package final class RunBoard: Sendable {
 
     func loseSupervisor() { self.state.withLock { $0.hasSupervisor = false } }
 
-    /// Whether load and faults must end, because a violation was found or the supervisor is gone.
-    package var endsEarly: Bool { self.state.withLock { $0.violation != nil || !$0.hasSupervisor } }
+    func stopLoad() { self.state.withLock { $0.isLoadStopped = true } }
+
+    func stopChecking(_ reason: String) { self.state.withLock { $0.checkProblem = reason } }
+
+    /// Whether load and faults must end: a violation was found, the supervisor is gone, or it was asked for.
+    package var endsEarly: Bool {
+        self.state.withLock { $0.finding != nil || !$0.hasSupervisor || $0.isLoadStopped }
+    }
 
     /// Notes what the online check found; the first finding stays.
-    package func violated(_ sentence: String) {
-        self.state.withLock { $0.violation = $0.violation ?? sentence }
+    package func violated(_ finding: Finding) {
+        self.state.withLock { $0.finding = $0.finding ?? finding }
     }
 }

@@ -96,6 +96,24 @@ actor RunEvents {
         )
     }
 
+    /// Records the state of a cluster that is older than the history.
+    func record(_ status: ClusterStatus) {
+        let origin = self.recorder.clock.origin
+        self.recorder.event(
+            "leader",
+            [.init("member", status.leader), .init("term", "\(status.term)")],
+            at: 0
+        )
+        for process in status.members.map(\.process)
+        where !process.state.hasProcess || process.state == .paused {
+            let kind: MemberEvent.Kind = process.state == .paused ? .paused : .exited
+            var event = MemberEvent(kind, member: process.member, pid: nil)
+            event.time = origin
+            self.take(event)
+        }
+        for fault in status.activeFaults where fault.effectiveStart != nil { self.take(fault) }
+    }
+
     private func take(_ event: MemberEvent) {
         // What a member says about itself is in its log; here it would drown the rest.
         guard event.kind != .status else { return }

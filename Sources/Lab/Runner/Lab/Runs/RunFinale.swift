@@ -145,7 +145,7 @@ struct RunFinale: Sendable {
         guard let agreement, agreement.agrees == false else { return false }
         let event = CheckOutcome.event(of: agreement.difference, at: session.recorder.clock.now)
         session.recorder.event(event.name, event.fields, at: event.time)
-        session.board.violated(agreement.difference.sentence)
+        session.board.violated(agreement.difference)
         return true
     }
 

@@ -164,12 +164,13 @@ struct RunSession: Sendable {
         )
         do {
             guard let violation = try await sweeper.run() else { return }
-            self.board.violated(violation.sentence)
+            self.board.violated(violation)
             let sentence = "the load stops because of a violation: \(violation.sentence)"
             self.recorder.event("note", [.init("text", sentence)])
             self.printer.say("load stopped at the first violation")
         } catch {
             guard !Task.isCancelled else { return }
+            self.board.stopChecking("\(error)")
             let sentence = "the online check stopped: \(error)"
             self.recorder.event("note", [.init("text", sentence)])
         }

@@ -1,5 +1,4 @@
 package import Faults
-import Foundation
 import Histories
 package import Verdicts
 
@@ -10,11 +9,8 @@ package struct RunSweeper {
     private static let pauseMin = Duration.milliseconds(250)
     /// How much longer than a check the pause after it is: a small share of one processor is enough.
     private static let restShare = 15
-    /// How many bytes of the file are read at once.
-    private static let partMax = 1 << 20
 
-    private let file: FileHandle?
-    private var reader = HistoryReader()
+    private var tail: HistoryTail
     private var check: OnlineCheck
     private let expectations: Expectations
     private let faultsBegun: @Sendable () async throws -> [FaultKind]
@@ -30,7 +26,7 @@ package struct RunSweeper {
     ) {
         self.expectations = expectations
         self.faultsBegun = faultsBegun
-        self.file = FileHandle(forReadingAtPath: path)
+        self.tail = HistoryTail(path: path)
         self.check = OnlineCheck(held: expectations)
     }
 
@@ -42,12 +38,12 @@ package struct RunSweeper {
         var guaranteesDue = orderDue
         while (try? await Task.sleep(until: orderDue)) != nil {
             var begin = ContinuousClock.now
-            try self.readMore()
-            var finding = self.check.checkOrder(self.reader.history)
+            while try self.tail.readPart() {}
+            var finding = self.check.checkOrder(self.tail.history)
             orderDue = Self.due(afterCheckFrom: begin)
             begin = .now
             if finding == nil, begin >= guaranteesDue {
-                finding = self.check.checkGuarantees(self.reader.history)
+                finding = self.check.checkGuarantees(self.tail.history)
                 guaranteesDue = Self.due(afterCheckFrom: begin)
             }
             guard let finding else { continue }
@@ -62,8 +58,8 @@ package struct RunSweeper {
     /// A response can overtake the event, and then looks like a lost write or an early lease expiry. The
     /// supervisor is asked after the file was read, so it knows of every such fault.
     private func hasAllEvents() async throws -> Bool {
-        let restores = self.reader.history.events.count { $0.name == RestoreEvent.eventName }
-        let clocks = self.reader.history.faults.count { $0.fault.kind == .clock }
+        let restores = self.tail.history.events.count { $0.name == RestoreEvent.eventName }
+        let clocks = self.tail.history.faults.count { $0.fault.kind == .clock }
         let begun = try await self.faultsBegun()
         return begun.count { $0 == .restore } <= restores && begun.count { $0 == .clock } <= clocks
     }
@@ -72,11 +68,5 @@ package struct RunSweeper {
         afterCheckFrom begin: ContinuousClock.Instant
     ) -> ContinuousClock.Instant {
         .now + max(Self.pauseMin, (.now - begin) * Self.restShare)
-    }
-
-    private mutating func readMore() throws {
-        while let part = try self.file?.read(upToCount: Self.partMax), !part.isEmpty {
-            try self.reader.feed([UInt8](part))
-        }
     }
 }

@@ -40,6 +40,16 @@ extension ClusterDirectory {
 
     var isSupervised: Bool { if case .running = self.supervision() { true } else { false } }
 
+    /// Says what became of a supervisor that has stopped answering, once it has had time to clean up.
+    func awaitSupervisorEnd() async -> String {
+        for _ in 0..<100 where self.isSupervised { try? await Task.sleep(for: .milliseconds(20)) }
+        return switch self.supervision() {
+        case .none: "cluster \(self.name) is down"
+        case .stale: "the supervisor of cluster \(self.name) was killed"
+        case .running: "the connection to the supervisor of cluster \(self.name) was lost"
+        }
+    }
+
     /// Starts a supervisor for installed units, and gives it a moment to observe the members.
     private func attach() async throws {
         if case .stale(let record) = self.supervision() { try self.cleanUpAfterDeath(of: record) }

@@ -14,15 +14,18 @@ struct SupervisorJournal: Sendable {
     }
 
     func write(_ event: SupervisorEvent) {
-        let (member, sentence) = Self.describe(event)
-        self.write(sentence, about: member)
+        self.write(event.sentence, about: event.text.member)
+    }
+
+    /// A sentence after the current time of day in UTC.
+    static func stamped(_ sentence: String) -> String {
+        let time = Date(timeIntervalSince1970: MonotonicClock.wallSeconds())
+        return "\(time.formatted(.iso8601.time(includingFractionalSeconds: true))) \(sentence)"
     }
 
     /// Writes one line about a member, or about the whole cluster.
     func write(_ sentence: String, about member: String = "") {
-        let time = Date(timeIntervalSince1970: MonotonicClock.wallSeconds())
-        let stamp = time.formatted(.iso8601.time(includingFractionalSeconds: true))
-        let line = "\(stamp) \(sentence)\n"
+        let line = Self.stamped(sentence) + "\n"
         // What cannot be logged must not stop a cluster.
         try? Files.write(Array(line.utf8), to: 2, path: "standard error")
         guard self.hasJournal else { return }
@@ -34,9 +37,13 @@ struct SupervisorJournal: Sendable {
             ("TERN_MEMBER", member),
         ])
     }
+}
 
-    private static func describe(_ event: SupervisorEvent) -> (member: String, sentence: String) {
-        switch event {
+extension SupervisorEvent {
+    var sentence: String { self.text.sentence }
+
+    fileprivate var text: (member: String, sentence: String) {
+        switch self {
         case .member(let event):
             let pid = event.pid.map { " pid \($0)" } ?? ""
             let detail = event.detail.map { ": \($0)" } ?? ""
@@ -49,7 +56,12 @@ struct SupervisorJournal: Sendable {
             return ("", "members: \(cluster.members.map(\.name).joined(separator: ", "))")
         case .restore(let restore): return ("", "restoring revision \(restore.revision)")
         case .fault(let record):
-            return ("", "fault \(record.id) \(record.fault): \(record.outcome.rawValue)")
+            let isOver = record.outcome == .effective && record.requestedEnd != nil
+            let ending = record.fault.isInstant ? "done" : "healed"
+            return (
+                "",
+                "fault \(record.id) \(record.fault): \(isOver ? ending : record.outcome.rawValue)"
+            )
         }
     }
 }

@@ -17,7 +17,7 @@ struct HTMLReport {
     /// The most characters of a unit, an experiment or a log.
     static let fileLimit = 40_000
 
-    private init(_ report: RunReport) {
+    init(_ report: RunReport) {
         self.report = report
         self.words = OutageWords(report: report)
     }
@@ -83,7 +83,7 @@ struct HTMLReport {
         </main>
         <script type="application/json" id="timeline-data">\(data)\
         </script>
-        <script>\(String(decoding: PackageResources.report_js, as: UTF8.self))</script>
+        <script>\(String(decoding: PackageResources.timeline_js + PackageResources.report_js, as: UTF8.self))</script>
         </body>
         </html>
 

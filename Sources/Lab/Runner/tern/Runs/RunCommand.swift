@@ -1,4 +1,5 @@
 import ArgumentParser
+import Board
 import Clusters
 import Faults
 import Lab
@@ -77,6 +78,12 @@ struct RunCommand: AsyncParsableCommand {
     @Flag(help: "Ignore the experiment's schedule or nemesis.")
     var noFaults = false
 
+    @Flag(help: "Serve a live web page of the run, as tern board does, and print its URL.")
+    var board = false
+
+    @Option(help: ArgumentHelp("Port of the board. By default, a free one.", valueName: "number"))
+    var boardPort: UInt16?
+
     @OptionGroup var options: OutputOptions
 
     @OptionGroup(title: "For a set of runs") var set: SetOptions
@@ -87,7 +94,16 @@ struct RunCommand: AsyncParsableCommand {
         let given: KeyValuePairs = [
             "--store": self.store != nil, "--keep": self.keep, "--repeat": self.set.rounds != nil,
             "--vary": !self.set.vary.isEmpty, "--until-violation": self.set.untilViolation,
+            "--board": self.board,
         ]
+        if self.board, self.set.isSet {
+            throw ValidationError(
+                "--board shows one run, and cannot be combined with a set of runs"
+            )
+        }
+        if self.boardPort != nil, !self.board {
+            throw ValidationError("--board-port needs --board")
+        }
         if !self.existing.endpoints.isEmpty, let option = given.first(where: \.value) {
             throw ValidationError("\(option.key) cannot be combined with --endpoints")
         }
@@ -135,6 +151,9 @@ struct RunCommand: AsyncParsableCommand {
             guard self.flags.isEmpty else {
                 throw ValidationError("--flag cannot change a cluster that already runs")
             }
+            guard !self.board else {
+                throw ValidationError("--board needs a cluster that the run starts; use tern board")
+            }
             // This run outlives a closed pipe, because it has keys to delete.
             let run = try await ExistingClusterRun(
                 options,
@@ -144,11 +163,18 @@ struct RunCommand: AsyncParsableCommand {
             )
             try self.finish(await Interruption.whileWatching { try await run.run() }, run.directory)
         }
+        let socket =
+            try self.board
+            ? BoardSocket(port: self.boardPort ?? 0, enterNetwork: options.enterNetwork) : nil
         try options.enterNetwork()
         let plan = try RunPlan(options)
         Readers.endWhenGone()
         let run = try ExperimentRun(plan)
-        try self.finish(await Interruption.whileWatching { try await run.run() }, plan.directory)
+        let report = try await Interruption.whileWatching {
+            guard let socket else { return try await run.run() }
+            return try await run.run(boardOn: socket)
+        }
+        try self.finish(report, plan.directory)
     }
 
     private func finish(_ report: RunReport, _ directory: RunDirectory) throws -> Never {

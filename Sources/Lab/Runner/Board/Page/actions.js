@@ -1,0 +1,105 @@
+// The panel of actions, and the requests that perform them.
+import { actionsFor } from "./catalog.js";
+import { byId, element, keyed, setText } from "./dom.js";
+import { CLIENTS, describeLink } from "./ring.js";
+
+const quoted = (word) => (/^[\w./:,=@%+±-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
+// The command line cannot name the cluster of a run.
+export const commandLine = (state, words) =>
+  ["tern", ...words, ...(state.run ? [] : ["-c", state.cluster])].map(quoted).join(" ");
+
+let requests = 0;
+
+// Posts an action, and shows its title and its result.
+export const post = async (title, path, body) => {
+  const box = byId("result"), number = ++requests;
+  const show = (tone, text, isOpen) => {
+    // A failure is shown even if a later request has taken the box.
+    if (number !== requests && tone !== "violated") return;
+    box.hidden = false;
+    box.className = `panel ${tone}`;
+    setText(box.querySelector("code"), title);
+    setText(box.querySelector("span"), isOpen ? "" : text.split("\n")[0]);
+    setText(box.querySelector("pre"), text);
+    box.querySelector("details").open = isOpen;
+  };
+  show("", "in progress…", false);
+  try {
+    const response = await fetch(path, { method: "POST", body: JSON.stringify(body) });
+    const text = (await response.text()).trimEnd() || "done";
+    if (response.status === 204) {
+      if (number === requests) box.hidden = true;
+      return;
+    }
+    show(response.ok ? "holds" : "violated", text, !response.ok || path === "save" || text.includes("MEMBER "));
+  } catch {
+    show("violated", "the board does not answer", true);
+  }
+};
+
+export const run = (state, words) => post(commandLine(state, words), "command", words);
+
+// Splits a typed command; quotes keep a word together.
+export const wordsOf = (text) => {
+  const words = [...text.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)].map((match) => match[1] ?? match[2] ?? match[3]);
+  return words[0] === "tern" ? words.slice(1) : words;
+};
+
+const createRow = (offer) => {
+  const variable = offer.words.find((word) => word.name);
+  const input = variable && element("input", {
+    value: variable.initial, "aria-label": `${offer.label}: ${variable.name}`,
+    size: Math.max(5, Math.min(14, variable.initial.length)), autocapitalize: "off", spellcheck: false,
+  });
+  const button = element("button", { type: "button", "data-verb": offer.words[0] }, element("b", {}, offer.label), element("code"));
+  return element("div", { class: "offer" }, button, input ?? "");
+};
+
+const updateRow = (row, offer, state) => {
+  const [button, input] = row.children, verb = offer.words[0], kind = state.kinds[verb] ?? {};
+  // Only a duration keeps a killed member down if its unit would restart it.
+  const duration = byId("duration").value || (kind.restarts ? "1h" : "");
+  const words = () => [
+    ...offer.words.map((word) => (word.name ? input.value.trim() : word)),
+    ...(kind.lasts && duration ? ["--for", duration] : []),
+  ];
+  const label = () => setText(button.lastChild, kind.obstacle || commandLine(state, words()));
+  label();
+  button.title = kind.summary ?? "";
+  button.disabled = Boolean(kind.obstacle);
+  button.onclick = () => {
+    if (!offer.warning || confirm(`${commandLine(state, words())}\n\n${offer.warning}`)) run(state, words());
+  };
+  if (!input) return;
+  input.hidden = button.disabled;
+  input.oninput = label;
+};
+
+const showLinks = (parent, state, name, select) => {
+  const others = [...state.members.map((member) => member.name).filter((other) => other !== name), CLIENTS];
+  keyed(parent, others.map((other) => `${name} ${other}`), (_, index) => {
+    const button = element("button", { type: "button" }, `${name} ⇄ ${others[index]}`);
+    button.addEventListener("click", () => select([name, others[index]]));
+    return button;
+  });
+};
+
+export const showActions = (state, subject, select) => {
+  const [one, other] = subject;
+  setText(byId("subject"), other ? `Link ${one} ⇄ ${other}` : one ? `Member ${one}` : "Cluster");
+  setText(byId("hint"), other ? describeLink(state, one, other) : one ? "" : "Select a member or a link for its own faults.");
+  byId("back").hidden = !one;
+  const groups = [...actionsFor(state, subject), ...(one && !other ? [["Links"]] : [])];
+  const hadFocus = byId("offers").contains(document.activeElement);
+  const nodes = keyed(byId("offers"), groups.map(([title]) => title), (title) =>
+    element("div", { role: "group", "aria-label": title }, element("h3", {}, title), element("div", { class: title === "Links" ? "ends" : "list" })));
+  groups.forEach(([, offers], index) => {
+    const list = nodes[index].lastChild;
+    if (!offers) return showLinks(list, state, one, select);
+    keyed(list, offers.map((offer) => JSON.stringify(offer.words)), (_, position) => createRow(offers[position]))
+      .forEach((row, position) => updateRow(row, offers[position], state));
+  });
+  // An action that no longer fits has taken the focus with it.
+  if (hadFocus && !byId("offers").contains(document.activeElement)) byId("subject").focus({ preventScroll: true });
+};

@@ -1,0 +1,94 @@
+// The actions that fit the cluster, a member or a link.
+//
+// An action has a label and the words of its `tern` command. A word that is an object is a value that
+// the user may change. `warning` asks for confirmation.
+import { CLIENTS, faultsOn } from "./ring.js";
+
+const action = (label, ...words) => ({ label, words });
+const value = (name, initial) => ({ name, initial });
+const confirmed = (warning, offer) => ({ ...offer, warning });
+
+const heals = (faults) => faults.filter((fault) => !fault.isOperation && !fault.isHealing)
+  .map((fault) => action(`Heal ${fault.title}`, "heal", `${fault.id}`));
+
+const ofCluster = (state) => {
+  const names = state.members.map((member) => member.name), half = Math.floor(names.length / 2);
+  const file = value("file", "backup.db");
+  return {
+    "Active faults": heals(state.faults),
+    "Faults": [
+      action("Kill the leader", "kill", "@leader"),
+      names.length > 1 && action("Isolate the leader", "isolate", "@leader"),
+      names.length > 1 && action("Split", "split", value("groups", `${names.slice(0, half)}/${names.slice(half)}`)),
+      names.length > 3 && action("Ring partition", "ring"),
+      action("Power loss", "power-loss", "@all"),
+    ],
+    "Operations": [
+      action("Add a member", "add"),
+      action("Add a learner", "add", "--learner"),
+      action("Compact", "compact"),
+      action("Defragment", "defrag", "@all"),
+      confirmed("This replaces the file if it exists.", action("Back up", "backup", file)),
+      confirmed("This discards all writes since the backup.", action("Restore", "restore", file)),
+    ],
+  };
+};
+
+const ofMember = (state, member) => {
+  const { name, hasProcess, isLearner } = member, count = state.members.length;
+  const isAwake = hasProcess && member.state !== "paused", other = member.store === "etcd" ? "tern" : "etcd";
+  const wipes = `This deletes the data of ${name}.`;
+  return {
+    "Active faults": heals(state.faults.filter((fault) => fault.targets.some((target) => target.split(">").includes(name)))),
+    "Process": hasProcess ? [
+      action("Kill", "kill", name),
+      isAwake && action("Pause", "pause", name),
+      action("Stop", "stop", name),
+      action("Restart", "restart", name),
+    ] : [!state.run && action("Start", "start", name)],
+    "Network": [
+      count > 1 && action("Isolate", "isolate", name),
+      action("Blackhole", "blackhole", name),
+      count > 2 && action("Bridge", "bridge", name),
+    ],
+    "Disk and clock": hasProcess ? [
+      action("Slow disk", "slow-disk", name, value("latency", "300ms")),
+      action("Full disk", "full-disk", name),
+      action("Failed syncs", "failed-sync", name),
+      action("Power loss", "power-loss", name),
+      confirmed(`This damages a file of ${name}.`, action("Corrupt", "corrupt", name, value("file", "wal"))),
+      action("Clock jump", "clock", name, value("jump", "+30s")),
+    ] : [],
+    "Operations": [
+      isAwake && !isLearner && member.role !== "leader" && action("Make leader", "move-leader", name),
+      isLearner && action("Promote", "promote", name),
+      isAwake && !isLearner && action("Defragment", "defrag", name),
+      isAwake && action("Change store", "upgrade", name, "--store", value("store", other)),
+      count > 1 && confirmed(wipes, action("Replace", "replace", name)),
+      count > 1 && confirmed(wipes, action("Remove", "remove", name)),
+    ],
+  };
+};
+
+const ofLink = (state, one, other) => {
+  const [a, b] = [one, other].map((end) => (end === CLIENTS ? "@clients" : end));
+  return {
+    "Active faults": heals([...new Set([...faultsOn(state, one, other), ...faultsOn(state, other, one)])]),
+    "Faults": [
+      action("Cut", "cut", a, b),
+      action(`Cut ${one} → ${other}`, "cut", a, b, "--one-way"),
+      action(`Cut ${other} → ${one}`, "cut", b, a, "--one-way"),
+      action("Delay", "slow", a, b, value("latency", "200ms")),
+      action("Throttle", "throttle", a, b, value("rate", "1mbit")),
+      action("Lose packets", "lossy", a, b, value("percent", "20%")),
+      action("Reset connections", "reset", a, b),
+    ],
+  };
+};
+
+// The groups of actions, each as its title and its list.
+export const actionsFor = (state, [one, other]) => {
+  const groups = other ? ofLink(state, one, other)
+    : one ? ofMember(state, state.members.find((member) => member.name === one)) : ofCluster(state);
+  return Object.entries(groups).map(([title, list]) => [title, list.filter(Boolean)]).filter(([, list]) => list.length);
+};

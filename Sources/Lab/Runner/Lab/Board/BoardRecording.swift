@@ -1,0 +1,134 @@
+import Clusters
+import Faults
+import Histories
+import Platform
+import Reports
+import Verdicts
+import WorkloadMessages
+import Workloads
+
+/// A history of a cluster that was started by hand: the supervisor's events, and at most one period of load.
+///
+/// The pause between two periods would count as an outage.
+struct BoardRecording: Sendable {
+    private static let pauseMin = Duration.milliseconds(500)
+    /// How much longer than a check the pause after it is.
+    private static let restShare = 15
+
+    let session: RunSession
+    let history: BoardHistory
+    let roster: RunRoster
+    private let client: ControlClient
+    private let following: Task<Void, Never>
+
+    /// The board's workload.
+    ///
+    /// With a client for each request of a second, requests keep coming while others time out.
+    static var experiment: Experiment {
+        var experiment = Experiment(name: "board", file: "The board's workload", clusterFile: "")
+        (experiment.rate, experiment.clients) = (40, 40)
+        experiment.duration = 3_600_000_000_000
+        return experiment
+    }
+
+    /// Starts to record into a new directory at `path`; the workload's keys will have this prefix.
+    init(of directory: ClusterDirectory, at path: String, prefix: String) async throws {
+        guard let cluster = try directory.cluster() else {
+            throw ControlError("cluster \(directory.name) is down")
+        }
+        var experiment = Self.experiment
+        experiment.clusterFile = directory.clusterPath
+        // Both need the final reads of a run.
+        (experiment.expectations.agreement, experiment.expectations.lostAcks) = (false, nil)
+        let (names, seed) = (cluster.members.map(\.name), UInt64.random(in: 0..<(1 << 53)))
+        let session = try RunSession(
+            experiment,
+            RunScript(experiment, members: names, seed: seed),
+            in: RunDirectory.create(told: path, name: experiment.name),
+            facts: RunSession.Facts(
+                seed: seed,
+                cluster: cluster.name,
+                store: cluster.stores.map(\.recordedName).joined(separator: ", "),
+                security: cluster.security,
+                command: "",
+                prefix: prefix,
+                links: cluster.recordedLinks
+            )
+        )
+        let namespace = Namespace(prefix: Array(prefix.utf8), random: seed)
+        self.roster = RunRoster(try ClusterAccess(cluster), names: names, namespace: namespace)
+        self.session = session
+        self.history = BoardHistory(session)
+        self.client = directory.client
+        let events = RunEvents(
+            recorder: session.recorder,
+            board: session.board,
+            roster: self.roster
+        )
+        await events.record(cluster, at: 0)
+        await events.record(try await directory.client.status())
+        self.following = Task { await events.follow(directory.client) }
+    }
+
+    /// Whether a load can still begin: none has, and no operation has changed the members or their data.
+    var isFresh: Bool {
+        let run = self.session.board.snapshot
+        return run.phase == "setup" && !run.faults.contains(where: \.isOperation)
+    }
+
+    /// Runs and checks the load until `RunBoard.stopLoad`, a violation, a restore or its time limit.
+    func work() async {
+        let session = self.session
+        session.enter("load")
+        let load = LoadGenerator(
+            session.experiment,
+            target: self.roster,
+            recorder: session.recorder
+        )
+        let checking = Task {
+            var pause = Self.pauseMin
+            while (try? await Task.sleep(for: pause)) != nil {
+                let begin = ContinuousClock.now
+                await self.check()
+                pause = max(Self.pauseMin, (.now - begin) * Self.restShare)
+            }
+        }
+        let start = session.recorder.clock.now
+        await load.run(from: start, to: start + session.experiment.duration, board: session.board)
+        session.enter("idle")
+        checking.cancel()
+        await load.shutdown()
+        await self.check()
+    }
+
+    /// Checks the whole history so far.
+    ///
+    /// Beside other clients, a run's `OnlineCheck` finds some violations only every few thousand
+    /// operations, which would take minutes at this rate.
+    private func check() async {
+        let history = self.session.recorder.inspect { $0 }
+        // Asked afterwards, the supervisor knows every restore that may have affected this history.
+        guard let faults = try? await self.client.faults() else { return }
+        let origin = self.session.recorder.clock.origin
+        // The backup may be older than the history, so nothing tells which writes a restore keeps.
+        guard !faults.contains(where: { $0.isRestore && $0.end ?? .max > origin }) else {
+            self.session.board.stopChecking("a restore ended the workload; switch it on again")
+            return self.session.board.stopLoad()
+        }
+        let judgement = Judgement(of: history, held: self.session.experiment.held, effort: .brief)
+        if let finding = judgement.outcome.findings.first { self.session.board.violated(finding) }
+    }
+
+    /// Ends the recording, and deletes it unless it has a violation; returns the path of its report then.
+    func close() -> String? {
+        self.following.cancel()
+        self.session.recorder.finish()
+        let directory = self.session.directory
+        guard self.session.board.snapshot.violation != nil else {
+            try? Files.remove(directory.path)
+            return nil
+        }
+        let isWritten = (try? RunFiles(path: directory.path).report().write(to: directory)) != nil
+        return isWritten ? directory.report : directory.history
+    }
+}

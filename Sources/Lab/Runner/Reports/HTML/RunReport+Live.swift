@@ -1,0 +1,52 @@
+import Basics
+import Faults
+package import Histories
+package import Verdicts
+
+extension RunReport {
+    /// A report on a history that is still growing, up to the time `now`; it runs no checker.
+    ///
+    /// `finding` is the violation that the online check has found in this history.
+    package init(growing history: History, now: Int64, finding: Finding?) {
+        var history = history
+        history.events.append(LabEvent(time: now, name: "now"))
+        // A request in flight would be drawn as a timeout. A witness names operations by position.
+        if finding == nil { history.operations.removeAll { $0.ret == .max && $0.error == 0 } }
+        let outcome = CheckOutcome(findings: finding.map { [$0] } ?? [])
+        self.init(
+            Judgement(course: RunCourse(of: history), outcome: outcome),
+            details: RunDetails()
+        )
+    }
+
+    /// The parts of the page that the board shows, as one line of JSON.
+    ///
+    /// `timeline` and `witness` are markup, in which all outside text is escaped. The rest is text.
+    package var boardJSON: String {
+        let page = HTMLReport(self)
+        let faults = self.outages.suffix(HTMLReport.rowLimit).map { outage -> JSONText in
+            let fault = self.faults[outage.fault]
+            // The history lacks the start of an older fault, and so its figures.
+            let isWhole = fault.requestedStart >= 0
+            let hasWrites = isWhole && (outage.writeOutage ?? outage.writeDowntime) != nil
+            let writes = page.words.gap(
+                outage.writeOutage,
+                downtime: outage.writeDowntime,
+                of: outage
+            )
+            return .object([
+                ("id", .integer(fault.id)),
+                ("title", .string(OutageWords.title(fault))),
+                ("newLeader", .string(isWhole ? page.words.newLeader(outage) : "")),
+                ("writeOutage", .string(hasWrites ? writes.joined(separator: ", ") : "")),
+            ])
+        }
+        return JSONText.object([
+            ("timeline", .string(page.timeline())),
+            ("data", .string(TimelineDrawing.data(self))),
+            ("witness", .string(page.violation())),
+            ("members", .strings(self.timeline.members.map(\.name))),
+            ("faults", .array(faults)),
+        ]).compact(.plain)
+    }
+}
