@@ -300,9 +300,8 @@ def file_shapes() -> Iterator[Recipe]:
     ]
     without_block = ("cr", "indented", "truncated", "bad-base64", "other-end-label", "utf-16", "empty")
     for kind in ("cert", "key", "ca"):
-        for title, change, *difference in texts:
-            if kind == "ca" and title in without_block:
-                difference = ["empty-ca-file"]
+        for title, change, *listed in texts:
+            difference = ["empty-ca-file"] if kind == "ca" and title in without_block else listed
             yield Recipe(f"file/{kind}/{title}", (settings(edits={kind: change}),), *difference)
         yield recipe(f"file/{kind}/pipe", settings(pipes={kind}), difference="file-forms")
 
