@@ -45,6 +45,7 @@ extension Accounts {
         default: rows = []
         }
         guard !rows.isEmpty else { return [] }
+        for row in rows { self.invalidateRights(row) }
         self.revision &+= 1
         let number = (0..<8).map {
             UInt8(truncatingIfNeeded: self.revision >> (56 - 8 * UInt64($0)))
@@ -167,12 +168,12 @@ extension Accounts {
     }
 
     private func existingRole(_ name: String) throws(EtcdError) -> Role {
-        guard let role = self.roles[Name(name.utf8)]?.role else { throw .roleNotFound }
+        guard let role = self.roles[Name(name.utf8)] else { throw .roleNotFound }
         return role
     }
 
     private mutating func put(_ role: Role) -> Row {
-        self.roles[role.name] = Grants(role)
+        self.roles[role.name] = role
         return Row(.roles, role.name, role.encode())
     }
 }

@@ -31,25 +31,12 @@ public struct Accounts: Sendable {
         }
     }
 
-    /// A role, with what it allows made ready to be asked.
-    struct Grants: Sendable {
-        let role: Role
-        let reads: KeySet
-        let writes: KeySet
-
-        init(_ role: Role) {
-            self.role = role
-            let all = role.keyPermission
-            self.reads = KeySet(all.filter { $0.permType == .read || $0.permType == .readWrite })
-            self.writes = KeySet(all.filter { $0.permType == .write || $0.permType == .readWrite })
-        }
-    }
-
     public internal(set) var isEnabled = false
     /// Rises with every change but that permissions come into force.
     public internal(set) var revision: UInt64 = 1
     var users: [Name: User] = [:]
-    var roles: [Name: Grants] = [:]
+    var roles: [Name: Role] = [:]
+    var merged: [Name: UserRights] = [:]
 
     /// The user that must be there while permissions are in force, and the role that may everything.
     public static let root = "root"
@@ -63,9 +50,10 @@ public struct Accounts: Sendable {
     /// Takes in a stored row.
     public mutating func load(_ row: Row) throws(WireError) {
         guard let value = row.value else { return }
+        self.invalidateRights(row)
         switch row.table {
         case .users: self.users[row.key] = try User(decoding: value)
-        case .roles: self.roles[row.key] = Grants(try Role(decoding: value))
+        case .roles: self.roles[row.key] = try Role(decoding: value)
         case .settings where row.key == Self.enabledKey: self.isEnabled = value == [1]
         case .settings where row.key == Self.revisionKey:
             self.revision = max(1, value.reduce(0) { $0 << 8 | UInt64($1) })
@@ -96,7 +84,7 @@ public struct Accounts: Sendable {
             guard let user = self.user(asked.name) else { throw .userNotFound }
             return AuthUserGetResponse(header: header, roles: user.roles).encode()
         case .authRoleGet(let asked):
-            guard let role = self.roles[Name(asked.role.utf8)]?.role else { throw .roleNotFound }
+            guard let role = self.roles[Name(asked.role.utf8)] else { throw .roleNotFound }
             let all = [Permission(permType: .readWrite, rangeEnd: [0])]
             let permissions = asked.role == Self.root ? all : role.keyPermission
             return AuthRoleGetResponse(header: header, perm: permissions).encode()

@@ -36,15 +36,9 @@ struct KeySet: Sendable {
         }
     }
 
-    /// Whether the sets together hold a key, and all behind it up to an end.
-    static func cover(_ sets: [KeySet], _ key: [UInt8], _ rangeEnd: [UInt8]) -> Bool {
-        let wanted = End(key, rangeEnd)
-        var next = key
-        while let reached = sets.compactMap({ $0.end(around: next) }).max() {
-            guard reached < wanted, case .before(let key) = reached else { return true }
-            next = key
-        }
-        return false
+    /// Whether it holds a key, and all behind it up to an end.
+    func covers(_ key: [UInt8], _ rangeEnd: [UInt8]) -> Bool {
+        self.end(around: key).map { End(key, rangeEnd) <= $0 } ?? false
     }
 
     /// The end of the range that holds a key.

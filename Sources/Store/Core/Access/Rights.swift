@@ -10,23 +10,19 @@ import PlantedBugs
 /// Every question throws what its client is told when the answer is no.
 public struct Rights {
     private let principal: Principal
-    private let user: User?
-    private let isRoot: Bool
+    /// Nil if the principal is not a user.
+    private let merged: UserRights?
     /// Whether users or roles changed since it was found out who this is.
     public let isOutdated: Bool
-    private let reads: [KeySet]
-    private let writes: [KeySet]
 
-    public init(of principal: Principal, in accounts: Accounts) {
+    init(_ principal: Principal, _ merged: UserRights?, isOutdated: Bool) {
         self.principal = principal
-        self.user = accounts.user(principal.name)
-        self.isRoot = self.user?.has(Accounts.root) ?? false
-        self.isOutdated = principal.revision < accounts.revision
-        let roles =
-            self.isRoot ? [] : self.user?.roles.compactMap { accounts.roles[Array($0.utf8)] }
-        self.reads = roles?.map(\.reads) ?? []
-        self.writes = roles?.map(\.writes) ?? []
+        self.merged = merged
+        self.isOutdated = isOutdated
     }
+
+    private var user: User? { self.merged?.user }
+    private var isRoot: Bool { self.merged?.isRoot ?? false }
 
     /// Has said who it is; the name of a certificate need not be a user's.
     public func beSomebody() throws(EtcdError) {
@@ -40,11 +36,11 @@ public struct Rights {
     }
 
     public func read(_ key: [UInt8], _ rangeEnd: [UInt8] = []) throws(EtcdError) {
-        try self.use(self.reads, key, rangeEnd)
+        try self.use(self.merged?.reads, key, rangeEnd)
     }
 
     public func write(_ key: [UInt8], _ rangeEnd: [UInt8] = []) throws(EtcdError) {
-        try self.use(self.writes, key, rangeEnd)
+        try self.use(self.merged?.writes, key, rangeEnd)
     }
 
     /// Whoever is told of a lease's keys reads them; root need not have them listed.
@@ -59,10 +55,10 @@ public struct Rights {
         for key in keys() { try self.write(key) }
     }
 
-    private func use(_ sets: [KeySet], _ key: [UInt8], _ rangeEnd: [UInt8]) throws(EtcdError) {
+    private func use(_ keys: KeySet?, _ key: [UInt8], _ rangeEnd: [UInt8]) throws(EtcdError) {
         try self.beSomebody()
         if self.isOutdated { throw .authOldRevision }
-        guard self.isRoot || KeySet.cover(sets, key, rangeEnd) else { throw .permissionDenied }
+        guard self.isRoot || keys?.covers(key, rangeEnd) == true else { throw .permissionDenied }
     }
 
     // Whole requests.

@@ -28,7 +28,8 @@ import Testing
     }
 
     private static func rights(_ accounts: Accounts, _ name: String = "u") -> Rights {
-        Rights(of: Principal(name: name, revision: accounts.revision), in: accounts)
+        var accounts = accounts
+        return accounts.rights(of: Principal(name: name, revision: accounts.revision))
     }
 
     /// Every key that the bounds drawn can tell apart.
@@ -113,10 +114,30 @@ import Testing
     }
 
     @Test func `who was recognised before a change is refused, root too`() throws {
-        let accounts = try Self.accounts([])
-        let old = Rights(of: Principal(name: "root", revision: accounts.revision - 1), in: accounts)
+        var accounts = try Self.accounts([])
+        let old = accounts.rights(of: Principal(name: "root", revision: accounts.revision - 1))
         #expect(throws: EtcdError.authOldRevision) { try old.read([1]) }
-        #expect(throws: EtcdError.userEmpty) { try Rights(of: Principal(), in: accounts).read([1]) }
+        #expect(throws: EtcdError.userEmpty) { try accounts.rights(of: Principal()).read([1]) }
+    }
+
+    @Test(
+        arguments: [
+            .authUserRevokeRole(.init(name: "u", role: "r0")), .authRoleDelete(.init(role: "r0")),
+            .authRoleRevokePermission(.init(role: "r0", key: [1])),
+            .authUserDelete(.init(name: "u")),
+            .authRoleGrantPermission(
+                .init(name: "r0", perm: Permission(permType: .write, key: [1]))
+            ),
+        ] as [InternalRaftRequest.Request]
+    )
+    func `a right that was used is lost at once`(change: InternalRaftRequest.Request) throws {
+        var accounts = try Self.accounts([[Permission(permType: .read, key: [1])]])
+        func read() throws {
+            try accounts.rights(of: Principal(name: "u", revision: accounts.revision)).read([1])
+        }
+        try read()
+        _ = try accounts.apply(change) { _ in [] }
+        #expect(throws: EtcdError.permissionDenied) { try read() }
     }
 
     @Test func `a hash may be wrapped in lines, as Go reads it`() throws {

@@ -16,7 +16,8 @@ extension ReplicaCore {
     /// What a caller may do as things stand here; nil while everybody may do everything.
     public func rights(of caller: Caller) throws(EtcdError) -> Rights? {
         guard self.permissions.accounts.isEnabled else { return nil }
-        return Rights(of: try self.principal(caller), in: self.permissions.accounts)
+        let principal = try self.principal(caller)
+        return self.permissions.accounts.rights(of: principal)
     }
 
     func principal(_ caller: Caller) throws(EtcdError) -> Principal {
@@ -63,8 +64,8 @@ extension ReplicaCore {
 
     func check(_ request: InternalRaftRequest.Request, _ header: RequestHeader?) throws(EtcdError) {
         let principal = Principal(name: header?.username ?? "", revision: header?.authRevision ?? 0)
-        try Rights(of: principal, in: self.permissions.accounts)
-            .carryOut(request, keysOf: self.keyspace.attachedKeys)
+        let rights = self.permissions.accounts.rights(of: principal)
+        try rights.carryOut(request, keysOf: self.keyspace.attachedKeys)
     }
 
     // Watches.
@@ -87,11 +88,12 @@ extension ReplicaCore {
 
     /// Ends the watchers whose users may no longer read their keys; etcd tells them on (its issue 14571).
     func reviewWatches() {
-        let (accounts, watching) = (self.permissions.accounts, self.permissions.watching)
-        guard accounts.isEnabled else { return }
+        guard self.accounts.isEnabled else { return }
+        let (revision, watching) = (self.accounts.revision, self.permissions.watching)
         self.keyspace.cancelWatches { stream, key, rangeEnd in
-            let principal = Principal(name: watching[stream] ?? "", revision: accounts.revision)
-            let isAllowed = (try? Rights(of: principal, in: accounts).read(key, rangeEnd)) != nil
+            let principal = Principal(name: watching[stream] ?? "", revision: revision)
+            let rights = self.permissions.accounts.rights(of: principal)
+            let isAllowed = (try? rights.read(key, rangeEnd)) != nil
             return isAllowed ? nil : EtcdError.permissionDenied.asCancelReason
         }
     }
