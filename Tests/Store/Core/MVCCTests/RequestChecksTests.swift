@@ -55,6 +55,24 @@ struct RequestChecksTests {
     }
 
     @Test
+    func `a put is refused exactly when one of many deletions contains its key`() {
+        var random = SeededRandom(seed: 1)
+        for _ in 0..<40 {
+            let ranges = (0..<40).map { _ in 100 + random.below(200) }.map {
+                $0..<$0 + 1 + random.below(6)
+            }
+            let deletions = ranges.map { Self.delete("\($0.lowerBound)", "\($0.upperBound)") }
+            for key in stride(from: 100, to: 310, by: 7) {
+                let isDeleted = ranges.contains { $0.contains(key) }
+                #expect(
+                    Self.refusal(deletions + [Self.put("\(key)")])
+                        == (isDeleted ? .duplicateKey : nil)
+                )
+            }
+        }
+    }
+
+    @Test
     func `nested transactions have what is left of the operations`() {
         let nested = Self.txn([Self.put("a"), Self.put("b")])
         #expect(Self.refusal([nested], max: 3) == nil)

@@ -1,6 +1,5 @@
 import Basics
 public import EtcdAPI
-import StoreBasics
 
 /// What a member refuses before it proposes anything, because of the request alone.
 public enum RequestChecks {
@@ -28,8 +27,8 @@ public enum RequestChecks {
     ///   what the operations' own checks throw.
     public static func check(_ request: TxnRequest, operationsMax: Int) throws(EtcdError) {
         try Self.checkOperations(request, operationsMax)
-        _ = try Self.touched(request.success)
-        _ = try Self.touched(request.failure)
+        _ = try TxnWrites(request.success)
+        _ = try TxnWrites(request.failure)
     }
 
     private static func checkOperations(_ request: TxnRequest, _ max: Int) throws(EtcdError) {
@@ -50,48 +49,5 @@ public enum RequestChecks {
             case nil: throw .keyNotFound
             }
         }
-    }
-
-    /// The keys that operations write, and the ranges that they delete.
-    private struct Touched {
-        var puts: Set<[UInt8]> = []
-        var deletions: [(key: [UInt8], end: [UInt8])] = []
-
-        /// etcd does not take an end of one zero byte for every key here, nor do we: a put beside
-        /// a deletion of everything is let through, and the later one wins.
-        func deletes(_ key: [UInt8]) -> Bool {
-            self.deletions.contains { deletion in
-                guard !deletion.end.isEmpty else { return deletion.key == key }
-                return !ByteOrder.precedes(key, deletion.key)
-                    && ByteOrder.precedes(key, deletion.end)
-            }
-        }
-    }
-
-    /// Refuses a key that is written twice, or written and deleted, by operations that may all run.
-    ///
-    /// The branches of a nested transaction exclude each other, so that both may write a key.
-    private static func touched(_ operations: [RequestOp]) throws(EtcdError) -> Touched {
-        var all = Touched()
-        for operation in operations {
-            guard case .requestDeleteRange(let deletion)? = operation.request else { continue }
-            all.deletions.append((deletion.key, deletion.rangeEnd))
-        }
-        for operation in operations {
-            guard case .requestTxn(let nested)? = operation.request else { continue }
-            let success = try Self.touched(nested.success)
-            let failure = try Self.touched(nested.failure)
-            let puts = success.puts.union(failure.puts)
-            guard all.puts.isDisjoint(with: puts), !puts.contains(where: { all.deletes($0) })
-            else { throw .duplicateKey }
-            all.puts.formUnion(puts)
-            all.deletions += success.deletions + failure.deletions
-        }
-        for operation in operations {
-            guard case .requestPut(let put)? = operation.request else { continue }
-            guard !all.puts.contains(put.key), !all.deletes(put.key) else { throw .duplicateKey }
-            all.puts.insert(put.key)
-        }
-        return all
     }
 }

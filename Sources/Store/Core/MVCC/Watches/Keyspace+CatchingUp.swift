@@ -113,7 +113,7 @@ extension Keyspace {
                 groups.append($0)
             }
             // Comparing with a range or adding to a list costs a fraction of reading a row.
-            work += 1 + (batch.index.rangeCount + groups.count) / 8
+            work += 1 + (batch.index.rangeComparisons + groups.count) / 8
             guard !groups.isEmpty else { return true }
             bytes += value.count
             let needsHandle = groups.contains { batch.groups[Int($0)].selection.wantsPrevious }

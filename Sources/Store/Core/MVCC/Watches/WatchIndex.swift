@@ -6,7 +6,7 @@ import StoreBasics
 ///
 /// Watchers of the same keys form a group. Groups of one key are found by that key; groups of all
 /// keys with a prefix, which is what nearly every range watch is, by looking up the prefixes of the
-/// key, of those lengths that are watched at all. Other ranges are tried one after the other.
+/// key, of those lengths that are watched at all. Other ranges are in an interval tree.
 struct WatchIndex: Sendable {
     /// A group's place in one of the three lists.
     struct Group: Equatable, Sendable {
@@ -22,23 +22,17 @@ struct WatchIndex: Sendable {
         static let none = Group(kind: .range, number: UInt32.max)
     }
 
-    private struct Ranged: Sendable {
-        var key: [UInt8]
-        var end: [UInt8]
-        var watchers: [UInt32] = []
-    }
-
     private var keys = OrderedIndex()
     private var keyed: [[UInt32]] = []
     private var prefixes = OrderedIndex()
     private var prefixed: [[UInt32]] = []
     /// How many groups there are of each length of prefix, shortest first.
     private var lengths: [(length: Int, groups: Int)] = []
-    private var ranges: [Ranged] = []
-    private var freeRanges: [UInt32] = []
+    private var ranges = RangeTree()
+    private var ranged: [[UInt32]] = []
 
-    /// How many ranges `forEach` has to try.
-    var rangeCount: Int { self.ranges.count }
+    /// About how many ranges `forEach` compares a key with, apart from those that contain it.
+    var rangeComparisons: Int { 2 * self.ranges.height }
 
     /// Adds a watcher, and returns its group and its place in it.
     mutating func add(
@@ -57,9 +51,10 @@ struct WatchIndex: Sendable {
             self.prefixed[Int(number)].append(watcher)
             return (Group(kind: .prefix, number: number), self.prefixed[Int(number)].count - 1)
         }
-        let number = self.rangeGroup(key, end)
-        self.ranges[number].watchers.append(watcher)
-        let place = self.ranges[number].watchers.count - 1
+        let number = self.ranges.insert(key, end == KeyRange.toTheLast ? nil : end)
+        if number == self.ranged.count { self.ranged.append([]) }
+        self.ranged[number].append(watcher)
+        let place = self.ranged[number].count - 1
         return (Group(kind: .range, number: UInt32(number)), place)
     }
 
@@ -78,8 +73,8 @@ struct WatchIndex: Sendable {
             self.prefixes.remove(group.number)
             return nil
         case .range:
-            let moved = Self.take(place, &self.ranges[number].watchers)
-            if self.ranges[number].watchers.isEmpty { self.freeRanges.append(group.number) }
+            let moved = Self.take(place, &self.ranged[number])
+            if self.ranged[number].isEmpty { self.ranges.remove(number) }
             return moved
         }
     }
@@ -93,11 +88,8 @@ struct WatchIndex: Sendable {
             guard let group = self.prefixes.find(key.extracting(0..<length)) else { continue }
             for watcher in self.prefixed[Int(group)] { body(watcher) }
         }
-        for range in self.ranges where !range.watchers.isEmpty {
-            guard ByteOrder.compare(range.key.span, key) <= 0 else { continue }
-            let isOpen = range.end == KeyRange.toTheLast
-            guard isOpen || ByteOrder.compare(key, range.end.span) < 0 else { continue }
-            for watcher in range.watchers { body(watcher) }
+        self.ranges.forEach(containing: key) { group in
+            for watcher in self.ranged[group] { body(watcher) }
         }
     }
 
@@ -125,19 +117,5 @@ struct WatchIndex: Sendable {
         }
         self.lengths[place].groups += change
         if self.lengths[place].groups == 0 { self.lengths.remove(at: place) }
-    }
-
-    private mutating func rangeGroup(_ key: [UInt8], _ end: [UInt8]) -> Int {
-        let same = self.ranges.firstIndex {
-            !$0.watchers.isEmpty && $0.key == key && $0.end == end
-        }
-        if let same { return same }
-        let group = Ranged(key: key, end: end)
-        guard let free = self.freeRanges.popLast() else {
-            self.ranges.append(group)
-            return self.ranges.count - 1
-        }
-        self.ranges[Int(free)] = group
-        return Int(free)
     }
 }
