@@ -48,6 +48,38 @@ struct LessorTests {
     }
 
     @Test
+    func `leases expire once and on time among many renewals and revocations`() throws {
+        var random = SeededRandom(seed: 1)
+        var deadlines: [Int64: UInt64] = [:]
+        self.keyspace.lessor.promote(extension: 0)
+        for _ in 0..<600 {
+            let now = self.keyspace.lessor.tick
+            for _ in 0..<20 {
+                let id = Int64(1 + random.below(200))
+                let ttl = id % 2 == 0 ? 2 : 500 + id
+                if deadlines[id] == nil {
+                    _ = try self.keyspace.grantLease(id, ttl: ttl)
+                } else if id % 2 == 0 {
+                    #expect(self.renew(id) == .renewed(ttl: ttl, clearsCheckpoint: false))
+                } else {
+                    try self.keyspace.revokeLease(id)
+                    deadlines[id] = nil
+                    continue
+                }
+                deadlines[id] = now + UInt64(ttl) * 10 + 1
+            }
+            self.keyspace.lessor.advance(ticks: 1)
+            self.keyspace.lessor.confirmLeadership(began: now + 1)
+            let expired = self.keyspace.lessor.takeExpired(limit: 200)
+            try #require(expired == deadlines.filter { $0.value == now + 1 }.keys.sorted())
+            for id in expired {
+                try self.keyspace.revokeLease(id)
+                deadlines[id] = nil
+            }
+        }
+    }
+
+    @Test
     func `revoking deletes the attached keys in their order and in one revision`() throws {
         _ = try self.keyspace.grantLease(1, ttl: 60)
         _ = try self.keyspace.grantLease(2, ttl: 60)

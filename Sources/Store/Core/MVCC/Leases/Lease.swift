@@ -55,6 +55,8 @@ struct Lease: Sendable {
     var deadline: UInt64?
     /// The tick from which its revocation may be proposed again, once it was.
     var retry: UInt64 = 0
+    /// The tick of its entry in the lessor's queue, which a renewal leaves in place.
+    var queued: UInt64?
     /// The tick from which its next checkpoint is due.
     var checkpoint: UInt64 = 0
     /// Whether a checkpoint was proposed that may have yet to be applied.

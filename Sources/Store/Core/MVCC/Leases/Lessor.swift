@@ -41,7 +41,7 @@ public struct Lessor: Sendable {
         public var remaining: Int64?
     }
 
-    /// A deadline in the queue; it is void when the lease has another by now.
+    /// A time to look at a lease, no later than its deadline; void unless it is the lease's `queued`.
     private struct Deadline: Comparable, Sendable {
         var tick: UInt64
         var id: Int64
@@ -60,6 +60,8 @@ public struct Lessor: Sendable {
     private var isPrimary = false
     /// The tick at which the last round began that confirmed this member as leader.
     private var confirmed: UInt64 = 0
+    /// The tick at which `takeCheckpoints` last took all that were due.
+    private var checkpointsTaken: UInt64?
 
     /// Starts without leases, on a member that does not lead.
     public init(_ settings: LeaseSettings = LeaseSettings()) {
@@ -123,6 +125,12 @@ extension Lessor {
     mutating func remove(_ id: Int64) {
         guard let lease = self.leases.removeValue(forKey: id) else { return }
         for handle in lease.keys { self.attached[handle] = nil }
+        // Entries of revoked leases would otherwise stay until their deadlines.
+        guard self.queue.count > 2 * self.leases.count + 64 else { return }
+        self.queue = Heap()
+        for id in self.leases.keys.sorted() {
+            if let tick = self.leases[id]?.queued { self.queue.push(Deadline(tick: tick, id: id)) }
+        }
     }
 
     /// Attaches the key at `handle` to a lease instead of the one it had; 0 for none.
@@ -171,6 +179,7 @@ extension Lessor {
         for id in self.leases.keys.sorted() {
             guard let row = self.leases[id]?.row else { continue }
             self.leases[id]?.hasCheckpoint = false
+            self.leases[id]?.queued = nil
             #if PlantedBugs
             let isLost = PlantedBug.leaseTimeLost.isAlive
             let seconds = isLost ? 0 : row.remaining > 0 ? row.remaining : row.ttl
@@ -184,7 +193,10 @@ extension Lessor {
     public mutating func demote() {
         self.isPrimary = false
         self.queue = Heap()
-        for id in self.leases.keys.sorted() { self.leases[id]?.deadline = nil }
+        for id in self.leases.keys.sorted() {
+            self.leases[id]?.deadline = nil
+            self.leases[id]?.queued = nil
+        }
     }
 
     /// Gives a lease its whole time again.
@@ -204,7 +216,7 @@ extension Lessor {
 
     /// Whether any lease is past its deadline.
     public mutating func hasOverdue() -> Bool {
-        self.dropVoid()
+        self.requeueRenewed()
         return self.queue.first.map { $0.tick <= self.now } ?? false
     }
 
@@ -220,7 +232,7 @@ extension Lessor {
 
     /// Whether leases have expired that no confirmed leadership covers yet.
     public mutating func needsConfirmation() -> Bool {
-        self.dropVoid()
+        self.requeueRenewed()
         guard self.isPrimary, let first = self.queue.first else { return false }
         return first.tick <= self.now && first.tick > self.confirmed
     }
@@ -239,12 +251,12 @@ extension Lessor {
         guard self.isPrimary else { return [] }
         var expired: [Int64] = []
         while expired.count < limit {
-            self.dropVoid()
+            self.requeueRenewed()
             guard let first = self.queue.first, first.tick <= self.confirmed else { break }
             self.queue.pop()
             let retry = self.now + self.settings.retryTicks
             self.leases[first.id]?.retry = retry
-            self.queue.push(Deadline(tick: retry, id: first.id))
+            self.enqueue(first.id, at: retry)
             expired.append(first.id)
         }
         return expired
@@ -252,11 +264,13 @@ extension Lessor {
 
     /// Up to `limit` leases of which a checkpoint is due, with the seconds left of them.
     public mutating func takeCheckpoints(limit: Int) -> [(id: Int64, remaining: Int64)] {
-        guard self.isPrimary, self.settings.checkpointTicks > 0 else { return [] }
+        guard self.isPrimary, self.settings.checkpointTicks > 0, self.checkpointsTaken != self.now
+        else { return [] }
+        let ids = self.leases.compactMap { $1.checkpoint <= self.now ? $0 : nil }
+        if ids.count <= limit { self.checkpointsTaken = self.now }
         var due: [(id: Int64, remaining: Int64)] = []
-        for id in self.leases.keys.sorted() where due.count < limit {
-            guard var lease = self.leases[id], let deadline = lease.deadline,
-                lease.checkpoint <= self.now, deadline > self.now
+        for id in ids.sorted() where due.count < limit {
+            guard var lease = self.leases[id], let deadline = lease.deadline, deadline > self.now
             else { continue }
             lease.checkpoint = self.now + self.settings.checkpointTicks
             lease.hasCheckpoint = true
@@ -272,20 +286,30 @@ extension Lessor {
         let whole = UInt64(min(max(0, seconds), LeaseSettings.ttlMax))
         let ticks = whole * self.settings.ticksPerSecond + 1
         let deadline = self.now + ticks + extra
-        self.leases[id]?.deadline = deadline
-        self.leases[id]?.retry = 0
-        self.leases[id]?.checkpoint = self.now + self.settings.checkpointTicks
-        self.queue.push(Deadline(tick: deadline, id: id))
+        guard let place = self.leases.index(forKey: id) else { return }
+        self.leases.values[place].deadline = deadline
+        self.leases.values[place].retry = 0
+        self.leases.values[place].checkpoint = self.now + self.settings.checkpointTicks
+        if deadline < self.leases.values[place].queued ?? .max { self.enqueue(id, at: deadline) }
     }
 
-    /// Takes deadlines off the head of the queue that were put off, or whose lease is gone.
-    private mutating func dropVoid() {
-        while let first = self.queue.first {
-            if let lease = self.leases[first.id] {
-                let stands = lease.retry == 0 ? lease.deadline : lease.retry
-                if stands == first.tick { return }
+    private mutating func enqueue(_ id: Int64, at tick: UInt64) {
+        self.leases[id]?.queued = tick
+        self.queue.push(Deadline(tick: tick, id: id))
+    }
+
+    /// Advances the queue until its head is an expired lease or lies in the future.
+    private mutating func requeueRenewed() {
+        while let first = self.queue.first, first.tick <= self.now {
+            guard let lease = self.leases[first.id], lease.queued == first.tick,
+                let deadline = lease.retry == 0 ? lease.deadline : lease.retry
+            else {
+                self.queue.pop()
+                continue
             }
+            if deadline == first.tick { return }
             self.queue.pop()
+            self.enqueue(first.id, at: deadline)
         }
     }
 }

@@ -70,6 +70,30 @@ extension Member {
     }
 
     private func forward(_ errand: Errand, to leader: UInt64) {
+        guard case .keepAlive(let asked) = errand.request else {
+            return self.forwardAlone(errand, to: leader)
+        }
+        if self.renewals?.leader != leader {
+            self.renewals = RenewalForwarder(
+                leader: leader,
+                urls: self.urls(of: leader),
+                tls: self.configuration.peerTLS,
+                slots: self.forwardSlots,
+                on: self.loop
+            )
+        }
+        self.renewals?.renew(asked.id, deadline: errand.deadline) { outcome in
+            switch outcome {
+            case .answered(let ttl):
+                let kept = LeaseKeepAliveResponse(header: self.header, id: asked.id, ttl: ttl)
+                errand.body(.success(kept.encode()))
+            case .failed: self.retry(errand)
+            case .unsupported: self.forwardAlone(errand, to: leader)
+            }
+        }
+    }
+
+    private func forwardAlone(_ errand: Errand, to leader: UInt64) {
         self.forwardSlots.acquire(for: leader) {
             guard .now() < errand.deadline else {
                 self.forwardSlots.release(for: leader)

@@ -38,6 +38,7 @@ extension Member {
         for message in self.effects.snapshotsToSend { self.sendSnapshot(message) }
         if let file = self.effects.install { self.install(file) }
         if self.effects.membershipChanged { self.updatePeers() }
+        if self.effects.membershipChanged || self.effects.leaderChanged { self.renewals = nil }
         if !self.effects.events.isEmpty { self.log(self.effects.events) }
         if self.effects.leaderChanged { self.noteLeader() }
         if let reason = self.effects.stop { self.stop(because: reason) }

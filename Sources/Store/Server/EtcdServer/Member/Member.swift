@@ -74,6 +74,8 @@ final class Member {
     // The others.
     var transport: PeerTransport?
     let forwardSlots: ForwardSlots
+    /// Made by the first renewal for a leader.
+    var renewals: RenewalForwarder?
     /// How many streams each peer is read from by.
     var readStreams: [UInt64: Int] = [:]
     /// The peers of whom the log has told that they take this member for removed.

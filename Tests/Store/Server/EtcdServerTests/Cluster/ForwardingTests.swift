@@ -1,5 +1,9 @@
+import Basics
 import EtcdAPI
 import EtcdClient
+import GRPCTransport
+import NIOCore
+import NIOPosix
 import TestSupport
 import Testing
 
@@ -19,6 +23,45 @@ import Testing
             }
         }
         return id
+    }
+
+    @Test func `renewals through a follower get their own TTLs from ternd and from etcd`()
+        async throws
+    {
+        let program = try BuiltTool.path("ternd")
+        let fixture = try await EtcdFixture.start(programs: [
+            program, program, try ToolLookup.etcd(),
+        ])
+        let follower = fixture.members[0]
+        let granted = 1...20 as ClosedRange<Int64>
+        for id in granted {
+            _ = try await follower.asking {
+                try await $0.leaseGrant(LeaseGrantRequest(ttl: 600 + id, id: id))
+            }
+        }
+        let connection = try await GRPCConnection.connect(
+            host: "127.0.0.1",
+            port: follower.clientPort,
+            group: MultiThreadedEventLoopGroup.singleton
+        )
+        let stream = try await connection.openStream(RPC.leaseKeepAlive)
+        for successor in fixture.members[1...] {
+            let next = try await successor.status().header?.memberID ?? 0
+            let leader = try await EtcdMember.leader(of: fixture.members)
+            try await leader.etcdctl.run(["move-leader", String(next, radix: 16)])
+            let ids = Array(-5...25 as ClosedRange<Int64>)
+            for id in ids {
+                try await stream.send(ByteBuffer(bytes: LeaseKeepAliveRequest(id: id).encode()))
+            }
+            var ttls: [Int64: Int64] = [:]
+            for _ in ids {
+                let bytes = try #require(try await stream.next())
+                let kept = try LeaseKeepAliveResponse(decoding: Array(bytes.readableBytesView))
+                ttls[kept.id] = kept.ttl
+            }
+            #expect(ids.map { ttls[$0] } == ids.map { granted.contains($0) ? 600 + $0 : 0 })
+        }
+        await connection.close()
     }
 
     @Test func `a promotion has succeeded although the leader's answer was lost`() async throws {

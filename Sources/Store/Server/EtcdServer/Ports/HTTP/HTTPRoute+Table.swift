@@ -24,6 +24,7 @@ extension HTTPRoute<Member> {
         Self(.GET, "/members/hashkv") { PeerAdapter($0, $1, $2).hash() },
         Self(.POST, "/members/promote/") { PeerAdapter($0, $1, $2).promote() },
         Self(.POST, "/leases") { PeerAdapter($0, $1, $2).keepAlive() },
+        Self(.POST, RenewalBatch.path) { PeerAdapter($0, $1, $2).keepAliveBatch() },
         Self(.POST, "/leases/internal") { PeerAdapter($0, $1, $2).timeToLive() },
         Self(.GET, "/downgrade/enabled") { PeerAdapter($0, $1, $2).downgrade() },
     ]

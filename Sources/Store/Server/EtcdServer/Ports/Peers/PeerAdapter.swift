@@ -45,6 +45,26 @@ struct PeerAdapter {
         }
     }
 
+    func keepAliveBatch() {
+        guard let leases = RenewalBatch.decode(self.request.body), !leases.isEmpty else {
+            return self.answer(.text(400, "error unmarshalling request"))
+        }
+        var ttls = leases.map { _ in RenewalBatch.notRenewed }
+        var unanswered = leases.count
+        let answer = self.answer
+        for (place, lease) in leases.enumerated() {
+            self.member.ask(.leaseKeepAlive(LeaseKeepAliveRequest(id: lease)), by: .member) {
+                if case .message(let bytes) = $0,
+                    let kept = try? LeaseKeepAliveResponse(decoding: bytes)
+                {
+                    ttls[place] = kept.ttl
+                }
+                unanswered -= 1
+                if unanswered == 0 { answer(.protobuf(RenewalBatch.encode(ttls))) }
+            }
+        }
+    }
+
     func timeToLive() {
         let asked = (try? LeaseInternalRequest(decoding: self.request.body))?.leaseTimeToLiveRequest
         self.call(.timeToLive, asked, refusal: { PeerRefusal.ofLease($0, notPrimary: 500) }) {
