@@ -29,11 +29,7 @@ extension ReplicaCore {
     /// Closes the open batch when it is time.
     func startCommit() {
         guard self.snapshots.installing == nil,
-            self.commits.isDue(
-                at: self.now,
-                changes: self.options.commitChanges,
-                ticks: self.options.commitTicks
-            )
+            self.commits.isDue(at: self.now, self.options)
         else { return }
         MemberRows.write(
             index: self.commits.index,

@@ -45,6 +45,10 @@ public struct ReplicaOptions: Sendable {
     /// How many changes of rows make a commit due, and `commitTicks` after the last one, too; every
     /// 4 KiB of an entry count as a change.
     public var commitChanges = 10_000
+    /// How many bytes of entries make a commit due.
+    ///
+    /// The syncs of the WAL wait behind a commit's writes.
+    public var commitBytes = 1 << 20
     /// Ticks between commits; etcd's are 100 ms.
     public var commitTicks: UInt64 = 1
 

@@ -99,6 +99,9 @@ void tern_advise_at_traps(const char *sentence);
 /// Opens a pipe whose ends close on exec. Returns 0, or an errno value.
 int tern_pipe(int ends[2]);
 
+/// Writes a range of a file to its device and waits, with sync_file_range(2). Returns 0, or an errno value.
+int tern_write_back(int descriptor, off_t offset, off_t count);
+
 /// Which TCP sockets of this network namespace are meant: the one that connects two addresses, or with
 /// `is_listening` all that listen on a port.
 struct tern_socket_question {

@@ -62,9 +62,10 @@ struct Commits {
         self.bytes += entry.data.count
     }
 
-    func isDue(at now: UInt64, changes: Int, ticks: UInt64) -> Bool {
-        self.isDirty && !self.isOnItsWay
-            && (self.isWanted || self.changes >= changes || now - self.tick >= ticks)
+    func isDue(at now: UInt64, _ options: borrowing ReplicaOptions) -> Bool {
+        guard self.isDirty, !self.isOnItsWay else { return false }
+        if self.isWanted || now - self.tick >= options.commitTicks { return true }
+        return self.changes >= options.commitChanges || self.bytes >= options.commitBytes
     }
 
     /// Closes the open batch, and returns its number.

@@ -1,4 +1,5 @@
 import Glibc
+import Platform
 
 /// A file that stays open as long as somebody uses it.
 final class OpenFile: Sendable {
@@ -31,12 +32,16 @@ final class OpenFile: Sendable {
     /// Writes zeros from `lower` up to `upper`; 0 or an error number.
     func zero(_ lower: Int, _ upper: Int) -> Int32 {
         guard lower < upper else { return 0 }
-        let zeros = [UInt8](repeating: 0, count: min(upper - lower, 1 << 20))
+        let zeros = [UInt8](repeating: 0, count: min(upper - lower, Self.writeBackBytes))
         var offset = lower
         while offset < upper {
             let count = min(upper - offset, zeros.count)
-            let code = zeros.withUnsafeBytes {
+            var code = zeros.withUnsafeBytes {
                 self.write(UnsafeRawBufferPointer(rebasing: $0[..<count]), at: offset)
+            }
+            // The sync that follows writes the last piece.
+            if code == 0, offset + count < upper {
+                code = Files.writeBack(self.descriptor, offset..<offset + count)
             }
             if code != 0 { return code }
             offset += count
@@ -46,6 +51,11 @@ final class OpenFile: Sendable {
 
     /// What a file is prepared with at least, in bytes.
     private static let reservedBytesMin = 1 << 20
+
+    /// How many zeros are queued at the device at once.
+    ///
+    /// The syncs of the current segment wait behind them.
+    private static let writeBackBytes = 256 << 10
 
     /// Gives the file this size and nothing but zeros, written ones as far as there is room; 0 or an error
     /// number.
