@@ -42,12 +42,21 @@ public struct WireWriter: Sendable {
 
     /// Appends a varint in its shortest form.
     public mutating func varint(_ value: UInt64) {
-        var rest = value
-        while rest >= 0x80 {
-            self.bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-            rest >>= 7
+        guard value >= 0x80 else { return self.bytes.append(UInt8(truncatingIfNeeded: value)) }
+        self.bytes.append(addingCapacity: Self.width(ofVarint: value)) { output in
+            var rest = value
+            while rest >= 0x80 {
+                output.append(UInt8(truncatingIfNeeded: rest) | 0x80)
+                rest >>= 7
+            }
+            output.append(UInt8(truncatingIfNeeded: rest))
         }
-        self.bytes.append(UInt8(truncatingIfNeeded: rest))
+    }
+
+    /// The number of bytes in a varint's shortest form.
+    @inlinable
+    public static func width(ofVarint value: UInt64) -> Int {
+        (64 - (value | 1).leadingZeroBitCount + 6) / 7
     }
 
     public mutating func tag(_ number: Int, _ type: WireType) {
@@ -135,7 +144,7 @@ public struct WireWriter: Sendable {
             self.bytes[start - 1] = UInt8(truncatingIfNeeded: length)
             return
         }
-        let width = (64 - UInt64(length).leadingZeroBitCount + 6) / 7
+        let width = Self.width(ofVarint: UInt64(length))
         for _ in 1..<width { self.bytes.append(0) }
         unsafe self.bytes.withUnsafeMutableBytes { buffer in
             // The region lies inside the buffer: `width - 1` bytes were appended just above, and

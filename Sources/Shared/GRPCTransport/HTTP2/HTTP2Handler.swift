@@ -16,7 +16,9 @@ class HTTP2Handler: ChannelInboundHandler {
     typealias OutboundOut = ByteBuffer
 
     /// How much output is gathered before it is handed to the channel.
-    static let outputChunkBytes = 64 * 1024
+    ///
+    /// With the 16 KiB frame that exceeds it, this fills a buffer of 128 KiB.
+    static let outputChunkBytes = 111 * 1024
 
     /// How much a connection hands over before others have their turn.
     ///

@@ -108,12 +108,42 @@ public final class LMDBBackend: Backend {
         _ key: Span<UInt8>,
         _ body: (Span<UInt8>) -> Void
     ) -> Bool {
+        self.readUncommitted(bucket, key, body) ?? self.committedRows.read(bucket, key, body)
+    }
+
+    public func read(
+        _ bucket: Bucket,
+        keys: Span<UInt8>,
+        keyBytes: Int,
+        _ body: (Span<UInt8>) -> Void
+    ) -> Bool {
+        // The keys from `unread` up to the current one are in no batch.
+        var unread = 0
+        for start in stride(from: 0, to: keys.count, by: keyBytes) {
+            let key = keys.extracting(start..<start + keyBytes)
+            guard self.readUncommitted(bucket, key, { _ in }) != nil else { continue }
+            let earlier = keys.extracting(unread..<start)
+            guard self.committedRows.read(bucket, keys: earlier, keyBytes: keyBytes, body),
+                self.readUncommitted(bucket, key, body) == true
+            else { return false }
+            unread = start + keyBytes
+        }
+        let rest = keys.extracting(unread..<keys.count)
+        return self.committedRows.read(bucket, keys: rest, keyBytes: keyBytes, body)
+    }
+
+    /// Reads a row from the newest batch that knows it; nil if none does.
+    private func readUncommitted(
+        _ bucket: Bucket,
+        _ key: Span<UInt8>,
+        _ body: (Span<UInt8>) -> Void
+    ) -> Bool? {
         let place = Int(bucket.rawValue)
         if let isThere = self.open.buckets[place].read(key, body) { return isThere }
         for batch in self.sealed.reversed() {
             if let isThere = batch.rows.buckets[place].read(key, body) { return isThere }
         }
-        return self.committedRows.read(bucket, key, body)
+        return nil
     }
 
     /// Calls `body` with rows in ascending order until it returns false.

@@ -92,6 +92,52 @@ final class ReadTransaction {
         from start: Span<UInt8>,
         _ body: (inout RowWalk) -> Void
     ) {
+        self.withCursor { self.walk($0, bucket, from: start, body) }
+    }
+
+    /// Calls `body` with the values of several rows, as `Backend` specifies.
+    ///
+    /// A cursor finds a neighbouring row without a descent from the root. Each row is found and prefetched
+    /// before `body` gets the previous one.
+    func read(
+        _ bucket: Bucket,
+        keys: Span<UInt8>,
+        keyBytes: Int,
+        _ body: (Span<UInt8>) -> Void
+    ) -> Bool {
+        guard !keys.isEmpty else { return true }
+        let format = self.environment.format
+        return self.withCursor { cursor in
+            var next = Self.find(cursor, bucket, keys.extracting(0..<keyBytes))
+            for start in stride(from: keyBytes, through: keys.count, by: keyBytes) {
+                guard let (key, row) = next else { return false }
+                if start < keys.count {
+                    next = Self.find(cursor, bucket, keys.extracting(start..<start + keyBytes))
+                }
+                let value = format.value(of: row, key: key)
+                body(value.span)
+            }
+            return true
+        }
+    }
+
+    private static func find(
+        _ cursor: OpaquePointer,
+        _ bucket: Bucket,
+        _ key: Span<UInt8>
+    ) -> (key: MDB_val, row: MDB_val)? {
+        RowKey.with(bucket, key) { key in
+            var row = MDB_val()
+            // MDB_SET_KEY points `key` at the stored copy.
+            let code = mdb_cursor_get(cursor, &key, &row, MDB_SET_KEY)
+            guard code != MDB_NOTFOUND else { return nil }
+            guard code == 0 else { Self.fail(code) }
+            tern_prefetch(row)
+            return (key, row)
+        }
+    }
+
+    private func withCursor<Result>(_ body: (OpaquePointer) -> Result) -> Result {
         self.begin()
         defer { self.end() }
         guard !self.cursorIsTaken else {
@@ -99,13 +145,13 @@ final class ReadTransaction {
             let code = mdb_cursor_open(self.transaction, self.environment.tree, &another)
             guard code == 0, let another else { Self.fail(code) }
             defer { mdb_cursor_close(another) }
-            return self.walk(another, bucket, from: start, body)
+            return body(another)
         }
         self.cursorIsTaken = true
         defer { self.cursorIsTaken = false }
         let code = mdb_cursor_renew(self.transaction, self.cursor)
         guard code == 0 else { Self.fail(code) }
-        self.walk(self.cursor, bucket, from: start, body)
+        return body(self.cursor)
     }
 
     private func walk(

@@ -29,7 +29,7 @@ struct CRC32CTests {
 
     @Test func `the processor's check and the tables' are the same`() {
         var random = SeededRandom(seed: 3)
-        for count in 0..<300 {
+        for count in Array(0..<300) + (660..<690) + [1_343, 1_344, 2_100, 10_000] {
             let bytes = (0..<count).map { _ in UInt8(truncatingIfNeeded: random.next()) }
             let before = UInt32(truncatingIfNeeded: random.next())
             #expect(CRC32C.update(before, bytes) == CRC32C.sliced(before, bytes))

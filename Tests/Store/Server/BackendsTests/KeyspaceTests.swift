@@ -57,8 +57,14 @@ extension StoreUnderTest {
 
     private static func describe(_ keyspace: Keyspace<Store>) throws -> String {
         let hash = try keyspace.hash(0)
+        var all = WireWriter()
+        try keyspace.range(
+            RangeRequest(key: [0], rangeEnd: [0]),
+            header: ResponseHeader(),
+            into: &all
+        )
         return "\(keyspace.currentRevision) \(keyspace.compactRevision) \(keyspace.keyCount)"
-            + " \(hash.hash)"
+            + " \(hash.hash) \(all.bytes)"
     }
 }
 

@@ -16,10 +16,36 @@ public protocol Backend {
     /// Calls `body` with a row's value and returns true, or false when there is no such row.
     func read(_ bucket: Bucket, _ key: Span<UInt8>, _ body: (Span<UInt8>) -> Void) -> Bool
 
+    /// Calls `body` with the values of several rows in order, and returns false at the first missing row.
+    ///
+    /// `keys` holds their keys one after the other, each `keyBytes` long.
+    func read(
+        _ bucket: Bucket,
+        keys: Span<UInt8>,
+        keyBytes: Int,
+        _ body: (Span<UInt8>) -> Void
+    ) -> Bool
+
     /// Calls `body` with the rows from `start` on, in ascending order, until it returns false.
     func scan(
         _ bucket: Bucket,
         from start: Span<UInt8>,
         _ body: (_ key: Span<UInt8>, _ value: Span<UInt8>) -> Bool
     )
+}
+
+extension Backend {
+    public func read(
+        _ bucket: Bucket,
+        keys: Span<UInt8>,
+        keyBytes: Int,
+        _ body: (Span<UInt8>) -> Void
+    ) -> Bool {
+        for start in stride(from: 0, to: keys.count, by: keyBytes) {
+            guard self.read(bucket, keys.extracting(start..<start + keyBytes), body) else {
+                return false
+            }
+        }
+        return true
+    }
 }

@@ -11,6 +11,8 @@ struct KeyState: BitwiseCopyable, Sendable {
     var created: Int64
     /// How often it was written since.
     var version: Int64
+    /// The length of its row; 0 if a later revision has replaced it.
+    var rowBytes: UInt32 = 0
 }
 
 /// Every key with the revisions that can still be read, in memory.
@@ -30,6 +32,8 @@ struct KeyIndex: Sendable {
         var sub: Int32
         /// The key's place in the side table, or `none`.
         var history: UInt32
+        /// The length of its row, so that a response can be measured without reading rows.
+        var rowBytes: UInt32 = 0
 
         var isDeleted: Bool { self.version < 0 }
         var revision: Revision { Revision(self.main, Int64(self.sub)) }
@@ -77,14 +81,19 @@ struct KeyIndex: Sendable {
         return KeyState(
             modified: record.revision,
             created: record.created,
-            version: record.version
+            version: record.version,
+            rowBytes: record.rowBytes
         )
     }
 
     /// The key at `handle` as revision `main` left it, or nil when it did not live then.
+    @inline(__always)
     func state(_ handle: UInt32, at main: Int64) -> KeyState? {
         let record = self.records[handle]
-        if record.main <= main { return self.current(handle) }
+        return record.main <= main ? self.current(handle) : self.past(of: record, at: main)
+    }
+
+    private func past(of record: Record, at main: Int64) -> KeyState? {
         guard record.history != Self.none else { return nil }
         let history = self.histories[Int(record.history)]
         let behind = Self.countUpTo(main, history.pasts)
@@ -157,7 +166,8 @@ struct KeyIndex: Sendable {
         _ revision: Revision,
         created: Int64,
         version: Int64,
-        isDeletion: Bool
+        isDeletion: Bool,
+        rowBytes: Int
     ) {
         #if PlantedBugs
         let version = PlantedBug.versionForgotten.isAlive ? 1 : version
@@ -168,13 +178,15 @@ struct KeyIndex: Sendable {
             created: created,
             version: isDeletion ? -1 : version,
             sub: Int32(revision.sub),
-            history: Self.none
+            history: Self.none,
+            rowBytes: UInt32(exactly: rowBytes) ?? 0
         )
         guard !isNew else { return self.setNew(handle, restored) }
         self.pushPast(handle)
         let before = self.records[handle]
         self.records[handle].main = restored.main
         self.records[handle].sub = restored.sub
+        self.records[handle].rowBytes = restored.rowBytes
         if !isDeletion {
             self.records[handle].created = created
             self.records[handle].version = version

@@ -30,9 +30,7 @@ public enum RevisionKey {
     /// Writes the key of a revision to `bytes`, whose room is used again.
     static func write(_ revision: Revision, isDeletion: Bool, to bytes: inout [UInt8]) {
         bytes.removeAll(keepingCapacity: true)
-        Self.append(revision.main, to: &bytes)
-        bytes.append(Self.separator)
-        Self.append(revision.sub, to: &bytes)
+        Self.append(revision, to: &bytes)
         if isDeletion { bytes.append(Self.deletion) }
     }
 
@@ -61,10 +59,16 @@ public enum RevisionKey {
         return Self.decode(bytes)
     }
 
-    private static func append(_ number: Int64, to bytes: inout [UInt8]) {
-        let bits = UInt64(bitPattern: number)
-        for place in 0..<8 {
-            bytes.append(UInt8(truncatingIfNeeded: bits >> UInt64(56 - 8 * place)))
+    /// Appends the key of a revision that is no deletion.
+    static func append(_ revision: Revision, to bytes: inout [UInt8]) {
+        bytes.append(addingCapacity: Self.length) { key in
+            for place in 0..<8 {
+                key.append(UInt8(truncatingIfNeeded: revision.main >> (56 - 8 * place)))
+            }
+            key.append(Self.separator)
+            for place in 0..<8 {
+                key.append(UInt8(truncatingIfNeeded: revision.sub >> (56 - 8 * place)))
+            }
         }
     }
 

@@ -90,12 +90,42 @@ extension Keyspace {
         guard self.sortFound(request, most) else { return false }
         let isMore = self.found.count > limit
         if isMore { self.found.removeSubrange(limit...) }
-        for place in self.found.indices {
-            guard writer.bytes.count - start <= most.bytes else { return false }
-            self.splice(self.found[place].state.modified, request.keysOnly, 2, into: &writer)
-        }
+        guard
+            self.spliceFound(
+                request.keysOnly,
+                upTo: most.bytes - (writer.bytes.count - start),
+                &writer
+            )
+        else { return false }
         writer.bool(3, isMore)
         writer.int64(4, Int64(total))
+        return true
+    }
+
+    /// Appends the rows of `found`; false if those before the last exceed `bytesMax`.
+    private func spliceFound(
+        _ keysOnly: Bool,
+        upTo bytesMax: Int,
+        _ writer: inout WireWriter
+    ) -> Bool {
+        var (known, isExact) = (0, true)
+        for key in self.found.dropLast() {
+            if let bytes = key.state.splicedBytes(keysOnly: keysOnly) {
+                known += bytes
+            } else {
+                isExact = false
+            }
+        }
+        guard self.found.isEmpty || known <= bytesMax else { return false }
+        if isExact {
+            self.splice(self.found, keysOnly, into: &writer)
+            return true
+        }
+        let start = writer.bytes.count
+        for key in self.found {
+            guard writer.bytes.count - start <= bytesMax else { return false }
+            self.splice(key.state.modified, keysOnly, 2, into: &writer)
+        }
         return true
     }
 
@@ -202,21 +232,6 @@ extension Keyspace {
 
     /// Whether an end means every key from the start on.
     static func isOpen(_ end: [UInt8]) -> Bool { end.count == 1 && end[0] == 0 }
-
-    /// Appends a row to an answer, with its value or without.
-    func splice(
-        _ revision: Revision,
-        _ keyOnly: Bool,
-        _ field: Int,
-        into writer: inout WireWriter
-    ) {
-        guard keyOnly else {
-            return self.readRow(revision) { writer.message(field, encoded: $0) }
-        }
-        var kv = self.keyValue(revision)
-        kv.value = []
-        writer.message(field, kv)
-    }
 }
 
 extension RangeRequest {

@@ -89,7 +89,8 @@ public struct KeyspaceImage<Store: Backend> {
             row.revision,
             created: row.created,
             version: row.version,
-            isDeletion: row.isDeletion
+            isDeletion: row.isDeletion,
+            rowBytes: value.count
         )
         guard let handle = self.index.keys.find(key) else { return }
         #if PlantedBugs

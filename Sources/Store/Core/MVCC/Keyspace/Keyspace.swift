@@ -132,6 +132,7 @@ extension Keyspace {
         self.row.int64(4, state.version)
         self.row.bytes(5, value)
         self.row.int64(6, lease)
+        self.index.records[handle].rowBytes = UInt32(exactly: self.row.bytes.count) ?? 0
         self.lessor.attach(handle, to: lease)
         self.counts.puts &+= 1
         self.counts.putBytes &+= key.count &+ value.count

@@ -46,6 +46,12 @@ public struct LongRange: Sendable {
     var passed = 0
     var answered = 0
 
+    /// Answered keys whose rows the current step has yet to read, and the length of those rows.
+    var deferred: [FoundKey] = []
+    var deferredBytes = 0
+    /// Whether only the length of the answer is wanted, so that deferred rows are never read.
+    var isMeasuring = false
+
     /// What was found and cannot be answered before everything is.
     var found: [FoundKey] = []
     /// The values of the last of them, which no run has yet, when values are compared.
@@ -96,6 +102,9 @@ public struct LongRange: Sendable {
         return self.request.mustSeeAll || limit == Int.max ? Int.max : limit + 1
     }
 
+    /// The bytes outside the writer that count against a step's limit.
+    var unwrittenBytes: Int { self.valueBytes + (self.isMeasuring ? 0 : self.deferredBytes) }
+
     var knowsEnough: Bool { self.passed >= self.wanted && self.knownCount != nil }
 }
 
@@ -106,6 +115,30 @@ extension Keyspace {
     public func rangeStep(
         _ range: inout LongRange,
         limit: RangeLimit,
+        into writer: inout WireWriter
+    ) -> Bool {
+        let isDone = self.findNext(&range, limit, into: &writer)
+        self.spliceDeferred(&range, into: &writer)
+        if isDone { Self.writeCounts(of: range, into: &writer) }
+        return isDone
+    }
+
+    /// Does the same, but only returns the length of the piece; `scratch` is left as it was.
+    func measureStep(
+        _ range: inout LongRange,
+        limit: RangeLimit,
+        scratch: inout WireWriter
+    ) -> (bytes: Int, isDone: Bool) {
+        let start = scratch.bytes.count
+        defer { scratch.removeAll(from: start) }
+        (range.isMeasuring, range.deferredBytes) = (true, 0)
+        let isDone = self.rangeStep(&range, limit: limit, into: &scratch)
+        return (scratch.bytes.count - start + range.deferredBytes, isDone)
+    }
+
+    private func findNext(
+        _ range: inout LongRange,
+        _ limit: RangeLimit,
         into writer: inout WireWriter
     ) -> Bool {
         let start = writer.bytes.count
@@ -120,10 +153,33 @@ extension Keyspace {
             // Counting ends with the walk, and so does an answer in the keys' order.
             if !range.found.isEmpty { return false }
         }
-        guard self.answerFound(&range, limit, start, into: &writer) else { return false }
+        return self.answerFound(&range, limit, start, into: &writer)
+    }
+
+    private static func writeCounts(of range: LongRange, into writer: inout WireWriter) {
         if !range.request.countOnly { writer.bool(3, range.passed > range.request.keyLimit) }
         writer.int64(4, Int64(range.knownCount ?? range.counted))
-        return true
+    }
+
+    /// Adds a key to the answer.
+    ///
+    /// A row of known length is read later, together with others.
+    @inline(__always)
+    private func answer(_ key: FoundKey, _ range: inout LongRange, into writer: inout WireWriter) {
+        range.answered += 1
+        guard let bytes = key.state.splicedBytes(keysOnly: range.request.keysOnly) else {
+            self.spliceDeferred(&range, into: &writer)
+            return self.splice(key.state.modified, range.request.keysOnly, 2, into: &writer)
+        }
+        range.deferredBytes += bytes
+        if !range.isMeasuring { range.deferred.append(key) }
+    }
+
+    private func spliceDeferred(_ range: inout LongRange, into writer: inout WireWriter) {
+        guard !range.deferred.isEmpty else { return }
+        self.splice(range.deferred, false, into: &writer)
+        range.deferred.removeAll(keepingCapacity: true)
+        range.deferredBytes = 0
     }
 
     /// Walks over the next keys; true at the end.
@@ -143,7 +199,7 @@ extension Keyspace {
         while position != last {
             if range.knowsEnough { return true }
             let handle = self.index.keys.handle(at: position)
-            let bytes = writer.bytes.count - start + range.valueBytes
+            let bytes = writer.bytes.count - start + range.unwrittenBytes
             guard keysLeft > 0, bytes < limit.bytes else {
                 range.next = self.index.keys.key(handle)
                 return false
@@ -158,22 +214,21 @@ extension Keyspace {
     }
 
     private func take(_ key: FoundKey, _ range: inout LongRange, into writer: inout WireWriter) {
-        let request = range.request
         range.counted += 1
-        guard !request.countOnly, range.passed < range.wanted, request.passes(key.state) else {
+        guard !range.request.countOnly, range.passed < range.wanted, range.request.passes(key.state)
+        else {
             return
         }
         range.passed += 1
         guard range.isInOrder else {
             range.found.append(key)
-            guard request.sortTarget == .value else { return }
+            guard range.request.sortTarget == .value else { return }
             range.values.append(self.value(key))
             range.valueBytes += range.values[range.values.count - 1].count
             return
         }
-        guard range.answered < request.keyLimit else { return }
-        range.answered += 1
-        self.splice(key.state.modified, request.keysOnly, 2, into: &writer)
+        guard range.answered < range.request.keyLimit else { return }
+        self.answer(key, &range, into: &writer)
     }
 
     private func value(_ key: FoundKey) -> [UInt8] { self.keyValue(key.state.modified).value }
@@ -187,11 +242,11 @@ extension Keyspace {
     ) -> Bool {
         var keysLeft = limit.keys
         while range.answered < range.request.keyLimit, let run = range.heap.first {
-            guard keysLeft > 0, writer.bytes.count - start < limit.bytes else { return false }
+            let bytes = writer.bytes.count - start + range.unwrittenBytes
+            guard keysLeft > 0, bytes < limit.bytes else { return false }
             keysLeft -= 1
             let key = range.found[range.runs[run].keys.lowerBound]
-            range.answered += 1
-            self.splice(key.state.modified, range.request.keysOnly, 2, into: &writer)
+            self.answer(key, &range, into: &writer)
             self.advance(&range, run)
         }
         return true

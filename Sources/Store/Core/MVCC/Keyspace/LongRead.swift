@@ -59,6 +59,26 @@ extension Keyspace {
         }
     }
 
+    /// Does the same, but only returns the length of the piece; `scratch` is left as it was.
+    public func measureStep(
+        _ read: inout LongRead,
+        limit: RangeLimit,
+        scratch: inout WireWriter
+    ) -> (bytes: Int, isDone: Bool) {
+        switch consume read {
+        case .range(var range):
+            let result = self.measureStep(&range, limit: limit, scratch: &scratch)
+            read = .range(range)
+            return result
+        case .txn(var txn):
+            let start = scratch.bytes.count
+            defer { scratch.removeAll(from: start) }
+            let isDone = self.step(&txn, limit, into: &scratch)
+            read = .txn(txn)
+            return (scratch.bytes.count - start, isDone)
+        }
+    }
+
     private func step(
         _ txn: inout LongTxn,
         _ limit: RangeLimit,
@@ -76,11 +96,13 @@ extension Keyspace {
             return !isMeasuring
         }
         var range = txn.current.take() ?? txn.ranges[txn.place]
-        let start = writer.bytes.count
-        let isDone = self.rangeStep(&range, limit: limit, into: &writer)
+        let isDone: Bool
         if isMeasuring {
-            txn.lengths[txn.place] += writer.bytes.count - start
-            writer.removeAll(from: start)
+            let piece = self.measureStep(&range, limit: limit, scratch: &writer)
+            txn.lengths[txn.place] += piece.bytes
+            isDone = piece.isDone
+        } else {
+            isDone = self.rangeStep(&range, limit: limit, into: &writer)
         }
         if isDone { txn.place += 1 } else { txn.current = range }
         return false

@@ -48,10 +48,9 @@ extension ReplicaCore {
         if case .measuring(var ahead, var bytes) = answer.phase {
             // Leaves `ahead` the only owner of its arrays.
             answer.phase = .flowing
-            let isMeasured = self.keyspace.readStep(&ahead, limit: slice, into: &self.answers)
-            bytes += self.answers.bytes.count - start
-            self.answers.removeAll(from: start)
-            if isMeasured {
+            let piece = self.keyspace.measureStep(&ahead, limit: slice, scratch: &self.answers)
+            bytes += piece.bytes
+            if piece.isDone {
                 self.out.remainder = (answer.token, bytes)
             } else {
                 answer.phase = .measuring(ahead, bytes: bytes)

@@ -1,0 +1,44 @@
+import Basics
+import EtcdAPI
+import MVCC
+import Testing
+
+@Suite("Long ranges")
+struct LongRangeTests {
+    @Test(arguments: [
+        RangeRequest(key: [0], rangeEnd: [0]),
+        RangeRequest(key: [0], rangeEnd: [0], limit: 150),
+        RangeRequest(key: [0], rangeEnd: [0], keysOnly: true),
+        RangeRequest(key: [0], rangeEnd: [0], sortOrder: .descend, sortTarget: .mod),
+    ])
+    func `the measured length is the length sent, although keys change meanwhile`(
+        request: RangeRequest
+    ) throws {
+        let keyspace = Keyspace(MemoryBackend())
+        var random = SeededRandom(seed: 1)
+        var scratch = WireWriter()
+        func put(_ key: Int) throws {
+            let value = [UInt8](repeating: 7, count: random.below(300))
+            try keyspace.put(
+                PutRequest(key: [1, UInt8(key)], value: value),
+                header: ResponseHeader(),
+                into: &scratch
+            )
+        }
+        for key in 0..<200 { try put(key) }
+        var (whole, sent) = (WireWriter(), WireWriter())
+        try keyspace.range(request, header: ResponseHeader(), into: &whole)
+        let limit = RangeLimit(keys: 20, bytes: 1_000)
+        let long = try keyspace.range(request, header: ResponseHeader(), limit: limit, into: &sent)
+        var read = LongRead.range(try #require(long))
+        var (ahead, measured, isMeasured) = (read, 0, false)
+        while !isMeasured {
+            try put(random.below(200))
+            let piece = keyspace.measureStep(&ahead, limit: limit, scratch: &scratch)
+            (measured, isMeasured) = (measured + piece.bytes, piece.isDone)
+        }
+        while !keyspace.readStep(&read, limit: limit, into: &sent) { try put(random.below(200)) }
+        #expect(measured == whole.bytes.count)
+        #expect(sent.bytes == whole.bytes)
+    }
+}
