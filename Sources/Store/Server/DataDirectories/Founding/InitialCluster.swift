@@ -117,22 +117,4 @@ package struct InitialCluster: Sendable, Equatable {
         let clusterID = Identity.cluster(members.map(\.id))
         return (WALMetadata(nodeID: own.id, clusterID: clusterID), members)
     }
-
-    /// Whether the IDs of a running cluster show that it was bootstrapped with this token.
-    ///
-    /// They show it while one of its first members remains, or if all of those had peer URLs that are listed
-    /// here. The IDs of added members do not depend on the token.
-    package func recognizes(_ clusterID: UInt64, _ running: [ClusterMember], token: String) -> Bool
-    {
-        func id(_ member: ClusterMember) -> UInt64 {
-            Identity.foundingMember(peerURLs: member.peerURLs, token: token)
-        }
-        let listed = self.unidentified.map(id)
-        if running.contains(where: { $0.id == id($0) || listed.contains($0.id) }) { return true }
-        // The cluster may have grown from any subset; twelve members have 4,096.
-        let subsets = listed.prefix(12).reduce([[UInt64]()]) { sets, id in
-            sets + sets.map { $0 + [id] }
-        }
-        return (subsets + [listed]).contains { Identity.cluster($0) == clusterID }
-    }
 }

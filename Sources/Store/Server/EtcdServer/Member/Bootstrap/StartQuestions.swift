@@ -34,14 +34,6 @@ struct StartQuestions {
             let known =
                 answer.members.first { $0.id == founded.nodeID }
                 ?? answer.members.first { !Set($0.peerURLs).isDisjoint(with: own) }
-            if self.replaces(answer, known: known) {
-                self.logger.warn(
-                    "bootstrapping a new cluster, although a peer runs one with another token",
-                    .text("peer-url", answer.url.description),
-                    .id("remote-peer-cluster-id", answer.clusterID)
-                )
-                return nil
-            }
             if let known {
                 if let refusal = Self.refusal(of: known, self.configuration) { return refusal }
                 let place = WALMetadata(nodeID: known.id, clusterID: answer.clusterID)
@@ -58,22 +50,6 @@ struct StartQuestions {
             they connect
             """,
             .texts("peer-urls", silent.map(\.description))
-        )
-    }
-
-    /// Whether this member is to replace a running cluster in place, with a new token.
-    ///
-    /// The default token is never new: members that join or were restored often have no other. Nor does a
-    /// member replace the cluster that has just added it.
-    private func replaces(_ running: PeerSurvey.Answer, known: ClusterMember?) -> Bool {
-        let token = self.configuration.clusterToken
-        guard token != FlagTable.byName["initial-cluster-token"]?.initial,
-            known?.clientURLs.isEmpty != true
-        else { return false }
-        return !self.configuration.initialCluster.recognizes(
-            running.clusterID,
-            running.members,
-            token: token
         )
     }
 
