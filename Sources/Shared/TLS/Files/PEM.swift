@@ -13,6 +13,8 @@ package struct PEM {
     private(set) var blocks: [Block] = []
     /// Whether the file ends inside a block, as it does while it is being written.
     private(set) var isTruncated = false
+    /// Whether a damaged block was skipped.
+    private(set) var isDamaged = false
 
     private static let begin = Array("-----BEGIN ".utf8)
     private static let end = Array("-----END ".utf8)
@@ -21,9 +23,11 @@ package struct PEM {
 
     init(_ content: [UInt8]) {
         var open: (label: ArraySlice<UInt8>, hasHeaders: Bool, body: [UInt8])?
+        var markers = 0
         for var line in content.split(separator: 0x0A, omittingEmptySubsequences: false) {
             if line.starts(with: Self.byteOrderMark) { line = line.dropFirst(3) }
             while let last = line.last, Self.isSpace(last) { line = line.dropLast() }
+            if line.starts(with: Self.begin) || line.starts(with: Self.end) { markers += 1 }
             if let label = Self.label(of: line, after: Self.begin) {
                 open = (label, false, [])
             } else if let label = Self.label(of: line, after: Self.end) {
@@ -39,6 +43,7 @@ package struct PEM {
             }
         }
         self.isTruncated = open != nil
+        self.isDamaged = markers != 2 * self.blocks.count
     }
 
     /// All certificates of a file; throws if there is none, or if one is malformed.

@@ -9,7 +9,8 @@ final class Revocations: Sendable {
         self.path = path
         let file = PEM(content)
         let lists = file.blocks.filter { $0.label == "X509 CRL" }.map(\.bytes)
-        guard !file.isTruncated,
+        // Skipping a damaged list would accept its revoked certificates.
+        guard !file.isDamaged,
             let serials = try? (lists.isEmpty ? [content] : lists).flatMap(Self.serials)
         else { throw TLSError("\(path) contains no valid certificate revocation list") }
         self.serials = Set(serials)

@@ -109,8 +109,6 @@ struct ChainSearch {
             rule = "has a weak or unknown type of key"
         } else if chain.isEmpty, !certificate.publicKey.canVerify {
             rule = "has an invalid RSA exponent"
-        } else if let name = extensions.nameConstraints?.violation(in: chain) {
-            rule = "has name constraints that do not allow \(name)"
         } else if let limit = extensions.basicConstraints?.pathLengthMax, chain.count - 1 > limit {
             rule = "has a path length constraint of \(limit), which the chain exceeds"
         } else {
@@ -121,6 +119,15 @@ struct ChainSearch {
 
     /// The rules about a complete chain.
     private mutating func accepts(_ chain: [Certificate]) -> Bool {
+        // Name constraints can be costly, so only those of a trusted chain are evaluated.
+        for (place, issuer) in chain.enumerated() {
+            guard
+                let name = issuer.extensions.nameConstraints?.violation(in: Array(chain[..<place]))
+            else { continue }
+            let rule = "has name constraints that do not allow \(name)"
+            self.note(self.reject(issuer, rule, X509_V_ERR_CERT_REJECTED), length: place + 1)
+            return false
+        }
         for certificate in chain {
             guard let rule = certificate.misuse(asClient: self.isClient) else { continue }
             self.note(self.reject(certificate, rule, X509_V_ERR_INVALID_PURPOSE), length: .max)

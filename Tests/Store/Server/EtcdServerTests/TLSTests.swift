@@ -340,6 +340,11 @@ import Testing
         try await stage.shell("cp revoked.crl own.crl; cat other.crt >> own.ca")
         #expect(try await EtcdClient.put(url, stage.settings("revoked")).contains("is revoked"))
         #expect(try await EtcdClient.put(url, stage.settings("foreign")) == "OK")
+        // The last valid file stays in force if one of two lists is damaged.
+        try await stage.shell(
+            "(cat empty.crl; openssl crl -inform der -in revoked.crl | sed '2s/^./!/') > next.crl; mv next.crl own.crl"
+        )
+        #expect(try await EtcdClient.put(url, stage.settings("revoked")).contains("is revoked"))
         load.cancel()
         #expect(try await load.value == ["OK"])
         await lasting.shutdown()
