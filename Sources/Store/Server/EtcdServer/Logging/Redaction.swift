@@ -23,7 +23,13 @@ package enum Redaction {
         if name.hasSuffix("-user"), let colon = value.firstIndex(of: ":") {
             return value[...colon] + Self.mask
         }
-        return Self.text(value)
+        guard ["-endpoints", "-proxy", "discovery"].contains(where: { name.hasSuffix($0) }),
+            let at = value.lastIndex(of: "@")
+        else { return Self.text(value) }
+        // These URLs may lack a scheme, and their passwords may contain spaces or commas.
+        let start = value[..<at].firstRange(of: "://")?.upperBound ?? value.startIndex
+        guard let colon = value[start..<at].firstIndex(of: ":") else { return value }
+        return value[...colon] + Self.mask + value[at...]
     }
 
     /// Masks the passwords in a command line, with values in either position.

@@ -13,6 +13,8 @@ import Testing
             "--x=http://u:s/@3@h:1,http://h:2,http://v:s3@h",
             "--x=http://u:xxxxx@h:1,http://h:2,http://v:xxxxx@h"
         ),
+        ("--discovery-endpoints=u:s3@h:1", "--discovery-endpoints=u:xxxxx@h:1"),
+        ("--discovery-proxy u:s3@h:1", "--discovery-proxy u:xxxxx@h:1"),
         ("--data-dir /a@b:c http://u@h:1", "--data-dir /a@b:c http://u@h:1"),
     ])
     func `passwords are masked in a command line`(line: String, masked: String) {
