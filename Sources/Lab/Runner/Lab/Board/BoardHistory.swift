@@ -101,7 +101,11 @@ actor BoardHistory {
         guard !history.operations.isEmpty else {
             return BoardTile(nil, "Nothing checked", "no workload has run yet")
         }
-        let count = Figures.quantity(history.operations.count, "operation")
+        let acknowledged = history.operations.count { $0.outcome == .ok }
+        guard acknowledged > 0 else {
+            return BoardTile(nil, "Nothing checked", "no operation was acknowledged yet")
+        }
+        let count = Figures.quantity(acknowledged, "operation")
         return BoardTile(.holds, "No violation so far", count)
     }
 }

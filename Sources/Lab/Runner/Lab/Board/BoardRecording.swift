@@ -19,6 +19,7 @@ struct BoardRecording: Sendable {
     let history: BoardHistory
     let roster: RunRoster
     private let client: ControlClient
+    private let supervisor: ProcessIdentity
     private let following: Task<Void, Never>
 
     /// The board's workload.
@@ -66,7 +67,9 @@ struct BoardRecording: Sendable {
             roster: self.roster
         )
         await events.record(cluster, at: 0)
-        await events.record(try await directory.client.status())
+        let status = try await directory.client.status()
+        self.supervisor = status.supervisor
+        await events.record(status)
         self.following = Task { await events.follow(directory.client) }
     }
 
@@ -109,6 +112,9 @@ struct BoardRecording: Sendable {
         let history = self.session.recorder.inspect { $0 }
         // Asked afterwards, the supervisor knows every restore that may have affected this history.
         guard let faults = try? await self.client.faults() else { return }
+        // A new cluster of the same name has the same socket and ports, and none of the data.
+        guard let supervisor = try? await self.client.status().supervisor else { return }
+        guard supervisor == self.supervisor else { return self.session.board.stopLoad() }
         let origin = self.session.recorder.clock.origin
         // The backup may be older than the history, so nothing tells which writes a restore keeps.
         guard !faults.contains(where: { $0.isRestore && $0.end ?? .max > origin }) else {

@@ -28,7 +28,10 @@ extension RunReport {
             let fault = self.faults[outage.fault]
             // The history lacks the start of an older fault, and so its figures.
             let isWhole = fault.requestedStart >= 0
-            let hasWrites = isWhole && (outage.writeOutage ?? outage.writeDowntime) != nil
+            // A workload that began later has missed the start of the outage.
+            let isLoaded = fault.requestedStart >= self.judgement.course.writes.load.lowerBound
+            let hasWrites =
+                isWhole && isLoaded && (outage.writeOutage ?? outage.writeDowntime) != nil
             let writes = page.words.gap(
                 outage.writeOutage,
                 downtime: outage.writeDowntime,
