@@ -17,6 +17,9 @@ struct Dialler: Sendable {
 
     /// Takes no files, or the authority's, the client's certificate and its key.
     init(tls files: [String]) throws {
+        // grpc-go grows its windows to this size during large responses.
+        self.options.streamWindowBytes = 16 << 20
+        self.options.connectionWindowBytes = 16 << 20
         if files.isEmpty { return }
         guard files.count == 3 else {
             throw BenchError("--tls takes an authority, a certificate and its key")
@@ -43,6 +46,8 @@ struct Connections: Sendable {
 
     let all: [GRPCConnection]
     let loop: any EventLoop
+
+    subscript(client: Int) -> GRPCConnection { self.all[client % self.all.count] }
 
     static func open(
         _ endpoints: [String],

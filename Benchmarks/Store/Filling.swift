@@ -39,7 +39,8 @@ final class Filling: Sendable {
             return
         }
         self.nextKey.value = last
-        let value = [UInt8](repeating: 0x76, count: valueBytes)
+        let bytes = first < LoadKind.firstLargeKey ? valueBytes : LoadKind.largeValueBytes
+        let value = [UInt8](repeating: 0x76, count: bytes)
         let operations = (first..<last).map {
             RequestOp(request: .requestPut(PutRequest(key: keyName($0), value: value)))
         }

@@ -5,8 +5,7 @@ import NIOCore
 /// What one load has come to; lives on the event loop.
 struct Tally: Sendable {
     var random = SeededRandom(seed: 1)
-    /// Clients that stopped, counted downwards from none.
-    var open = 0
+    var inFlight = 0
     private(set) var isOver = false
     private var isCounting = false
     private var latencies: [UInt32] = []
@@ -43,6 +42,7 @@ struct Tally: Sendable {
             seconds: Double((self.ended - self.began).nanoseconds) / 1e9,
             median: at(0.5),
             percentile99: at(0.99),
+            percentile999: at(0.999),
             processorSeconds: Double(self.ticks) / Double(sysconf(Int32(_SC_CLK_TCK)))
         )
     }
@@ -55,13 +55,15 @@ struct Measured: Sendable {
     let median: Double
     /// Milliseconds.
     let percentile99: Double
+    /// Milliseconds.
+    let percentile999: Double
     /// Of all servers together.
     let processorSeconds: Double
 
     var json: String {
         """
         {"operations": \(self.operations), "seconds": \(self.seconds), "p50": \(self.median), \
-        "p99": \(self.percentile99), "cpu": \(self.processorSeconds)}
+        "p99": \(self.percentile99), "p99.9": \(self.percentile999), "cpu": \(self.processorSeconds)}
         """
     }
 }

@@ -2,7 +2,7 @@ import Foundation
 
 // The load behind scripts/bench-store, which starts the clusters and prints the table.
 //
-//     tern-bench-store load KIND ENDPOINTS CLIENTS SECONDS KEYS PIDS   puts, linearizable, serializable
+//     tern-bench-store load KIND ENDPOINTS CLIENTS SECONDS KEYS PIDS   a `LoadKind`
 //     tern-bench-store fill ENDPOINTS FIRST COUNT                      writes keys, many a transaction
 //     tern-bench-store await ENDPOINT                                  until a linearizable read succeeds
 //
@@ -38,7 +38,10 @@ do {
             let keys = Int(arguments[5])
         else { fail("load takes a kind, endpoints, clients, seconds, keys and pids", status: 64) }
         let connections = try await Connections.open(list(arguments[2]), clients: clients, dialler)
-        let load = ClosedLoop(kind, connections, clients: clients, keys: keys)
+        let workload = try await kind.workload(connections, clients: clients, keys: keys)
+        // The clients of `events` are the watchers of one writer.
+        let writers = kind == .events ? 1 : clients
+        let load = Load(workload, kind.pacing, clients: writers, keys: keys, on: connections.loop)
         let measured = try await load.run(
             seconds: seconds,
             processes: list(arguments[6]).compactMap { Int32($0) }

@@ -1,0 +1,89 @@
+"""Counts the instructions that a member of ternd takes for a request, with valgrind's callgrind."""
+import re
+import subprocess
+import tempfile
+import urllib.request
+
+from cluster import AcceptanceError, Cluster, Member, eventually
+
+KEY = b"\x0a\x0ckey000000000"
+PUT = KEY + b"\x12\x80\x02" + b"v" * 256
+REQUESTS = {"put": ("Put", PUT), "linearizable read": ("Range", KEY), "serializable read": ("Range", KEY + b"\x38\x01")}
+WATCHERS = 100
+GRPC = ["-H", "content-type: application/grpc", "-H", "te: trailers"]
+
+
+def run(*command: object) -> str:
+    try:
+        done = subprocess.run([str(word) for word in command], capture_output=True, text=True, check=True)
+    except (OSError, subprocess.CalledProcessError) as error:
+        raise AcceptanceError(f"{command[0]} failed: {error}") from None
+    return done.stdout
+
+
+def frame(message: bytes) -> bytes:
+    return b"\0" + len(message).to_bytes(4, "big") + message
+
+
+def load(member: Member, method: str, message: bytes, count: int, in_flight: int) -> None:
+    body = member.directory / "body"
+    body.write_bytes(frame(message))
+    said = run("h2load", "-c1", f"-m{in_flight}", f"-n{count}", "-d", body, *GRPC,
+               f"{member.client}/etcdserverpb.KV/{method}")
+    data = re.search(r"\((\d+)\) data", said)
+    # A refusal has the status 200 as well, and no message.
+    if f"{count} succeeded" not in said or not data or int(data.group(1)) < 10 * count:
+        raise AcceptanceError(f"not every {method} was answered:\n{said[-600:]}")
+
+
+def metric(member: Member, name: str) -> float:
+    with urllib.request.urlopen(f"{member.client}/metrics", timeout=60) as response:
+        found = re.search(rf"^{name} (\S+)$", response.read().decode(), re.MULTILINE)
+    if not found:
+        raise AcceptanceError(f"{member.name} has no metric {name}")
+    return float(found.group(1))
+
+
+def counted(member: Member, method: str, message: bytes, count: int, in_flight: int = 100) -> int:
+    """The instructions of all threads for `count` requests, after a warm-up."""
+    load(member, method, message, max(in_flight, count // 20), in_flight)
+    run("callgrind_control", "--zero", member.pid)
+    load(member, method, message, count, in_flight)
+    run("callgrind_control", "--dump", member.pid)
+    (dump,) = member.directory.glob("counts.*")
+    total = re.search(r"^totals: (\d+)", dump.read_text(), re.MULTILINE)
+    dump.unlink()
+    if not total:
+        raise AcceptanceError("callgrind wrote no total")
+    return int(total.group(1))
+
+
+def per_event(member: Member, events: int) -> float:
+    """The instructions of a put with its events, divided by its watchers, which share one stream."""
+    body = member.directory / "watchers"
+    body.write_bytes(frame(b"\x0a" + bytes([len(KEY)]) + KEY) * WATCHERS)
+    command = ["nghttp", "--null-out", "-w24", "-W24", "-d", str(body), *GRPC, f"{member.client}/etcdserverpb.Watch/Watch"]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as watchers:
+        try:
+            eventually("the watchers open", lambda: metric(member, "etcd_debugging_mvcc_watcher_total") == WATCHERS)
+            puts = max(1, events // WATCHERS)
+            total = counted(member, "Put", PUT, puts, in_flight=1)
+            if metric(member, "etcd_debugging_mvcc_events_total") < puts * WATCHERS:
+                raise AcceptanceError("not every watcher got every event")
+            return total / (puts * WATCHERS)
+        finally:
+            watchers.kill()
+
+
+def measure(binary: str, count: int) -> dict[str, float]:
+    """The instructions for one request of each load."""
+    with tempfile.TemporaryDirectory(prefix="instructions-") as directory, \
+            Cluster(f"{directory}/ternd", directory, flags=["--log-level=error"]) as cluster:
+        # Debian 12's valgrind gives up on the debugging information that Swift writes.
+        run("objcopy", "--strip-debug", binary, cluster.binary)
+        member = cluster.members[0]
+        valgrind = ["valgrind", "--tool=callgrind", f"--callgrind-out-file={directory}/counts"]
+        member.start(valgrind + member.command(cluster.binary, cluster.initial, cluster.token, cluster.flags))
+        cluster.wait(180)
+        figures = {name: counted(member, *request, count) / count for name, request in REQUESTS.items()}
+        return {**figures, "watch event": per_event(member, 2 * count)}

@@ -1,0 +1,47 @@
+"""Runs `tern-bench-store`, the load generator, against a cluster."""
+import json
+import subprocess
+import sys
+from typing import Any
+
+from cluster import ROOT, AcceptanceError, Certificates, Cluster, die_with_parent, refuse
+
+BENCH = ROOT / ".build/release/tern-bench-store"
+WORKING_SET = 10_000
+# The generator gives keys from this number on a value of 2 KiB.
+FIRST_LARGE_KEY = 900_000_000
+# The loads that stand for Kubernetes, with their clients; those of `events` are watchers.
+KUBERNETES = {"lists": 4, "pages": 4, "renewals": 1000, "events": 1000, "transactions": 1000, "steady": 99}
+
+
+def build() -> None:
+    """The load generator; says nothing when it is fresh."""
+    try:
+        subprocess.run(["scripts/build", BENCH.name], cwd=ROOT, check=True, stdout=sys.stderr)
+    except subprocess.CalledProcessError:
+        refuse("the load generator does not build")
+
+
+def generator(tls: Certificates | None) -> list[str]:
+    """The load generator's command, with a client's certificate where there are `Certificates`."""
+    return [str(BENCH), *(["--tls", ",".join([tls.authority[0], *tls.client("client")])] if tls else [])]
+
+
+def bench(*arguments: object, tls: Certificates | None = None) -> str:
+    done = subprocess.run([*generator(tls), *map(str, arguments)], capture_output=True, text=True,
+                          preexec_fn=die_with_parent, check=False)
+    if done.returncode != 0:
+        raise AcceptanceError(done.stderr.strip() or f"{BENCH.name} ended with {done.returncode}")
+    return done.stdout
+
+
+def fill_large(cluster: Cluster, keys: int = WORKING_SET) -> None:
+    """Writes the keys that `lists` and `pages` read."""
+    bench("fill", cluster.endpoints, FIRST_LARGE_KEY, keys, tls=cluster.tls)
+
+
+def run_load(cluster: Cluster, kind: str, endpoints: list[str], clients: int, seconds: float) -> dict[str, Any]:
+    processes = ",".join(str(member.pid) for member in cluster.members)
+    result: dict[str, Any] = json.loads(
+        bench("load", kind, ",".join(endpoints), clients, seconds, WORKING_SET, processes, tls=cluster.tls))
+    return result
