@@ -20,7 +20,7 @@ struct StatusCommand: AsyncParsableCommand {
     )
     var verbose = false
 
-    @Flag(name: .shortAndLong, help: "Keep the status up to date, with the latest events below it.")
+    @Flag(help: "Keep the status up to date, with the latest events below it.")
     var watch = false
 
     @OptionGroup var cluster: ClusterArgument
