@@ -84,7 +84,7 @@ import Testing
         await writer.close()
     }
 
-    @Test func `a follower passes on more renewals at once than it has descriptors`() async throws {
+    @Test func `a follower passes on more requests at once than it has descriptors`() async throws {
         let directory = try TemporaryDirectory()
         let program = "\(directory.path)/ternd"
         let script =
@@ -102,19 +102,22 @@ import Testing
             port: follower.clientPort,
             group: MultiThreadedEventLoopGroup.singleton
         )
-        let stream = try await connection.openStream(RPC.leaseKeepAlive)
         let pid = try #require(follower.pid)
-        // No renewal is answered while the leader stands still.
+        // Each is a request of its own to the leader, which answers none while it is paused.
         leader.pause()
+        var calls: [GRPCClientStream] = []
         for _ in 0..<300 {
-            try await stream.send(ByteBuffer(bytes: LeaseKeepAliveRequest(id: 1).encode()))
+            let call = try await connection.openStream(RPC.leaseTimeToLive)
+            try await call.send(ByteBuffer(bytes: LeaseTimeToLiveRequest(id: 1).encode()))
+            await call.finish()
+            calls.append(call)
         }
         let local = ByteBuffer(bytes: RangeRequest(key: [1], serializable: true).encode())
         for _ in 0..<3 { _ = try await connection.unary(RPC.range, local, deadline: nil) }
         let open = try Files.list("/proc/\(pid)/fd").count
         leader.resume()
         #expect(open < 100)
-        for _ in 0..<300 { try #require(try await stream.next() != nil) }
+        for call in calls { try #require(try await call.next() != nil) }
         await connection.close()
         _ = directory.path
     }
