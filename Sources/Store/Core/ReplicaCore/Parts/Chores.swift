@@ -32,7 +32,7 @@ struct Hashing {
 /// A long range, or a transaction of ranges, on its way to a client.
 ///
 /// A gRPC message begins with its length. So the first pieces are buffered by the shell; if more follows,
-/// the rest is read once to measure it, and once more as fast as the client takes it.
+/// the rest is measured, and then read as fast as the client takes it.
 struct RangeAnswer {
     enum Phase {
         case buffering(bytes: Int)
