@@ -2,9 +2,10 @@
 public enum CrashPointGroup: String, CaseIterable, Sendable {
     case wal, apply, backend, compaction, defrag, snapshot
 
-    /// The functions are those of etcd 3.5. One that a release lacks is never chosen.
+    /// The points of this group, with the function names of etcd 3.5.
     ///
-    /// Each group also has a sync, which works on every store and in every cluster with disk faults.
+    /// A function that a release lacks is never chosen. Each group also has a sync, which works on every
+    /// store and in every cluster with disk faults.
     public var points: [CrashPoint] {
         switch self {
         case .wal:
