@@ -40,8 +40,12 @@ package struct HTTP2Exchange {
         self.handler.setNeedsFlush()
     }
 
+    /// Resets the stream instead if the client has left far too much of other responses unread.
     package func write(_ piece: ByteBuffer) {
         guard let call = self.call else { return }
+        // Requests that were taken below the limit may all be answered later.
+        let otherBytes = self.handler.streamPendingBytes - call.outbound.byteCount
+        guard otherBytes < 2 * self.handler.unreadBytesMax else { return self.abort() }
         self.handler.streamPendingBytes += piece.readableBytes
         call.outbound.appendUnframed(piece)
         // A client that does not read is not read either.
@@ -69,11 +73,35 @@ package struct HTTP2Exchange {
 }
 
 extension ServerHandler {
+    /// A response may be written whole, so a client that asks and does not read needs a limit.
+    fileprivate var unreadBytesMax: Int { 8 * self.options.connectionSendBufferBytes }
+
+    private var takesExchanges: Bool { self.streamPendingBytes < self.unreadBytesMax }
+
+    /// Tells a handler that its requests have ended.
+    ///
+    /// An exchange, which responds to that, waits for room.
+    func deliverEnd(_ call: ServerCall) {
+        guard !call.isExchange || self.takesExchanges else {
+            return self.waitingExchanges.append(call.key)
+        }
+        call.streamHandler?.requestsEnded()
+    }
+
+    /// Continues the exchanges that waited for the connection's output to shrink.
+    func resumeExchanges() {
+        var count = 0
+        while count < self.waitingExchanges.count, self.takesExchanges {
+            if let call = self.call(self.waitingExchanges[count]) { self.takeEnd(call) }
+            count += 1
+        }
+        if count > 0 { self.waitingExchanges.removeFirst(count) }
+    }
+
     /// Hands over a request that is not gRPC.
     func beginExchange(_ call: ServerCall, _ accept: HTTP2Exchange.Accept) {
         guard !call.hasLongHeaders else { return self.refuseHTTP(call, status: "431") }
-        // A response may be written whole, so a client that asks and does not read needs a limit.
-        guard self.streamPendingBytes < 8 * self.options.connectionSendBufferBytes else {
+        guard self.takesExchanges else {
             call.isAnswered = true
             return self.reset(call, errorCode: NGHTTP2_REFUSED_STREAM)
         }

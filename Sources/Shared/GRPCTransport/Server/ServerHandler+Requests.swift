@@ -213,7 +213,7 @@ extension ServerHandler {
         call.partialUncredited = 0
         if call.holdsEnd {
             call.holdsEnd = false
-            call.streamHandler?.requestsEnded()
+            self.deliverEnd(call)
         }
     }
 
@@ -228,7 +228,7 @@ extension ServerHandler {
         } else if call.holdsRequests {
             call.holdsEnd = true
         } else {
-            call.streamHandler?.requestsEnded()
+            self.deliverEnd(call)
         }
     }
 

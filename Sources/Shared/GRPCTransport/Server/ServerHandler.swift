@@ -19,6 +19,8 @@ final class ServerHandler: HTTP2Handler {
 
     /// Unsent bytes of streams, as their senders see them.
     var streamPendingBytes = 0
+    /// Complete HTTP requests that wait for those to shrink.
+    var waitingExchanges: [StreamKey] = []
 
     // The ping policy's state; see `pingReceived`.
     private var pingStrikes = 0
@@ -169,6 +171,7 @@ final class ServerHandler: HTTP2Handler {
 
     override func flushed() {
         self.dispatchWaiting()
+        self.resumeExchanges()
     }
 
     override var hasLongOutput: Bool {
