@@ -134,7 +134,7 @@ struct ConfigurationFile {
             self.problems.append(
                 (
                     node.mark?.line ?? 0,
-                    "invalid value \(GoValue.quoted(value)) for \(place): \(refusal)"
+                    "invalid value \(refusal.value) for \(place): \(refusal.reason)"
                 )
             )
         }

@@ -59,7 +59,8 @@ enum Discovery: Sendable {
             !url.host.isEmpty, !url.isBare,
             !url.text.contains(where: { "@?#".contains($0) || $0.isWhitespace })
         else {
-            throw ProgramError("invalid --discovery URL \(text); expected http://HOST:PORT/PATH")
+            let shown = Redaction.value(text, ofFlag: "discovery")
+            throw ProgramError("invalid --discovery URL \(shown); expected http://HOST:PORT/PATH")
         }
         guard values["discovery-proxy"].isEmpty else {
             throw ProgramError(
@@ -94,7 +95,12 @@ extension Discovery.Service {
         do throws(EndpointError) {
             for text in texts { endpoints.append(try Endpoint(parsing: text)) }
         } catch {
-            throw ProgramError("--discovery-endpoints: invalid \(error)")
+            // A password may contain a comma, so only the whole list can be masked.
+            let list = values["discovery-endpoints"]
+            let masked = Redaction.value(list, ofFlag: "discovery-endpoints")
+            var shown = error
+            if masked != list { shown.text = masked }
+            throw ProgramError("--discovery-endpoints: invalid \(shown)")
         }
         var tls = TLSSettings(
             pair: try values.pair("discovery-cert", "discovery-key"),

@@ -114,7 +114,10 @@ extension ServerConfiguration {
         do throws(MemberURLError) {
             return try InitialCluster(parsing: values["initial-cluster"])
         } catch {
-            throw ProgramError("error setting up initial cluster: \(error.description)")
+            let text = values["initial-cluster"]
+            let masked = Redaction.value(text, ofFlag: "initial-cluster")
+            let reason = masked == text ? error.description : "invalid list \(masked)"
+            throw ProgramError("error setting up initial cluster: \(reason)")
         }
     }
 

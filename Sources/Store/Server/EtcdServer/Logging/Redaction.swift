@@ -23,13 +23,39 @@ package enum Redaction {
         if name.hasSuffix("-user"), let colon = value.firstIndex(of: ":") {
             return value[...colon] + Self.mask
         }
-        guard ["-endpoints", "-proxy", "discovery"].contains(where: { name.hasSuffix($0) }),
-            let at = value.lastIndex(of: "@")
-        else { return Self.text(value) }
+        guard Self.takesURLs(name), let at = value.lastIndex(of: "@") else {
+            return Self.text(value)
+        }
         // These URLs may lack a scheme, and their passwords may contain spaces or commas.
-        let start = value[..<at].firstRange(of: "://")?.upperBound ?? value.startIndex
-        guard let colon = value[start..<at].firstIndex(of: ":") else { return value }
+        let credentials = value[..<at]
+        let afterScheme = credentials.drop { $0 != ":" }.trimmingPrefix("://")
+        guard let colon = afterScheme.firstIndex(of: ":") else { return value }
         return value[...colon] + Self.mask + value[at...]
+    }
+
+    private static func takesURLs(_ flag: some StringProtocol) -> Bool {
+        ["-urls", "-endpoints", "-proxy", "discovery", "initial-cluster"]
+            .contains { flag.hasSuffix($0) }
+    }
+
+    /// Masks an argument that is no flag, if a space may have split it from a password.
+    ///
+    /// - Parameters:
+    ///   - place: The index of the argument.
+    ///   - arguments: The command line.
+    /// - Returns: The text that an error may quote.
+    package static func stray(at place: Int, in arguments: [String]) -> String {
+        let stray = arguments[place]
+        let flag = arguments[..<place].suffix(2).last { $0.hasPrefix("-") && $0 != "--" } ?? ""
+        let name = flag.prefix { $0 != "=" }
+        let isPassword = name.hasSuffix("password") || name.hasSuffix("-user")
+        // After a complete value, a word with a dash is a misspelled flag.
+        if stray.hasPrefix("-") {
+            let isSplit = isPassword && flag == arguments[place - 1] && flag.hasSuffix("=")
+            return isSplit ? Self.mask : Self.arguments([stray])[0]
+        }
+        let words = arguments[place...].prefix { !$0.hasPrefix("-") }
+        return isPassword || words.contains { $0.contains("@") } ? Self.mask : stray
     }
 
     /// Masks the passwords in a command line, with values in either position.

@@ -15,11 +15,40 @@ import Testing
         ),
         ("--discovery-endpoints=u:s3@h:1", "--discovery-endpoints=u:xxxxx@h:1"),
         ("--discovery-proxy u:s3@h:1", "--discovery-proxy u:xxxxx@h:1"),
+        ("--discovery-endpoints=u:s3@h:1,http://v:s4@h:2", "--discovery-endpoints=u:xxxxx@h:2"),
         ("--data-dir /a@b:c http://u@h:1", "--data-dir /a@b:c http://u@h:1"),
     ])
     func `passwords are masked in a command line`(line: String, masked: String) {
         let arguments = line.split(separator: " ").map(String.init)
         #expect(Redaction.arguments(arguments).joined(separator: " ") == masked)
+    }
+
+    @Test(arguments: [
+        ["--discovery-password=", "hunter2"], ["--discovery-password=", "-hunter2"],
+        ["--discovery-password=", "---hunter2"], ["--discovery-password", "my", "hunter2"],
+        ["--discovery-password=", "--", "hunter2"], ["--discovery-user=u:", "hunter2"],
+        ["--name", "--discovery-password", "hunter2"],
+        ["--snapshot-count", "--discovery-password=hunter2"],
+        ["--discovery=https://u:my", "hunter2", "too@h/t"],
+        ["--discovery=https://u:my hunter2@h/t"],
+        ["--discovery=u:hunter2@h/t"],
+        ["--discovery-token=t", "--discovery-endpoints=u:hunter2@h:x"],
+        ["--discovery-token=t", "--discovery-endpoints=u:hunter2,x@h:1"],
+        ["--listen-peer-urls=u:hunter2@h:1"], ["--listen-peer-urls=http://u:my hunter2@h:1"],
+        ["--initial-cluster=default=u:hunter2@h:1"], ["ETCD_LISTEN_PEER_URLS=u:hunter2@h:1"],
+    ])
+    func `an error about flags quotes no password`(words: [String]) {
+        let variables = words.filter { $0.hasPrefix("ETCD_") }.map { $0.split(separator: "=") }
+        let error = #expect(throws: ProgramError.self) {
+            try Startup.read(
+                arguments: words.filter { !$0.hasPrefix("ETCD_") },
+                environment: Dictionary(
+                    uniqueKeysWithValues: variables.map { (String($0[0]), String($0[1])) }
+                )
+            )
+        }
+        let text = error?.description ?? ""
+        #expect(text.contains("xxxxx") && !text.contains("hunter2"), "\(text)")
     }
 
     @Test func `no password reaches the log, an error or the debug variables`() async throws {

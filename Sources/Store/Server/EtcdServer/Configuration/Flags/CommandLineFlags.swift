@@ -12,10 +12,11 @@ enum CommandLineRequest {
 struct CommandLineFlags {
     private var values = FlagValues()
     private var ignored: [String] = []
+    private let arguments: [String]
     private var rest: ArraySlice<String>
 
     private init(_ arguments: [String]) {
-        self.rest = arguments[...]
+        (self.arguments, self.rest) = (arguments, arguments[...])
     }
 
     /// Reads the arguments behind the program's name.
@@ -29,13 +30,11 @@ struct CommandLineFlags {
             throw ProgramError("ternd does not provide `\(word)`: \(instead)", showsUsage: true)
         }
         while let argument = self.rest.first {
-            guard argument.hasPrefix("-"), argument != "-" else {
-                throw ProgramError("'\(argument)' is not a valid flag", status: 1)
-            }
+            guard argument.hasPrefix("-"), argument != "-" else { throw self.strayArgument }
             self.rest.removeFirst()
             if argument == "--" {
-                guard let stray = self.rest.first else { break }
-                throw ProgramError("'\(stray)' is not a valid flag", status: 1)
+                guard self.rest.isEmpty else { throw self.strayArgument }
+                break
             }
             if try self.take(argument) { return .help }
         }
@@ -45,6 +44,17 @@ struct CommandLineFlags {
             return .version(self.values.compatibility)
         }
         return .serve(self.values, ignored: self.ignored)
+    }
+
+    /// The error for the next argument.
+    private var strayArgument: ProgramError {
+        let shown = Redaction.stray(at: self.rest.startIndex, in: self.arguments)
+        return ProgramError("'\(shown)' is not a valid flag", status: 1)
+    }
+
+    /// The argument that was taken last, for an error.
+    private var lastArgument: String {
+        Redaction.stray(at: self.rest.startIndex - 1, in: self.arguments)
     }
 
     /// What etcd's program does besides serving, and what does it for `ternd`.
@@ -59,7 +69,7 @@ struct CommandLineFlags {
     private mutating func take(_ argument: String) throws(ProgramError) -> Bool {
         let body = argument.dropFirst(argument.hasPrefix("--") ? 2 : 1)
         guard let first = body.first, first != "-", first != "=" else {
-            throw .usage("bad flag syntax: \(Redaction.arguments([argument])[0])")
+            throw .usage("bad flag syntax: \(self.lastArgument)")
         }
         let equals = body.firstIndex(of: "=")
         let name = String(body[..<(equals ?? body.endIndex)])
@@ -67,7 +77,8 @@ struct CommandLineFlags {
         guard let flag = FlagTable.byName[name] else {
             if name == "help" || name == "h" { return true }
             guard FlagTable.ignored.contains(name) else {
-                throw .usage("flag provided but not defined: -\(name)")
+                let shown = self.lastArgument.drop { $0 == "-" }.prefix { $0 != "=" }
+                throw .usage("flag provided but not defined: -\(shown)")
             }
             // etcd's ignored flags are booleans to the parser: they take no separate value.
             self.ignored.append(name)
@@ -77,7 +88,7 @@ struct CommandLineFlags {
         if let refusal = flag.refusal(of: value) {
             let kind = flag.isBoolean ? "boolean value" : "value"
             let place = flag.isBoolean ? "-\(name)" : "flag -\(name)"
-            throw .usage("invalid \(kind) \(GoValue.quoted(value)) for \(place): \(refusal)")
+            throw .usage("invalid \(kind) \(refusal.value) for \(place): \(refusal.reason)")
         }
         self.values.set(name, value)
         return false

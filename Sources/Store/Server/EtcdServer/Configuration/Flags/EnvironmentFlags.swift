@@ -31,7 +31,7 @@ enum EnvironmentFlags {
             }
             if let refusal = flag.refusal(of: value) {
                 throw ProgramError(
-                    "invalid value \(GoValue.quoted(value)) for \(variable): \(refusal)"
+                    "invalid value \(refusal.value) for \(variable): \(refusal.reason)"
                 )
             }
             values.set(flag.name, value)

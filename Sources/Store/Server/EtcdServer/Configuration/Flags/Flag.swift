@@ -72,8 +72,16 @@ struct Flag: Sendable {
         if case .boolean = self.kind { true } else { false }
     }
 
+    /// An invalid value in quotes and its fault, both without passwords; nil for a valid value.
+    func refusal(of value: String) -> (value: String, reason: String)? {
+        guard self.fault(of: value) != nil else { return nil }
+        // A flag whose value was left out takes the next flag for it.
+        let masked = Redaction.arguments(["--\(self.name)", value])[1]
+        return (GoValue.quoted(masked), self.fault(of: masked) ?? "the masked part is invalid")
+    }
+
     /// Why a value will not do, in the words of Go's flag package; nil when it will.
-    func refusal(of value: String) -> String? {
+    private func fault(of value: String) -> String? {
         switch self.kind {
         case .text, .list: nil
         case .boolean: GoValue.boolean(value) == nil ? "parse error" : nil
