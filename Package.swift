@@ -326,7 +326,7 @@ let package = Package(
                 "DataDirectories", "EtcdAPI", "EtcdAPISupport", "EtcdClient", "EtcdServer",
                 "Faults", "GRPCTransport", "Histories", "Lab", "MVCC", "MVCCSupport",
                 "PeerTransport", "Platform", "Raft", "ReplicaCore", "Reports", "Simulator",
-                "Storage", "StoreBasics", "TestSupport", "V2", "Verdicts",
+                "Storage", "StoreBasics", "TestSupport", "TLS", "V2", "Verdicts", "X509Support",
             ] + nio,
             path: "Tools/Fuzz",
             swiftSettings: strict
@@ -363,8 +363,15 @@ let package = Package(
             path: "Tests/Support",
             swiftSettings: strict
         ),
+        .target(
+            name: "X509Support",
+            dependencies: ["COpenSSL"],
+            path: "Tests/Shared/X509Support",
+            swiftSettings: strict
+        ),
         tests("Shared/BasicsTests", ["Basics", "YAMLChecks"]),
         tests("Shared/EtcdAPITests", ["Basics", "EtcdAPI", "EtcdAPISupport"]),
+        tests("Shared/X509Tests", ["Platform", "TLS", "X509Support"]),
         tests("Store/Core/AccessTests", ["Access", "Basics", "EtcdAPI"]),
         tests("Store/Core/BoltTests", ["Basics", "Bolt", "EtcdAPI", "StoreBasics"]),
         tests("Store/Core/V2Tests", ["Basics", "V2"]),

@@ -136,6 +136,14 @@ def key_shapes() -> Iterator[Recipe]:
         yield recipe(f"{place}/key/compressed", fields(place, edit_public_key=compress), difference="algorithms")
         yield recipe(f"{place}/key/rsa-without-null", rekey(place, "rsa2048"),
                      fields(place, edit_public_key=with_algorithm(oid("1.2.840.113549.1.1.1"))))
+    for place in ("intermediate", "root"):
+        for kind in ("dsa", "sect283k1"):
+            yield recipe(f"{place}/key/{kind}", rekey(place, kind))
+    for kind in ("brainpool384", "brainpool512"):
+        yield recipe(f"root/key/{kind}", rekey("root", kind), difference="algorithms")
+    for mask in ("sha1", "sha512"):
+        yield recipe(f"signature/pss-sha256-mask-{mask}", rekey("intermediate", "rsa2048"),
+                     fields("leaf", salt=32, mask_digest=mask))
     yield recipe("root/key/rsa-pss", rekey("root", "rsa2048"), fields("intermediate", salt=32),
                  fields("root", edit_public_key=with_algorithm(oid("1.2.840.113549.1.1.10"))), difference="algorithms")
     for title, change in (("rsa8192", rsa_public(8192)), ("rsa8200", rsa_public(8200)), ("off-curve", flip),

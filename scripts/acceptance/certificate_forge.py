@@ -12,7 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec, ed448, ed25519, padding, rsa
+from cryptography.hazmat.primitives.asymmetric import dsa, ec, ed448, ed25519, padding, rsa
 
 DAY = 86400
 NULL = b"\5\0"
@@ -90,7 +90,8 @@ def pem(label: str, data: bytes, width: int = 64) -> bytes:
 
 
 CURVES = {"p192": ec.SECP192R1, "p224": ec.SECP224R1, "p256": ec.SECP256R1, "p384": ec.SECP384R1,
-          "p521": ec.SECP521R1, "secp256k1": ec.SECP256K1, "brainpool256": ec.BrainpoolP256R1}
+          "p521": ec.SECP521R1, "secp256k1": ec.SECP256K1, "brainpool256": ec.BrainpoolP256R1,
+          "brainpool384": ec.BrainpoolP384R1, "brainpool512": ec.BrainpoolP512R1, "sect283k1": ec.SECT283K1}
 # For each digest: its own identifier, and those of signatures by RSA and by ECDSA.
 DIGESTS = {
     "md5": ("1.2.840.113549.2.5", "1.2.840.113549.1.1.4", ""),
@@ -109,10 +110,17 @@ def rsa_key(bits: int, exponent: int, _holder: str) -> Any:
     return rsa.generate_private_key(exponent, bits)
 
 
+@functools.cache
+def dsa_key(_holder: str) -> Any:
+    return dsa.generate_private_key(2048)
+
+
 def new_key(kind: str, rng: random.Random, holder: str = "") -> Any:
     if kind.startswith("rsa"):
         bits, _, exponent = kind[3:].partition("e")
         return rsa_key(int(bits), int(exponent or 65537), holder)
+    if kind == "dsa":
+        return dsa_key(holder)
     if kind == "ed25519":
         return ed25519.Ed25519PrivateKey.from_private_bytes(rng.randbytes(32))
     if kind == "ed448":
@@ -134,8 +142,10 @@ def encrypted_pem(key: Any, traditional: bool) -> bytes:
     return key.private_bytes(serialization.Encoding.PEM, form, serialization.BestAvailableEncryption(b"password"))
 
 
-def signer(key: Any, digest: str, salt: int | None) -> tuple[bytes, Callable[[bytes], bytes]]:
-    """The algorithm identifier and the function that signs. A salt length selects RSA-PSS."""
+def signer(key: Any, digest: str, salt: int | None, mask_digest: str = "") -> tuple[bytes, Callable[[bytes], bytes]]:
+    """The algorithm identifier and the function that signs. A salt length selects RSA-PSS. DSA uses SHA-256."""
+    if isinstance(key, dsa.DSAPrivateKey):
+        return sequence(oid("2.16.840.1.101.3.4.3.2")), lambda data: key.sign(data, hashes.SHA256())
     if isinstance(key, ed25519.Ed25519PrivateKey | ed448.Ed448PrivateKey):
         return children(public_der(key))[0], key.sign
     function, (own, by_rsa, by_ecdsa) = getattr(hashes, digest.upper())(), DIGESTS[digest]
@@ -143,10 +153,10 @@ def signer(key: Any, digest: str, salt: int | None) -> tuple[bytes, Callable[[by
         return sequence(oid(by_ecdsa)), lambda data: key.sign(data, ec.ECDSA(function))
     if salt is None:
         return sequence(oid(by_rsa), NULL), lambda data: key.sign(data, padding.PKCS1v15(), function)
-    hashing = sequence(oid(own), NULL)
-    parameters = sequence(tlv(0xA0, hashing), tlv(0xA1, sequence(oid("1.2.840.113549.1.1.8"), hashing)),
-                          tlv(0xA2, integer(salt)))
-    scheme = padding.PSS(padding.MGF1(function), salt)
+    mask_digest = mask_digest or digest
+    mask = sequence(oid("1.2.840.113549.1.1.8"), sequence(oid(DIGESTS[mask_digest][0]), NULL))
+    parameters = sequence(tlv(0xA0, sequence(oid(own), NULL)), tlv(0xA1, mask), tlv(0xA2, integer(salt)))
+    scheme = padding.PSS(padding.MGF1(getattr(hashes, mask_digest.upper())()), salt)
     return sequence(oid("1.2.840.113549.1.1.10"), parameters), lambda data: key.sign(data, scheme, function)
 
 
@@ -165,6 +175,8 @@ class Certificate:
     end: bytes = dataclasses.field(default_factory=lambda: moment(30))
     digest: str = "sha256"
     salt: int | None = None
+    # The digest of RSA-PSS's mask generation function, if it is another one.
+    mask_digest: str = ""
     issuer_name: bytes | None = None
     unique_ids: bytes = b""
     edit_public_key: Callable[[bytes], bytes] = bytes
@@ -175,7 +187,7 @@ class Certificate:
     @functools.cached_property
     def der(self) -> bytes:
         issuer = self.issuer or self
-        algorithm, sign = signer(issuer.key, self.digest, self.salt)
+        algorithm, sign = signer(issuer.key, self.digest, self.salt, self.mask_digest)
         algorithm = self.edit_algorithm(algorithm)
         extensions = b"".join(self.extensions.values())
         body = sequence(

@@ -28,6 +28,7 @@ SAMPLE = [
     "leaf/subject-printable-underscore", "root/key/ed448", "name/m-1.svc 'dns:*.svc'", "source/2 *.two.test",
     "source/6 *.six.test", "constraints/name-of-intermediate", "intermediate/policy-constraints/explicit",
     "file/key/sec1-as-pkcs8", "file/ca/pipe", "system/directory", "crl/unused-sent", "tls12/p256-encipherment",
+    "signature/pss-sha256-mask-sha1",
 ]
 Results = dict[str, bool]
 

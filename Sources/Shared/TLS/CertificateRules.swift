@@ -6,6 +6,8 @@ struct Rejection: Error {
     let words: String
     /// OpenSSL's verification error, from which it chooses the alert.
     let code: Int32
+    /// See `TLSError.etcdText`.
+    var etcdText: String?
 }
 
 extension Rejection {
@@ -28,16 +30,22 @@ struct CertificateRules {
     /// - Parameters:
     ///   - received: All that the other end has sent, its own first; not empty.
     ///   - server: The host that was dialled; nil if the other end is a client.
+    ///   - work: Set to the cost of the search for a chain.
     /// - Returns: The other end's own certificate.
     /// - Throws: The first rule that is broken.
-    func check(_ received: [LibraryCertificate], server: String?) throws(Rejection) -> Certificate {
+    func check(
+        _ received: [LibraryCertificate],
+        server: String?,
+        work: inout VerificationWork
+    ) throws(Rejection) -> Certificate {
         let sent = try Self.parse(received)
         let leaf = sent[0]
         try ChainSearch.verify(
             leaf,
             intermediates: CertificatePool(sent.dropFirst()),
             authorities: self.authorities,
-            asClient: server == nil
+            asClient: server == nil,
+            work: &work
         )
         // As in etcd, this covers the certificates that were sent, whether the chain uses them or not.
         if let revocations = self.revocations, let revoked = sent.first(where: revocations.contains)
@@ -46,17 +54,29 @@ struct CertificateRules {
             let rule = "\(other)is revoked by \(revocations.path)"
             throw Rejection(leaf, rule, X509_V_ERR_CERT_REVOKED)
         }
-        for hosts in [server.map { [$0] } ?? [], self.settings.allowedHosts]
-        where !hosts.isEmpty && !hosts.contains(where: leaf.isValid) {
-            let rule = leaf.mismatch(hosts.joined(separator: " or "))
-            throw Rejection(leaf, rule, X509_V_ERR_HOSTNAME_MISMATCH)
+        if let server, !leaf.isValid(for: server) {
+            throw Rejection(leaf, leaf.mismatch(server), X509_V_ERR_HOSTNAME_MISMATCH)
+        }
+        if let rule = self.disallowedName(of: leaf) {
+            var rejection = Rejection(leaf, rule, X509_V_ERR_HOSTNAME_MISMATCH)
+            // etcd says this of a server's certificate too.
+            rejection.etcdText = "client certificate authentication failed"
+            throw rejection
+        }
+        return leaf
+    }
+
+    /// Checks the lists of allowed hosts and common names.
+    private func disallowedName(of leaf: Certificate) -> String? {
+        let hosts = self.settings.allowedHosts
+        guard hosts.isEmpty || hosts.contains(where: leaf.isValid) else {
+            return leaf.mismatch(hosts.joined(separator: " or "))
         }
         let (allowed, name) = (self.settings.allowedCommonNames, leaf.subject.commonName.utf8)
         guard allowed.isEmpty || allowed.contains(where: { $0.utf8.elementsEqual(name) }) else {
-            let rule = "has a name mismatch: its CN is not \(allowed.joined(separator: " or "))"
-            throw Rejection(leaf, rule, X509_V_ERR_HOSTNAME_MISMATCH)
+            return "has a name mismatch: its CN is not \(allowed.joined(separator: " or "))"
         }
-        return leaf
+        return nil
     }
 
     private static func parse(_ received: [LibraryCertificate]) throws(Rejection) -> [Certificate] {

@@ -20,6 +20,39 @@ package enum Inspection {
         return (lines, all.allSatisfy { $0.untimeliness == nil })
     }
 
+    /// Verifies a client's certificates as a handshake would, without a connection.
+    ///
+    /// - Parameters:
+    ///   - chain: In DER, the client's own first.
+    ///   - authorities: The content of a CA file.
+    ///   - revocations: The content of a CRL file.
+    /// - Returns: The reason for a refusal or nil, and the cost of finding out.
+    /// - Throws: If a file is unusable, or the chain is empty or cannot be decoded.
+    package static func verify(
+        client chain: [[UInt8]],
+        authorities: [UInt8],
+        revocations: [UInt8]? = nil
+    ) throws(TLSError) -> (refusal: String?, work: VerificationWork) {
+        let rules = CertificateRules(
+            settings: TLSSettings(),
+            authorities: try Authorities("the CA file", authorities),
+            revocations: try revocations.map { content throws(TLSError) in
+                try Revocations("the CRL file", content)
+            }
+        )
+        let received = chain.compactMap { LibraryCertificate($0) }
+        guard !chain.isEmpty, received.count == chain.count else {
+            throw TLSError("the client's certificates cannot be decoded")
+        }
+        var work = VerificationWork()
+        do throws(Rejection) {
+            _ = try rules.check(received, server: nil, work: &work)
+            return (nil, work)
+        } catch {
+            return (error.words, work)
+        }
+    }
+
     /// Shakes hands and asks for something: in TLS 1.3 only an answer shows that the client was let in.
     ///
     /// - Throws: The rule that fails, or why nobody was reached.

@@ -10,6 +10,8 @@ package enum TLSEvent: Sendable, Hashable {
     case reloaded(String)
     /// A file has changed and cannot be used; what was read before stays.
     case kept(TLSError)
+    /// A CA file is in use without some of its blocks.
+    case skipped(TLSError)
 }
 
 /// Settings whose files were found usable; any number of connections and threads share one.
@@ -58,7 +60,11 @@ public final class TLSContext: Sendable {
         self.identity = try settings.pair.map(watch)
         self.diallingIdentity = try settings.diallingPair.map(watch)
         self.authorities = try settings.authorities.map { path throws(TLSError) in
-            try Watched([path]) { contents throws(TLSError) in try Authorities(path, contents[0]) }
+            try Watched([path]) { contents throws(TLSError) in
+                let authorities = try Authorities(path, contents[0])
+                if let omissions = authorities.omissions { observer(.skipped(omissions)) }
+                return authorities
+            }
         }
         self.revocations = try settings.revocations.map { path throws(TLSError) in
             try Watched([path]) { contents throws(TLSError) in try Revocations(path, contents[0]) }

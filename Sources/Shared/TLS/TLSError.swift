@@ -4,9 +4,11 @@ import COpenSSL
 public struct TLSError: Error, Hashable, Sendable, CustomStringConvertible {
     /// One sentence, without the capital.
     public let description: String
+    /// etcd's text for the same failure, if programs are known to wait for it in the log.
+    package let etcdText: String?
 
-    init(_ description: String) {
-        self.description = description
+    init(_ description: String, etcdText: String? = nil) {
+        (self.description, self.etcdText) = (description, etcdText)
     }
 }
 

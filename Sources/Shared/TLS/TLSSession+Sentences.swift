@@ -6,8 +6,13 @@ extension TLSSession {
 
     /// Which end, which certificate and which rule, as far as this end can know.
     func explain(_ failure: LibraryFailure) -> TLSError {
-        if let found = self.rejection { return TLSError("the \(self.other)'s \(found.words)") }
-        if let alert = failure.alert { return TLSError(self.explain(alert: alert, failure.words)) }
+        if let found = self.rejection {
+            return TLSError("the \(self.other)'s \(found.words)", etcdText: found.etcdText)
+        }
+        if let alert = failure.alert {
+            let text = alert == SSL_AD_BAD_CERTIFICATE ? "remote error: tls: bad certificate" : nil
+            return TLSError(self.explain(alert: alert, failure.words), etcdText: text)
+        }
         let words =
             switch failure.reason {
             case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE: "sent no certificate, but one is required"

@@ -172,7 +172,8 @@ final class TLSSession {
             return false
         }
         do {
-            self.verified = try rules.check(received, server: self.server)
+            var work = VerificationWork()
+            self.verified = try rules.check(received, server: self.server, work: &work)
             return true
         } catch {
             self.rejection = error

@@ -10,16 +10,31 @@ final class Authorities: Sendable {
     let pool: CertificatePool
     /// Their name in a message.
     let origin: String
+    /// Describes the parts of a CA file that may have been meant as a CA, and are not trusted.
+    let omissions: TLSError?
 
     /// As in etcd, a block's label does not matter.
     ///
     /// Blocks that are not usable certificates are skipped.
     init(_ path: String, _ content: [UInt8]) throws(TLSError) {
-        let blocks = PEM(content).blocks
-        self.pool = CertificatePool(blocks.compactMap { try? Certificate.parse($0.bytes) })
-        self.origin = path
-        guard self.pool.certificates.isEmpty else { return }
-        if let block = blocks.first(where: \.isCertificate) { _ = try PEM.certificate(block, path) }
+        let file = PEM(content)
+        var certificates: [Certificate] = []
+        var flaws = file.isDamaged ? ["a PEM block is damaged"] : []
+        for (place, block) in file.blocks.enumerated() {
+            do throws(Certificate.Malformed) {
+                certificates.append(try Certificate.parse(block.bytes))
+            } catch {
+                guard block.label.hasSuffix("CERTIFICATE") else { continue }
+                flaws.append("the certificate in block \(place + 1) is malformed: \(error.reason)")
+            }
+        }
+        (self.pool, self.origin) = (CertificatePool(certificates), path)
+        self.omissions =
+            flaws.isEmpty ? nil : TLSError("\(path): \(flaws.prefix(8).joined(separator: "; "))")
+        guard certificates.isEmpty else { return }
+        if let block = file.blocks.first(where: \.isCertificate) {
+            _ = try PEM.certificate(block, path)
+        }
         throw PEM.noCertificate(in: path)
     }
 
@@ -29,7 +44,7 @@ final class Authorities: Sendable {
         let blocks = contents.filter { seenFiles.insert($0).inserted }.flatMap { PEM($0).blocks }
             .filter { $0.isCertificate && !$0.hasHeaders && seenBlocks.insert($0.bytes).inserted }
         self.pool = CertificatePool(blocks.compactMap { try? Certificate.parse($0.bytes) })
-        self.origin = "the system CAs"
+        (self.origin, self.omissions) = ("the system CAs", nil)
     }
 
     private static let bundles = [

@@ -16,6 +16,7 @@ final class Certificate: Sendable {
     let validity: (start: Int, end: Int)
     let publicKey: PublicKeyInfo
     let extensions: Extensions
+    let hasAllowedSignature: Bool
 
     /// Throws `Malformed`, or `DER.Invalid` if the bytes are no certificate at all.
     private init(parsing encoding: [UInt8], _ decoded: LibraryCertificate?) throws {
@@ -52,6 +53,7 @@ final class Certificate: Sendable {
         }
         (self.encoding, self.library) = (encoding, library)
         (self.version, self.publicKey) = (version, publicKey)
+        self.hasAllowedSignature = SignatureAlgorithm.isAllowed(algorithm)
     }
 
     /// Parses a certificate; `decoded` is OpenSSL's form of the same bytes, if that exists already.

@@ -8,31 +8,31 @@ struct ChainSearch {
     private let intermediates: CertificatePool
     private let authorities: Authorities
     private let isClient: Bool
-    private var signatureChecks = 0
+    private var work = VerificationWork()
+    private var isOutOfSignatureChecks = false
     /// The rule that the longest candidate broke.
     private var closest: (length: Int, rejection: Rejection)?
-
-    /// Go's limit on the work that a peer can cause.
-    private static let signatureChecksMax = 100
-    /// Excludes MD5 and SHA-1, and weak keys of the types that Go lacks.
-    private static let strengthBitsMin = 112
 
     /// Throws the most specific reason why there is no chain.
     static func verify(
         _ leaf: Certificate,
         intermediates: CertificatePool,
         authorities: Authorities,
-        asClient isClient: Bool
+        asClient isClient: Bool,
+        work: inout VerificationWork
     ) throws(Rejection) {
         var search = ChainSearch(leaf, intermediates, authorities, isClient)
-        if let rejection = search.check(leaf, above: []) { throw rejection }
+        defer { work = search.work }
+        if let rejection = search.checkKey(leaf) ?? search.check(leaf, above: []) {
+            throw rejection
+        }
         if authorities.pool.contains(leaf) ? search.accepts([leaf]) : search.extend([leaf]) {
             return
         }
         if let closest = search.closest { throw closest.rejection }
         let rule =
-            search.signatureChecks > Self.signatureChecksMax
-            ? "cannot be verified: its chain needs more than \(Self.signatureChecksMax) signature checks"
+            search.isOutOfSignatureChecks
+            ? "cannot be verified: its chain needs more than \(search.work.signatureChecks) signature checks"
             : "is from the wrong CA: its issuer \(leaf.issuerTitle) is not trusted by \(authorities.origin)"
         throw Rejection(leaf, rule, X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY)
     }
@@ -52,8 +52,16 @@ struct ChainSearch {
         let child = chain[chain.count - 1]
         for (pool, isRoot) in [(self.authorities.pool, true), (self.intermediates, false)] {
             for issuer in pool.possibleIssuers(of: child) where !Self.repeats(issuer, in: chain) {
-                self.signatureChecks += 1
-                guard self.signatureChecks <= Self.signatureChecksMax else { return false }
+                guard self.work.signatureChecks < VerificationWork.signatureChecksMax else {
+                    self.isOutOfSignatureChecks = true
+                    return false
+                }
+                self.work.signatureChecks += 1
+                // Other types of keys can make a signature check very slow.
+                if let rejection = self.checkKey(issuer) {
+                    self.note(rejection, length: chain.count)
+                    continue
+                }
                 guard issuer.publicKey.canVerify, child.library.isSigned(by: issuer.library) else {
                     continue
                 }
@@ -80,11 +88,17 @@ struct ChainSearch {
         }
     }
 
+    private func checkKey(_ certificate: Certificate) -> Rejection? {
+        guard !certificate.publicKey.isAllowed || certificate.library.key == nil else { return nil }
+        let rule = "has a weak or unsupported type of key"
+        return self.reject(certificate, rule, X509_V_ERR_CERT_REJECTED)
+    }
+
     /// The rules about a signature and the right to make it.
     private func checkLink(_ child: Certificate, _ issuer: Certificate, isRoot: Bool) -> Rejection?
     {
-        guard child.library.signatureStrength >= Self.strengthBitsMin else {
-            let rule = "has an insecure signature: \(child.library.signatureAlgorithm)"
+        guard child.hasAllowedSignature else {
+            let rule = "has an insecure signature: \(child.library.signatureFlaw)"
             return self.reject(child, rule, X509_V_ERR_CA_MD_TOO_WEAK)
         }
         return issuer.missingAuthority(asRoot: isRoot).map {
@@ -103,10 +117,6 @@ struct ChainSearch {
         let rule: String
         if extensions.hasUnknownCritical {
             rule = "has an unknown critical extension"
-        } else if !certificate.publicKey.isCommon,
-            certificate.library.key.map(EVP_PKEY_get_security_bits) ?? 0 < Self.strengthBitsMin
-        {
-            rule = "has a weak or unknown type of key"
         } else if chain.isEmpty, !certificate.publicKey.canVerify {
             rule = "has an invalid RSA exponent"
         } else if let limit = extensions.basicConstraints?.pathLengthMax, chain.count - 1 > limit {
@@ -121,8 +131,8 @@ struct ChainSearch {
     private mutating func accepts(_ chain: [Certificate]) -> Bool {
         // Name constraints can be costly, so only those of a trusted chain are evaluated.
         for (place, issuer) in chain.enumerated() {
-            guard
-                let name = issuer.extensions.nameConstraints?.violation(in: Array(chain[..<place]))
+            guard let constraints = issuer.extensions.nameConstraints,
+                let name = constraints.violation(in: Array(chain[..<place]), work: &self.work)
             else { continue }
             let rule = "has name constraints that do not allow \(name)"
             self.note(self.reject(issuer, rule, X509_V_ERR_CERT_REJECTED), length: place + 1)

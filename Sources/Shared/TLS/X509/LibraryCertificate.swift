@@ -36,18 +36,10 @@ final class LibraryCertificate: @unchecked Sendable {
         return nil
     }
 
-    /// The strength of the signature's hash function in bits; zero if it is unknown.
-    var signatureStrength: Int {
-        var bits: Int32 = 0
-        guard X509_get_signature_info(self.pointer, nil, nil, &bits, nil) == 1 else {
-            ERR_clear_error()
-            return 0
-        }
-        return Int(bits)
-    }
-
-    var signatureAlgorithm: String {
+    /// Describes a signature that is not allowed.
+    var signatureFlaw: String {
         let identifier = X509_get_signature_nid(self.pointer)
+        if identifier == NID_rsassaPss { return "RSA-PSS with a weak hash or two different hashes" }
         return identifier == NID_undef
             ? "an unknown algorithm" : String(cString: OBJ_nid2ln(identifier))
     }

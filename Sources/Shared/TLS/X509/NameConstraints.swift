@@ -23,9 +23,6 @@ struct NameConstraints {
     private let permitted: [UInt8: [Subtree]]
     private let excluded: [UInt8: [Subtree]]
 
-    /// Go's limit on the work that a certificate can cause.
-    private static let comparisonsMax = 250_000
-
     init(_ value: DER, isCritical: Bool) throws {
         var value = value
         var lists = try value.enter()
@@ -37,13 +34,17 @@ struct NameConstraints {
     }
 
     /// Describes the first name of these certificates that the CA may not certify.
-    func violation(in certificates: [Certificate]) -> String? {
-        var comparisons = 0
+    func violation(in certificates: [Certificate], work: inout VerificationWork) -> String? {
+        let limit = VerificationWork.constraintStepsMax
         for name in certificates.flatMap(Self.names) {
             let permitted = self.permitted[name.tag] ?? []
             let excluded = self.excluded[name.tag] ?? []
-            comparisons += permitted.count + excluded.count
-            guard comparisons <= Self.comparisonsMax else { return "so many names" }
+            let comparisons = work.comparisons + permitted.count + excluded.count
+            guard comparisons <= limit, work.constrainedNames < limit else {
+                return "so many names"
+            }
+            work.comparisons = comparisons
+            work.constrainedNames += 1
             // Go refuses a malformed domain or mailbox under any constraint.
             let isChecked = !permitted.isEmpty || !excluded.isEmpty
             guard isChecked || name.kind == .dns || name.kind == .email else { continue }

@@ -15,6 +15,9 @@ import Testing
         ("expired", "expired at 2021-01-01T00:00:00Z"), ("early", "is not yet valid"),
         ("foreign", "is from the wrong CA"), ("misused", "has the wrong usage"),
     ]
+    /// etcd's tests wait for this error if a name is not among the allowed ones.
+    private static let notAllowed =
+        #""error":"client certificate authentication failed","detail":"the client's certificate "#
     private static let asGood = ["--cacert=ca.crt", "--cert=good.crt", "--key=good.key"]
     private static let quick = ["--heartbeat-interval=50", "--election-timeout=500"]
 
@@ -208,6 +211,7 @@ import Testing
             )
             try await Self.hear(stage, "client", name, rule)
         }
+        try await stage.hear("a", Self.notAllowed + #"\"misnamed"#)
         for _ in 0..<20 {
             #expect(try await EtcdClient.put(url, stage.settings(nil)).contains("none was sent"))
         }
@@ -258,6 +262,7 @@ import Testing
             #expect(try await stage.curl(name, "\(url)/members").hasPrefix("refused"), "\(name)")
             try await Self.hear(stage, "client", name, rule)
         }
+        try await stage.hear("a", Self.notAllowed + #"\"second"#)
         #expect(try await stage.curl(nil, "\(url)/members").hasPrefix("refused"))
         for name in ["good", "named", "nameless"] {
             #expect(try await stage.curl(name, "\(url)/members").contains("peerURLs"), "\(name)")
@@ -296,6 +301,10 @@ import Testing
         }
         // The refused end hears of it too.
         try await stage.hear("b", "rejected connection on peer endpoint")
+        try await stage.hear(
+            "b",
+            #""error":"remote error: tls: bad certificate","detail":"the client refused"#
+        )
         try await stage.shell("cp good.crt own.crt; cp good.key own.key")
         try await stage.hear("a", Stage.ready)
         #expect(try await stage.etcdctl(Self.plain(urls[0]), "put", "k", "v") == "OK\n")

@@ -164,15 +164,24 @@ extension Logger {
     fileprivate func tell(_ event: TLSEvent, of side: String) {
         switch event {
         case .refused(let remote, let isDialled, let error):
-            self.warn(
+            let message =
                 isDialled
-                    ? "TLS connection to \(side) failed"
-                    : "rejected connection on \(side) endpoint",
-                .text("remote-addr", remote),
-                .text("error", error.description)
-            )
+                ? "TLS connection to \(side) failed" : "rejected connection on \(side) endpoint"
+            let address = LogField.text("remote-addr", remote)
+            if let text = error.etcdText {
+                self.warn(
+                    message,
+                    address,
+                    .text("error", text),
+                    .text("detail", error.description)
+                )
+            } else {
+                self.warn(message, address, .text("error", error.description))
+            }
         case .reloaded(let path):
             self.info("reloaded a changed \(side) TLS file", .text("path", path))
+        case .skipped(let error):
+            self.warn("skipped part of the \(side) CA file", .text("error", error.description))
         case .kept(let error):
             self.warn(
                 "cannot reload a changed \(side) TLS file; keeping the previous version",
