@@ -67,14 +67,35 @@ extension Ear {
                 endsSending: !stays,
                 silenceMax: .milliseconds(stays ? 20 : 500)
             )
-            let version = Array("GET /version HTTP/1.0\r\n\r\n".utf8)
-            let answer = PlainExchange.ask(port: member.clientPort, version) ?? []
-            guard String(decoding: answer, as: UTF8.self).contains("etcdserver") else {
-                let log = (try? String(contentsOfFile: member.logPath, encoding: .utf8)) ?? ""
-                throw FixtureError("ternd stopped responding: \(log.suffix(1_500))")
-            }
-            // The fixture ends its member when nobody holds it.
-            withExtendedLifetime(fixture) {}
+            try Self.requireResponse(from: fixture)
+        }
+    }
+
+    /// The frames of a WebSocket to the gateway.
+    static let webSocket = Ear(name: "websocket") {
+        let fixture = try await EtcdFixture.start(
+            program: try BuiltTool.path("ternd"),
+            timeout: .seconds(40)
+        )
+        // The other calls may change the member so that it stops.
+        let routes = GatewayRoute.all.filter { $0.paths[0].contains(/^.v3.(kv|watch|lease)/) }
+        return { random in
+            let route = random.pick(routes)
+            let client = try WebSocketClient(port: fixture.members[0].clientPort, route.paths[0])
+            guard client.head.hasPrefix("HTTP/1.1 101") else { throw FixtureError(client.head) }
+            for _ in 0..<(1 + random.below(4)) { client.write(try random.frames(for: route)) }
+            try client.finish()
+            try Self.requireResponse(from: fixture)
+        }
+    }
+
+    private static func requireResponse(from fixture: EtcdFixture) throws {
+        let member = fixture.members[0]
+        let version = Array("GET /version HTTP/1.0\r\n\r\n".utf8)
+        let answer = PlainExchange.ask(port: member.clientPort, version) ?? []
+        guard String(decoding: answer, as: UTF8.self).contains("etcdserver") else {
+            let log = (try? String(contentsOfFile: member.logPath, encoding: .utf8)) ?? ""
+            throw FixtureError("ternd stopped responding: \(log.suffix(1_500))")
         }
     }
 
@@ -193,6 +214,40 @@ extension SeededRandom {
             bytes += body + self.pick(["\r\n0\r\n\r\n", "\r\n", "\r\nx\r\n"]).utf8
         }
         return self.chance(0.1) ? self.damaged(bytes) : bytes
+    }
+
+    /// One WebSocket message in fragments, with other frames between them.
+    fileprivate mutating func frames(for route: GatewayRoute) throws -> [UInt8] {
+        var text: [UInt8] = []
+        if let (schema, type) = gatewayMessages.first(where: { $0.schema === route.request }) {
+            text = try type.randomJSON(schema, using: &self).text
+        }
+        if self.chance(0.2) { text = self.damaged(text) }
+        let parts = text.parts(of: self.chance(0.5) ? 70_000 : 1 + self.below(200))
+        var bytes: [UInt8] = []
+        for (place, part) in parts.enumerated() {
+            let opcode: UInt8 = place == 0 ? self.pick([1, 2]) : 0
+            bytes += self.webSocketFrame(opcode | (place == parts.count - 1 ? 0x80 : 0), part)
+            guard self.chance(0.2) else { continue }
+            let first: UInt8 = self.pick([0x89, 0x89, 0x8A, 0x88, UInt8(self.below(256))])
+            bytes += self.webSocketFrame(first, self.bytes().prefix(130))
+        }
+        return self.chance(0.2) ? self.damaged(bytes) : bytes
+    }
+
+    /// `first` has the flags and the opcode (RFC 6455 §5.2).
+    private mutating func webSocketFrame(_ first: UInt8, _ payload: ArraySlice<UInt8>) -> [UInt8] {
+        let length = self.chance(0.97) ? UInt64(payload.count) : self.uint64()
+        let digits = withUnsafeBytes(of: length.bigEndian) { Array($0) }
+        var head: [UInt8] = [127] + digits
+        if length < 1 << 16, self.chance(0.95) {
+            head = length < 126 ? [UInt8(length)] : [126, digits[6], digits[7]]
+        }
+        guard self.chance(0.97) else { return [first] + head + payload }
+        head[0] |= 0x80
+        let mask = (0..<4).map { _ in UInt8(self.below(256)) }
+        let masked: [UInt8] = payload.enumerated().map { $1 ^ mask[$0 % 4] }
+        return [first] + head + mask + masked
     }
 
     /// HTTP/2 with prior knowledge: calls with messages that fit them, more or less.

@@ -198,6 +198,7 @@ struct Ear: Sendable {
         messages, json, log, database, ownDatabase, membership, requests, peers, v2, streams,
         configuration,
         clusterFile, experiment, history, run, control, answers, start, member,
+        webSocket, certificates, revocations, pem,
     ]
 
     /// Trusts a length that others say, as nothing here may, to show that such a trap is found.

@@ -1,13 +1,12 @@
 import Glibc
-import TestSupport
 
 /// A blocking WebSocket client that shows the frames, written from RFC 6455.
-final class WebSocketClient {
+package final class WebSocketClient {
     /// The head of the handshake's response.
-    private(set) var head = ""
+    package private(set) var head = ""
     private let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
 
-    init(port: Int, _ path: String, headers: String = "", version: Int = 13) throws {
+    package init(port: Int, _ path: String, headers: String = "", version: Int = 13) throws {
         var patience = timeval(tv_sec: 60, tv_usec: 0)
         let size = socklen_t(MemoryLayout<timeval>.size)
         setsockopt(self.descriptor, SOL_SOCKET, SO_RCVTIMEO, &patience, size)
@@ -33,12 +32,12 @@ final class WebSocketClient {
 
     deinit { close(self.descriptor) }
 
-    func write(_ bytes: [UInt8]) {
+    package func write(_ bytes: [UInt8]) {
         _ = Glibc.send(self.descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL))
     }
 
     /// Sends one frame of less than 64 KiB; the first byte is FIN and the opcode.
-    func send(_ text: String, first: UInt8 = 0x81) {
+    package func send(_ text: String, first: UInt8 = 0x81) {
         let (count, mask) = (text.utf8.count, [7, 1, 9, 200] as [UInt8])
         let length = count < 126 ? [0x80 | count] : [0x80 | 126, count >> 8, count & 255]
         let payload = text.utf8.enumerated().map { $1 ^ mask[$0 % 4] }
@@ -46,7 +45,7 @@ final class WebSocketClient {
     }
 
     /// The next text message, "pong PAYLOAD" or "close CODE".
-    func next() throws -> String {
+    package func next() throws -> String {
         var message: [UInt8] = []
         while true {
             let start = try self.read(2)
@@ -61,6 +60,17 @@ final class WebSocketClient {
                 return String(decoding: message + payload, as: UTF8.self)
             default: throw FixtureError("a frame begins with the byte \(start[0])")
             }
+        }
+    }
+
+    /// Ends the sending side, and discards what arrives until the server closes the connection.
+    package func finish() throws {
+        shutdown(self.descriptor, Int32(SHUT_WR))
+        var chunk = [UInt8](repeating: 0, count: 4096)
+        while case let count = recv(self.descriptor, &chunk, chunk.count, 0), count != 0 {
+            guard count < 0, errno != EINTR else { continue }
+            guard errno == EAGAIN else { return }
+            throw FixtureError("the server did not close the connection")
         }
     }
 
