@@ -147,6 +147,7 @@ def key_shapes() -> Iterator[Recipe]:
     yield recipe("root/key/rsa-pss", rekey("root", "rsa2048"), fields("intermediate", salt=32),
                  fields("root", edit_public_key=with_algorithm(oid("1.2.840.113549.1.1.10"))), difference="algorithms")
     for title, change in (("rsa8192", rsa_public(8192)), ("rsa8200", rsa_public(8200)), ("off-curve", flip),
+                          ("p192", lambda _: der.public_der(der.new_key("p192", random.Random(0)))),
                           ("x448", lambda _: sequence(sequence(oid("1.3.101.111")), tlv(3, bytes(57))))):
         yield recipe(f"unused/key/{title}", send_unused(change))
     for digest, salt, difference in [

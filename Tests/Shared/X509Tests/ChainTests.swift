@@ -62,27 +62,27 @@ import X509Support
         #expect(refusal != nil && work.constrainedNames == 250_000)
     }
 
-    /// Neither key has signed the leaf, so a signature check would end in "the wrong CA".
-    @Test(arguments: [
-        // DSA.
-        ASN1.sequence(
+    /// The key has not signed the leaf, so a signature check would end in "the wrong CA".
+    @Test func `an issuer's DSA key is refused before its signature is checked`() throws {
+        let key = ASN1.sequence(
             .sequence(
                 .identifier(0x2A, 0x86, 0x48, 0xCE, 0x38, 4, 1),
                 .sequence(.integer(23), .integer(11), .integer(4))
             ),
             ASN1(3, bytes: [0] + ASN1.integer(8).der)
-        ),
-        // The binary curve sect571k1.
-        ASN1.sequence(
-            .sequence(
-                .identifier(0x2A, 0x86, 0x48, 0xCE, 0x3D, 2, 1),
-                .identifier(0x2B, 0x81, 4, 0, 38)
-            ),
-            ASN1(3, bytes: [0, 2] + [UInt8](repeating: 0, count: 72))
-        ),
-    ])
-    func `an issuer's type of key is checked before its signature`(key: ASN1) throws {
+        )
         let refusal = try Self.verify(leaf: Self.names(1), issuers: 1, key: key).refusal
         #expect(refusal?.contains("which has a weak or unsupported type of key") == true)
+    }
+
+    @Test func `a key on a binary curve makes a certificate malformed`() throws {
+        let sect571k1 = ASN1.identifier(0x2B, 0x81, 4, 0, 38)
+        let key = ASN1.sequence(
+            .sequence(.identifier(0x2A, 0x86, 0x48, 0xCE, 0x3D, 2, 1), sect571k1),
+            ASN1(3, bytes: [0, 2] + [UInt8](repeating: 0, count: 72))
+        )
+        let (refusal, work) = try Self.verify(leaf: Self.names(1), issuers: 1, key: key)
+        #expect(refusal?.hasSuffix("is malformed: its elliptic curve is not supported") == true)
+        #expect(work.signatureChecks == 0)
     }
 }

@@ -48,6 +48,10 @@ struct PublicKeyInfo {
             let curve = try algorithm.objectIdentifier()
             self.isCommon = Self.curves.contains(curve)
             self.isAllowed = self.isCommon || Self.otherCurves.contains(curve)
+            // Go cannot parse such a certificate, although it can parse one with an unknown type of key.
+            guard self.isAllowed else {
+                throw Certificate.Malformed(reason: "its elliptic curve is not supported")
+            }
             // A point is compressed or not (RFC 5480 §2.2).
             try DER.require((2...4).contains(self.bits.first ?? 0))
         } else if type == Self.ed25519 {
