@@ -259,7 +259,7 @@ let package = Package(
         .executableTarget(
             name: "tern",
             dependencies: [
-                "Basics", "Board", "Chaos", "Checkers", "Clusters", "Disks", "Faults", "Histories",
+                "Basics", "Board", "Checkers", "Clusters", "Disks", "Faults", "Histories",
                 "Lab", "Platform", "Reports", "Simulator", "TLS", "Verdicts", "Workloads",
                 arguments,
             ],

@@ -2,10 +2,11 @@
 
     board.py TERN [--store etcd|tern] [--pictures DIRECTORY] [CHECK...]
 
-Without a check it runs all of them but `readme`. The test suite runs `story` and `guards`.
+Without a check it runs all of them but `readme`. The test suite runs `story`, `guards`, `successor` and `witness`.
 """
 import argparse
 import contextlib
+import json
 import os
 import pathlib
 import pty
@@ -17,12 +18,20 @@ import tempfile
 import time
 from collections.abc import Callable
 
-from board_lab import Board, Lab, eventually
+from board_lab import Board, Lab, append, eventually
 from chromium import PATIENCE, Chromium
 
 
 def offer(verb: str) -> str:
     return f"#offers [data-verb={verb}]"
+
+
+def saved_faults(file: str) -> list[str]:
+    return re.findall(r'fault: "(.*?)"', pathlib.Path(file).read_text())
+
+
+def ternctl(lab: Lab, arguments: str) -> str:
+    return lab.tern(f"exec -- {os.path.dirname(lab.program)}/ternctl {arguments}")
 
 
 def leader_on(page: Chromium, but: str = "") -> str:
@@ -42,7 +51,9 @@ def kill_leader(lab: Lab, page: Chromium, use: Callable[[str], None]) -> str:
         assert kill["resolved"] == [old], kill
         row = rf"^#{kill['id']} kill {old}new leader: "
         if "term" in page.read("#faults li", rf"{row}(unaffected|none before|\d)"):
-            page.read("#faults li", rf"{row}[\d.]+ m?s \(n\d, term \d+\)write outage: [\d.]+ m?s$")
+            # etcd waits for its election timeout; ternd notices a dead leader sooner.
+            outage = r"([5-9]\d\d ms|[\d.]+ s)" if lab.store == "etcd" else r"[\d.]+ m?s"
+            page.read("#faults li", rf"{row}[\d.]+ m?s \(n\d, term \d+\)write outage: {outage}$")
             return old
         lab.tern("heal --all")
     raise AssertionError("the board never showed the leader")
@@ -78,9 +89,18 @@ def tell_story(lab: Lab, page: Chromium, use: Callable[[str], None]) -> str:
 
     use("#save")
     file = page.read("#result.holds pre", "^tern run ").split()[2]
-    saved = re.findall(r'fault: "(.*?)"', pathlib.Path(file).read_text())
-    assert saved[-2:] == ["kill @leader", f"cut {one} {other}"], saved
+    saved = saved_faults(file)
+    assert saved[0].startswith("move-leader") and saved[-2:] == [f"kill {old}", f"cut {one} {other}"], saved
     return file
+
+
+def expect_story_repeated(lab: Lab, file: str) -> None:
+    """The run kills its leader and loses its quorum, as the board did."""
+    lab.expect_holds(file)
+    run = lab.directory / ".tern/runs/latest"
+    summary = (run / "summary.md").read_text()
+    assert re.search(r"kill n\d.*(term \d|none elected|no quorum)", summary), summary
+    assert "no writes: no quorum" in (run / "report.html").read_text(), summary
 
 
 def expect_clean(page: Chromium, board: Board) -> None:
@@ -98,7 +118,7 @@ def check_story(lab: Lab) -> None:
     file = tell_story(lab, page, page.click)
     tell_story(lab, page, page.activate)
 
-    lab.append_to_log("n1", '<img src=x onerror="alert(1)"></script> became leader\n')
+    append(lab.log("n1"), '<img src=x onerror="alert(1)"></script> became leader\n')
     page.read("#log div", '<img src=x onerror="alert')
     board.do(f"backup {lab.directory}/<img>.db")
     page.read("#timeline-chart title", "<img>.db")
@@ -109,7 +129,7 @@ def check_story(lab: Lab) -> None:
     assert "cluster three is down" in board.expect_exit(0)
     expect_clean(page, board)
     page.open("about:blank")
-    lab.expect_holds(file)
+    expect_story_repeated(lab, file)
 
 
 def check_keyboard(lab: Lab) -> None:
@@ -125,10 +145,10 @@ def check_keyboard(lab: Lab) -> None:
     assert page.value("[document.activeElement.dataset.member, $('#subject').textContent]") == ["n2", "Cluster"]
     board.interrupt()
     page.read("#banner", "The board was stopped")
-    assert lab.tern(f"exec -- {os.path.dirname(lab.program)}/ternctl get --prefix /") == ""
+    assert ternctl(lab, "get --prefix /") == ""
     assert not list(lab.directory.glob("tern-board-*"))
     expect_clean(page, board)
-    lab.expect_holds(file)
+    expect_story_repeated(lab, file)
 
 
 def expect_refusals(lab: Lab, board: Board) -> None:
@@ -148,27 +168,28 @@ def expect_refusals(lab: Lab, board: Board) -> None:
     assert board.request("GET", board.path + "command").status == 404
     assert board.post("command", {"words": 1})[0] == 400
     assert board.post("command", ["x" * 17_000])[0] == 413
-    for words in ([], ["pause"], ["pause", "n9"], ["pause", "n1", "--for", "0s"], ["stop"], ["heal"], ["down"]):
+    for words in ([], ["pause"], ["pause", "n9"], ["pause", "n1", "--for", "0s"], ["stop"], ["heal", "x"], ["down"],
+                  ["pause", "n1", "-c", "five"], ["pause", "n1", "--seed", "x"], ["pause", "n1", "--for"]):
         assert board.post("command", words)[0] == 409, words
     assert board.state()["workload"] == "off" and lab.status()["activeFaults"] == []
     assert not list(lab.directory.glob("*.yaml"))
     # The same request from the page is the cluster's first fault.
-    assert board.post("command", ["pause", "n1"])[1].startswith("fault 1: pause n1 took effect")
-    board.do("heal --all")
+    assert board.post("command", ["pause", "n1", "-c", "three"])[1].startswith("fault 1: pause n1 took effect")
+    board.do("unpause n1")
 
 
 def tcp_sockets() -> list[list[str]]:
     return [line.split() for line in pathlib.Path("/proc/net/tcp").read_text().splitlines()[1:]]
 
 
-def stall(lab: Lab, board: Board) -> socket.socket:
+def stall(board: Board, log: pathlib.Path) -> socket.socket:
     """Opens a stream that is never read, and returns when the server's buffer for it is full."""
     stream = socket.socket()
     stream.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1)
     stream.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 536)
     stream.connect(("127.0.0.1", board.port))
     stream.sendall(f"GET {board.path}events HTTP/1.1\r\nHost: localhost\r\n\r\n".encode())
-    lab.append_to_log("n2", f"{'filler ' * 200}\n" * 200)
+    append(log, f"{'filler ' * 200}\n" * 200)
     ends = [f"0100007F:{port:04X}" for port in (board.port, stream.getsockname()[1])]
 
     def is_full() -> bool:
@@ -204,19 +225,38 @@ def check_guards(lab: Lab) -> None:
     expect_frame("no active fault.*latest events.*fault 1 pause n1: healed")
 
     assert board.post("workload/on")[0] == 204
-    with stall(lab, board):
-        stall(lab, board).close()
+    with stall(board, lab.log("n2")):
+        stall(board, lab.log("n2")).close()
         before = lab.status()["revision"]
         board.do("cut n1 n2 --one-way")
         expect_frame("1 active fault.*fault 2: cut n1 n2 --one-way")
         board.state(lambda state: state["faults"] and state["writes"]["title"] == "Writes work")
         eventually(lambda: lab.status()["revision"] > before + 5, "the workload's writes")
+        assert "affects only the lab's clients" in board.post("command", ["cut", "n1", "c99", "--seed=7"])[1]
+        assert lab.status()["activeFaults"][-1]["seed"] == 7
+        board.do("heal 2 3")
         os.kill(lab.status()["supervisor"]["pid"], signal.SIGKILL)
         assert "the supervisor of cluster three was killed" in board.expect_exit(0)
     expect_frame("was killed")
     assert watch.wait(PATIENCE) == 0 and piped.wait(PATIENCE) == 0
     events = (lab.directory / "events").read_text()
     assert "\x1b" not in events and events.count("LAG") == 1 and "fault 1 pause n1: healed" in events, events
+
+
+def check_successor(lab: Lab) -> None:
+    """A board that misses the end of its cluster neither judges the next one nor deletes keys there."""
+    lab.up()
+    board = lab.board()
+    assert board.post("workload/on")[0] == 204
+    board.state(lambda state: state["verdict"]["tone"] == "holds")
+    key = eventually(lambda: ternctl(lab, "get --prefix --keys-only /tern-board-").split(), "a key")[0] + "-kept"
+    board.process.send_signal(signal.SIGSTOP)
+    lab.tern("down -v")
+    lab.up()
+    ternctl(lab, f"put {key} 1")
+    board.process.send_signal(signal.SIGCONT)
+    assert "violation" not in board.expect_exit(0)
+    assert ternctl(lab, f"get {key}").split() == [key, "1"]
 
 
 def check_operations(lab: Lab) -> None:
@@ -239,6 +279,9 @@ def check_operations(lab: Lab) -> None:
         page.read("#result.holds", f"tern {verb} {member}")
     page.click("#heal")
     page.read("#result.holds", "tern start n3")
+    for command in ("slow-disk n1 5ms", "restart n1", "power-loss @all", "start n1 n2 n3", "heal --all"):
+        board.do(command)
+    board.state(lambda state: state["writes"]["title"] == "Writes work")
     page.click("#back")
     for verb in ("compact", "backup", "restore"):
         page.click(offer(verb))
@@ -250,9 +293,10 @@ def check_operations(lab: Lab) -> None:
     page.read("#writes", "Writes work")
     page.read("#verdict", "No violation so far")
     file = board.post("save")[1].split()[2]
-    saved = re.findall(r'fault: "(.*?)"', pathlib.Path(file).read_text())
-    expected = ["add", "add", "remove", "slow-disk", "stop", "compact", "backup", "restore"]
-    assert [fault.split()[0] for fault in saved] == expected, saved
+    saved = [fault.split()[0] for fault in saved_faults(file) if not fault.startswith("move-leader")]
+    expected = ["add", "remove", "slow-disk", "stop", "power-loss", "compact", "backup", "restore"]
+    assert list(dict.fromkeys(saved)) == expected, saved
+    assert saved.count("add") == saved.count("stop") == 2 and saved.count("power-loss") > 1, saved
     expect_clean(page, board)
     lab.tern("down")
     board.expect_exit(0)
@@ -266,7 +310,7 @@ def write_experiment(lab: Lab, cluster: str, rest: str) -> str:
 
 
 def check_run(lab: Lab) -> None:
-    """A fault by a click is part of the run's history, and the page ends with the run's verdict."""
+    """A fault by a click is part of the run's history; a stalled browser does not slow the load; the verdict."""
     file = write_experiment(lab, "three", 'duration: 20s\nschedule: [{at: 1s, fault: "pause n3", for: 300ms}]')
     board = lab.board(f"run {file} --board")
     page = lab.browser(board)
@@ -274,15 +318,30 @@ def check_run(lab: Lab) -> None:
     page.read("#faults li", "pause n3")
     page.click('[data-link="n1 n2"]')
     page.click(offer("cut"))
-    page.read("#result.holds", "tern cut n1 n2")
+    page.read("#result.holds", 'fault: "cut n1 n2"')
     assert board.post("command", ["compact"])[0] == 409 and board.post("workload/on")[0] == 404
     saved = board.post("save")[1].split()[2]
-    page.read("#banner", "The run has ended.*Holds")
+    run = lab.directory / ".tern/runs/latest"
+    with stall(board, next(run.parent.glob("*/logs/n2.log"))):
+        page.read("#banner", "The run has ended.*Holds")
     page.read("#verdict.holds", "the verdict of the run")
     board.expect_exit(0)
-    assert "cut n1 n2" in (lab.directory / ".tern/runs/latest/summary.md").read_text()
+    assert "cut n1 n2" in (run / "summary.md").read_text()
+    # The experiment asks for 1,000.
+    assert json.loads((run / "verdict.json").read_text())["operations"]["ok"] > 600
     expect_clean(page, board)
     lab.expect_holds(saved)
+
+
+def check_late(lab: Lab) -> None:
+    """A fault that still waits for a leader when the load ends is healed too."""
+    rest = 'duration: 7s\nschedule: [{at: 1s, fault: "isolate @all"}]'
+    board = lab.board(f"run {write_experiment(lab, 'three', rest)} --board")
+    board.state(lambda state: state["phase"] == "load")
+    late = time.monotonic() + 6
+    board.state(lambda _: time.monotonic() > late)
+    board.do("kill @leader")
+    board.expect_exit(0)
 
 
 def check_witness(lab: Lab) -> None:
@@ -306,9 +365,12 @@ def check_witness(lab: Lab) -> None:
     page.click("#workload")
     page.read("#writes", "Writes work")
     # For the checker, keys that another client deletes are lost writes.
-    deletion = f"exec -- {os.path.dirname(lab.program)}/ternctl del --prefix /tern-board-"
-    eventually(lambda: lab.tern(deletion) and page.value("Boolean($('#verdict.violated'))"), "a violation")
+    eventually(lambda: ternctl(lab, "del --prefix /tern-board-") and page.value("Boolean($('#verdict.violated'))"),
+               "a violation")
     page.read("#witness .story")
+    board.state(lambda state: state["workload"] == "off")
+    assert board.post("workload/on")[0] == 204
+    page.read("#verdict.violated", "Violated earlier")
     board.process.send_signal(signal.SIGINT)
     found = re.search(r"a violation was found: (.*report\.html)", board.expect_exit(1))
     assert found and "Violated" in pathlib.Path(found[1]).read_text()
@@ -352,6 +414,7 @@ def stage(lab: Lab, members: int) -> Chromium:
         board.do(f"slow {new} {others[0]} 20ms")
         board.do(f"cut {others[-1]} @clients --one-way")
     time.sleep(3)
+    page.read("#faults li", "kill @leader")
     page.click(f'[data-member="{new}"]')
     page.value("scrollTo(0, 0)")
     return page
@@ -380,8 +443,8 @@ def check_readme(lab: Lab) -> None:
 
 
 CHECKS = {check.__name__.removeprefix("check_"): check for check in (
-    check_story, check_guards, check_keyboard, check_operations, check_run, check_witness, check_clusters,
-    check_pictures, check_readme)}
+    check_story, check_guards, check_successor, check_keyboard, check_operations, check_run, check_late,
+    check_witness, check_clusters, check_pictures, check_readme)}
 
 
 def main() -> None:

@@ -23,6 +23,11 @@ def eventually(condition: Callable[[], Any], subject: str) -> Any:
     return value
 
 
+def append(path: pathlib.Path, text: str) -> None:
+    with path.open("a", encoding="utf-8") as file:
+        file.write(text)
+
+
 class Board:
     """A `tern` that serves a board."""
 
@@ -122,10 +127,9 @@ class Lab:
         page.open(board.url)
         return page
 
-    def append_to_log(self, member: str, text: str) -> None:
-        path = next(each["logPath"] for each in self.status()["members"] if each["process"]["member"] == member)
-        with open(path, "a", encoding="utf-8") as log:
-            log.write(text)
+    def log(self, member: str) -> pathlib.Path:
+        members = self.status()["members"]
+        return pathlib.Path(next(each["logPath"] for each in members if each["process"]["member"] == member))
 
     def expect_holds(self, file: str) -> None:
         """A run that a busy machine has delayed proves nothing, and is repeated."""

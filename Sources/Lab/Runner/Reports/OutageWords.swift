@@ -4,6 +4,9 @@ import Verdicts
 
 /// The cells of the outage table in words, the same in every form of the report.
 struct OutageWords {
+    /// Follows the length of an outage that outlasted the load.
+    static let openMark = ", did not end"
+
     let report: RunReport
 
     /// A fault with its targets and, unless it took effect and was healed, its outcome.
@@ -56,7 +59,7 @@ struct OutageWords {
 
     static func gap(_ gap: Silence?) -> String {
         guard let gap else { return "not measured" }
-        return Figures.duration(gap.length) + (gap.isClosed ? "" : ", did not end")
+        return Figures.duration(gap.length) + (gap.isClosed ? "" : Self.openMark)
     }
 
     func recovery(_ outage: FaultOutage) -> String { Self.time(outage.recovery) }

@@ -24,4 +24,12 @@ import Testing
     @Test func `foreign requests and stalled browsers change nothing`() async throws {
         try await self.expectPass("guards", store: "tern")
     }
+
+    @Test func `a new cluster on the same ports is neither judged nor cleaned`() async throws {
+        try await self.expectPass("successor", store: "tern")
+    }
+
+    @Test func `a violation is shown with its witness, in a run and by hand`() async throws {
+        try await self.expectPass("witness", store: "tern")
+    }
 }

@@ -75,6 +75,8 @@ public struct FaultRecord: Codable, Hashable, Sendable {
     /// The looks taken, in order of time.
     public var probes: [ProbeResult]
     public var outcome: Outcome
+    /// The seed of its random choices; nil in a record from a history.
+    public var seed: UInt64?
 
     public init(
         id: Int,

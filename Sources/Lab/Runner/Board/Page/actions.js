@@ -5,9 +5,13 @@ import { CLIENTS, describeLink } from "./ring.js";
 
 const quoted = (word) => (/^[\w./:,=@%+±-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
-// The command line cannot name the cluster of a run.
-export const commandLine = (state, words) =>
-  ["tern", ...words, ...(state.run ? [] : ["-c", state.cluster])].map(quoted).join(" ");
+// A run's cluster cannot be named on the command line, so there it is a step of the schedule.
+export const commandLine = (state, words) => {
+  if (!state.run) return ["tern", ...words, "-c", state.cluster].map(quoted).join(" ");
+  if (words[0] === "heal") return words.join(" ");
+  const at = words.indexOf("--for"), fault = words.filter((_, index) => at < 0 || index < at || index > at + 1);
+  return `fault: ${JSON.stringify(fault.map(quoted).join(" "))}${at < 0 ? "" : `, for: ${words[at + 1] ?? ""}`}`;
+};
 
 let requests = 0;
 
@@ -32,13 +36,18 @@ export const post = async (title, path, body) => {
       if (number === requests) box.hidden = true;
       return;
     }
-    show(response.ok ? "holds" : "violated", text, !response.ok || path === "save" || text.includes("MEMBER "));
+    show(response.ok ? "holds" : "violated", text, !response.ok || path === "save" || /MEMBER |^note: /m.test(text));
   } catch {
     show("violated", "the board does not answer", true);
   }
 };
 
-export const run = (state, words) => post(commandLine(state, words), "command", words);
+const withoutCluster = (state, words) => {
+  const at = words.findIndex((word, index) => ["-c", "--cluster"].includes(word) && words[index + 1] === state.cluster);
+  return at < 0 ? words : words.toSpliced(at, 2);
+};
+
+export const run = (state, words) => post(commandLine(state, withoutCluster(state, words)), "command", words);
 
 // Splits a typed command; quotes keep a word together.
 export const wordsOf = (text) => {

@@ -17,7 +17,7 @@ const SILENCE_MAX_MS = 5000;
 let state = null;
 // The selected member, or the ends of the selected link; empty for the whole cluster.
 let subject = [];
-let picture = { members: [], faults: [], witness: "" };
+let picture = { members: [], witness: "" };
 let updateTimeline = null;
 let silence = null;
 
@@ -87,14 +87,13 @@ const showState = (next) => {
   showCluster();
 };
 
-const showFaults = (faults, hasEnded) => {
+const showFaults = (faults) => {
   const newest = faults.slice(-8).reverse();
   byId("faults").hidden = !newest.length;
   keyed(byId("faults").lastElementChild, newest.map((fault) => `${fault.id}`),
     () => element("li", {}, element("b"), element("span"), element("span")))
     .forEach((row, index) => {
-      const { id, title, newLeader } = newest[index];
-      const writeOutage = hasEnded ? newest[index].writeOutage : newest[index].writeOutage.replace(", did not end", " so far");
+      const { id, title, newLeader, writeOutage } = newest[index];
       [`#${id} ${title}`, newLeader && `new leader: ${newLeader}`, writeOutage && `write outage: ${writeOutage}`]
         .forEach((text, column) => setText(row.children[column], text));
     });
@@ -106,7 +105,8 @@ const markup = (html) => Object.assign(element("template"), { innerHTML: html })
 const showPicture = (next) => {
   const timeline = markup(next.timeline), data = JSON.parse(next.data);
   if (updateTimeline) {
-    byId("picture").querySelector(".key").replaceWith(timeline.querySelector(".key"));
+    for (const note of byId("picture").querySelectorAll(".note")) note.remove();
+    byId("picture").querySelector(".key").replaceWith(...timeline.querySelectorAll(".key, .note"));
     updateTimeline(timeline.querySelector("#timeline-chart > svg"), data);
   } else {
     byId("picture").append(timeline);
@@ -117,7 +117,7 @@ const showPicture = (next) => {
     setMemberOrder(next.members);
     restyleLines();
   }
-  showFaults(next.faults, false);
+  showFaults(next.faults);
   picture = next;
 };
 
@@ -138,7 +138,6 @@ on("picture", showPicture);
 on("log", addLines);
 on("end", (sentence) => {
   events.close();
-  showFaults(picture.faults, true);
   lose(sentence);
 });
 // Every new stream begins with the whole log.

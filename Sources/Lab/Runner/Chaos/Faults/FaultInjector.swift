@@ -102,12 +102,13 @@ package actor FaultInjector {
             patience: patience
         )
         self.lastID += 1
-        let record = FaultRecord(
+        var record = FaultRecord(
             id: self.lastID,
             fault: fault,
             resolved: action.resolved,
             requestedStart: since ?? requested
         )
+        record.seed = seed
         self.active.append(
             ActiveFault(
                 record: record,

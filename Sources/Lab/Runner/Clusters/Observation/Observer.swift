@@ -51,6 +51,12 @@ package struct LeaderChange: Codable, Hashable, Sendable {
     package var member: String
     /// The leader's term; without a leader, the highest term of any member.
     package var term: UInt64
+
+    package init(time: Int64, member: String, term: UInt64) {
+        self.time = time
+        self.member = member
+        self.term = term
+    }
 }
 
 /// A member that was down or behind has applied all that the leader had committed.

@@ -11,16 +11,29 @@ struct BoardCommands: Sendable {
     /// Whether the cluster belongs to a run, whose history must explain every change.
     let isRun: Bool
 
-    private var client: ControlClient { self.directory.client }
+    private var actions: ClusterActions {
+        ClusterActions(on: self.directory, consent: self.consent)
+    }
 
-    func run(_ words: [String]) async throws -> String {
-        let arguments = Array(words.dropFirst())
-        switch words.first {
-        case "heal": return try await self.heal(arguments)
-        case "start" where !self.isRun, "stop" where !self.isRun, "restart" where !self.isRun:
-            return try await self.control(words[0], arguments)
-        default: return try await self.inject(words)
+    func run(_ typed: [String]) async throws -> String {
+        var words = typed.flatMap { word in
+            word.hasPrefix("--")
+                ? word.split(separator: "=", maxSplits: 1).map(String.init) : [word]
         }
+        if let name = try Self.take(["-c", "--cluster"], from: &words), name != self.directory.name
+        {
+            throw ControlError("--cluster \(name): the board acts only on its own cluster")
+        }
+        let targets = Array(words.dropFirst())
+        var notes: [String] = []
+        let text: String
+        switch (words.first, self.isRun) {
+        case ("heal", _): text = try Self.text(of: await self.heal(targets))
+        case ("start", false), ("stop", false), ("restart", false), ("unpause", false):
+            text = try await self.control(words[0], targets) { notes.append($0) }
+        default: text = try Self.text(of: await self.inject(words))
+        }
+        return (notes + [text]).joined(separator: "\n")
     }
 
     /// Describes each fault kind for the page.
@@ -65,71 +78,62 @@ struct BoardCommands: Sendable {
             ? "the run's schedule has no such disk fault" : "it needs tern up --disk-faults"
     }
 
-    private func heal(_ arguments: [String]) async throws -> String {
-        let id = arguments.first.flatMap { Int($0) }
-        guard arguments.count == 1, id != nil || arguments == ["--all"] else {
-            throw ControlError("heal: give one fault number or --all", exitCode: 64)
+    private func heal(_ arguments: [String]) async throws -> ClusterActions.FaultResult {
+        let ids = arguments.compactMap { Int($0) }
+        guard ids.count == arguments.count || arguments == ["--all"] else {
+            throw ControlError("heal: give fault numbers or --all")
         }
-        guard case .faults(let records) = try await self.client.send(.heal(id: id)) else {
-            throw ControlError("the supervisor did not return the healed faults")
-        }
-        if let failure = FaultFailure(records) { throw failure }
-        return FaultText.healed(records)
+        return try await self.actions.heal(ids, all: arguments == ["--all"])
     }
 
-    private func control(_ verb: String, _ targets: [String]) async throws -> String {
-        guard !targets.isEmpty else {
-            throw ControlError("\(verb): a member is missing", exitCode: 64)
+    private func control(
+        _ verb: String,
+        _ targets: [String],
+        note: (String) -> Void
+    ) async throws -> String {
+        guard !targets.isEmpty else { throw ControlError("\(verb): a member is missing") }
+        return switch verb {
+        case "start": try await self.actions.start(targets, note: note).text
+        case "stop": try await self.actions.stop(targets).text
+        case "restart": try await self.actions.restart(targets, note: note).text
+        default: try Self.text(of: await self.actions.unpause(targets, note: note))
         }
-        let names: [String]
-        var notes: [String] = []
-        if verb == "start" {
-            names = try await self.client.status().members(meantBy: targets, whoAre: .down)
-            notes = try await StartedMembers(names, of: self.client).start()
-        } else {
-            try self.consent.requireToStop(in: self.directory)
-            names = try await self.client.members(meantBy: targets)
-            if verb == "stop" {
-                try await self.client.send(.stop(members: names))
-            } else {
-                notes = try await StartedMembers(names, of: self.client).restart()
+    }
+
+    private func inject(_ typed: [String]) async throws -> ClusterActions.FaultResult {
+        var words = typed
+        let duration = try Self.take(["--for"], from: &words)
+        let seed = try Self.take(["--seed"], from: &words).map { text in
+            guard let seed = UInt64(text) else {
+                throw ControlError("--seed: \"\(text)\" is not a number")
             }
+            return seed
         }
-        let table = ClusterText.members(try await self.client.status(), names)
-        return (notes + [table]).joined(separator: "\n")
-    }
-
-    private func inject(_ words: [String]) async throws -> String {
-        var words = words.flatMap {
-            $0.hasPrefix("--for=") ? ["--for", String($0.dropFirst(6))] : [$0]
-        }
-        var duration: Int64?
-        if let index = words.firstIndex(of: "--for"), index + 1 < words.count {
-            duration = try SpanText.parse(words[index + 1])
-            words.removeSubrange(index...index + 1)
-        }
-        // The supervisor has another working directory.
-        let fault = try Fault(words: words).mappingPaths(Files.absolute)
-        guard duration != 0 else {
-            throw ControlError("--for: the duration must be greater than zero", exitCode: 64)
-        }
+        let fault = try Fault(words: words)
+        let request = try FaultRequest(fault, for: duration, seed: seed)
         guard duration == nil || !fault.runsToCompletion else {
-            throw ControlError("\(fault) lasts until it is complete; remove --for", exitCode: 64)
+            throw ControlError("\(fault) lasts until it is complete; remove --for")
         }
         if let obstacle = try self.directory.cluster().flatMap({ self.obstacle(to: fault, in: $0) })
         {
-            throw ControlError("\(fault): \(obstacle)", exitCode: 64)
+            throw ControlError("\(fault): \(obstacle)")
         }
-        try self.consent.require(for: fault, in: self.directory)
-        let request = ControlRequest.inject(
-            fault: fault,
-            forMilliseconds: duration.map { Int(max(1, $0 / 1_000_000)) },
-            seed: .random(in: 0...9_999)
-        )
-        guard case .fault(let record) = try await self.client.send(request) else {
-            throw ControlError("the supervisor did not return the fault")
-        }
-        if let failure = FaultFailure([record]) { throw failure }
-        return FaultText.done(record, for: duration, cluster: self.directory.name)
+        var result = try await self.actions.inject(request, send: request.answer)
+        // A run has the clients that the note misses.
+        if self.isRun { result.scope = nil }
+        return result
+    }
+
+    /// Removes an option from the words, and returns its value.
+    private static func take(_ names: [String], from words: inout [String]) throws -> String? {
+        guard let index = words.firstIndex(where: names.contains) else { return nil }
+        guard index + 1 < words.count else { throw ControlError("\(words[index]) needs a value") }
+        defer { words.removeSubrange(index...index + 1) }
+        return words[index + 1]
+    }
+
+    private static func text(of result: ClusterActions.FaultResult) throws -> String {
+        if let failure = result.failure { throw failure }
+        return result.text + (result.scope.map { "\n\($0)" } ?? "")
     }
 }

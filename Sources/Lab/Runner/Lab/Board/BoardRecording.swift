@@ -11,15 +11,11 @@ import Workloads
 ///
 /// The pause between two periods would count as an outage.
 struct BoardRecording: Sendable {
-    private static let pauseMin = Duration.milliseconds(500)
-    /// How much longer than a check the pause after it is.
-    private static let restShare = 15
-
     let session: RunSession
     let history: BoardHistory
     let roster: RunRoster
     private let client: ControlClient
-    private let supervisor: ProcessIdentity
+    let supervisor: ProcessIdentity
     private let following: Task<Void, Never>
 
     /// The board's workload.
@@ -70,13 +66,17 @@ struct BoardRecording: Sendable {
         let status = try await directory.client.status()
         self.supervisor = status.supervisor
         await events.record(status)
-        self.following = Task { await events.follow(directory.client) }
+        self.following = Task {
+            await events.follow(directory.client)
+            // The next cluster on these ports must not get the load.
+            session.board.stopLoad()
+        }
     }
 
     /// Whether a load can still begin: none has, and no operation has changed the members or their data.
     var isFresh: Bool {
         let run = self.session.board.snapshot
-        return run.phase == "setup" && !run.faults.contains(where: \.isOperation)
+        return run.phase == "setup" && !run.endsEarly && !run.faults.contains(where: \.isOperation)
     }
 
     /// Runs and checks the load until `RunBoard.stopLoad`, a violation, a restore or its time limit.
@@ -89,40 +89,19 @@ struct BoardRecording: Sendable {
             recorder: session.recorder
         )
         let checking = Task {
-            var pause = Self.pauseMin
-            while (try? await Task.sleep(for: pause)) != nil {
-                let begin = ContinuousClock.now
-                await self.check()
-                pause = max(Self.pauseMin, (.now - begin) * Self.restShare)
+            var check = BoardCheck(session, client: self.client, supervisor: self.supervisor)
+            while (try? await Task.sleep(for: BoardCheck.pace.pauseMin)) != nil {
+                await check.check(isLast: false)
             }
+            return check
         }
         let start = session.recorder.clock.now
         await load.run(from: start, to: start + session.experiment.duration, board: session.board)
         session.enter("idle")
         checking.cancel()
         await load.shutdown()
-        await self.check()
-    }
-
-    /// Checks the whole history so far.
-    ///
-    /// Beside other clients, a run's `OnlineCheck` finds some violations only every few thousand
-    /// operations, which would take minutes at this rate.
-    private func check() async {
-        let history = self.session.recorder.inspect { $0 }
-        // Asked afterwards, the supervisor knows every restore that may have affected this history.
-        guard let faults = try? await self.client.faults() else { return }
-        // A new cluster of the same name has the same socket and ports, and none of the data.
-        guard let supervisor = try? await self.client.status().supervisor else { return }
-        guard supervisor == self.supervisor else { return self.session.board.stopLoad() }
-        let origin = self.session.recorder.clock.origin
-        // The backup may be older than the history, so nothing tells which writes a restore keeps.
-        guard !faults.contains(where: { $0.isRestore && $0.end ?? .max > origin }) else {
-            self.session.board.stopChecking("a restore ended the workload; switch it on again")
-            return self.session.board.stopLoad()
-        }
-        let judgement = Judgement(of: history, held: self.session.experiment.held, effort: .brief)
-        if let finding = judgement.outcome.findings.first { self.session.board.violated(finding) }
+        var check = await checking.value
+        await check.check(isLast: true)
     }
 
     /// Ends the recording, and deletes it unless it has a violation; returns the path of its report then.

@@ -1,12 +1,12 @@
 import Basics
-import Verdicts
+package import Verdicts
 
 /// One of the statements at the top of the board.
-struct BoardTile: Sendable {
+package struct BoardTile: Sendable {
     /// Its colour; nil for none.
-    private let tone: RunStatus?
-    private let title: String
-    private let detail: String
+    package let tone: RunStatus?
+    package let title: String
+    package let detail: String
 
     init(_ tone: RunStatus?, _ title: String, _ detail: String) {
         self.tone = tone

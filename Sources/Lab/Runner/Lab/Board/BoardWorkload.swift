@@ -96,7 +96,9 @@ actor BoardWorkload {
 
     /// Asks all members at once, since some may not answer; the roster's namespace confines the request.
     private func deleteKeys(through roster: RunRoster) async -> Bool {
-        guard (try? await self.directory.client.status()) != nil else { return false }
+        // Another supervisor has another cluster on the same ports.
+        let supervisor = try? await self.directory.client.status().supervisor
+        guard supervisor == self.recording.supervisor else { return false }
         return await withTaskGroup(of: Bool.self) { group in
             for route in roster.routes {
                 group.addTask {

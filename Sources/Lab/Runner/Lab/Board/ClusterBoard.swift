@@ -47,6 +47,8 @@ package struct ClusterBoard: Sendable {
         try announce(server.url)
         await board.follow()
         let isInterrupted = Task.isCancelled
+        // The page's last state has the verdict of the last check.
+        await workload.stop()
         let end = isInterrupted ? nil : await self.directory.awaitSupervisorEnd()
         await board.end(
             end.map { "\($0.prefix(1).uppercased())\($0.dropFirst())." }

@@ -34,7 +34,7 @@ actor LiveBoard: BoardSource {
     private let initial: ResolvedCluster
     private var kinds: JSONText
     private var log = BoardLog()
-    private var schedule = BoardSchedule(start: MonotonicClock.now(), leader: "")
+    private var journal = BoardJournal(start: MonotonicClock.now(), leader: "")
     private var ending: Ending?
 
     init(_ cluster: ResolvedCluster, in directory: ClusterDirectory, owner: Owner, consent: Consent)
@@ -58,12 +58,17 @@ actor LiveBoard: BoardSource {
         guard let status = try? await client.status() else { return }
         // A run's members are still starting.
         let down = self.commands.isRun ? nil : try? status.members(meantBy: ["@all"], whoAre: .down)
-        self.schedule = BoardSchedule(start: status.time, leader: status.leader, down: down ?? [])
+        self.journal = BoardJournal(
+            start: status.time,
+            leader: status.leader,
+            down: down ?? [],
+            paused: (try? status.members(meantBy: ["@all"], whoAre: .paused)) ?? []
+        )
         var logs = Task { await self.followLogs(recent: 1_000) }
         defer { logs.cancel() }
         do {
             for try await event in events {
-                self.schedule.take(event)
+                self.journal.take(event, now: MonotonicClock.now())
                 self.log.append(event.sentence, of: "")
                 guard case .roster(let cluster, _) = event else { continue }
                 self.kinds = self.commands.kinds(of: cluster)
@@ -146,7 +151,12 @@ actor LiveBoard: BoardSource {
     /// It has no members while the supervisor does not answer.
     private func state() async -> JSONText {
         let history = await self.history()
-        let verdict = await history.verdict()
+        var verdict = await history.verdict(isRun: self.commands.isRun)
+        if case .user(let workload) = self.owner, await workload.hasViolations,
+            history.session.board.snapshot.violation == nil
+        {
+            verdict = BoardTile(.violated, "Violated earlier", "tern board ends with its report")
+        }
         var fields: [(String, JSONText)] = [
             ("cluster", .string(self.initial.name)), ("kinds", self.kinds),
             ("verdict", (self.ending?.verdict ?? verdict).json),
@@ -190,9 +200,10 @@ actor LiveBoard: BoardSource {
             return try await self.commands.run(words)
         }
         let run = history.session.board
-        guard run.snapshot.phase == "load", !run.endsEarly else {
+        guard run.beginCommand() else {
             throw ControlError("a run accepts faults only during its load")
         }
+        defer { run.endCommand() }
         let text = try await self.commands.run(words)
         history.session.recorder.event(
             "note",
@@ -214,40 +225,47 @@ actor LiveBoard: BoardSource {
         return "\(healed)\n$ tern \(ShellWord.line(start))\n" + (try await self.run(start))
     }
 
-    /// Returns the command that runs the file, and then a line for each fault that it lacks.
+    /// Returns the command that runs the file, and then a line for each thing that it does not repeat.
     private func save() async throws -> String {
         let name: String
-        let result: (schedule: FaultSchedule, end: Int64, omitted: [Fault])
+        var notes: [String]
         switch self.owner {
         case .user:
-            let records = try await self.directory.client.faults()
-            result = self.schedule.schedule(of: records, loadStart: nil, now: MonotonicClock.now())
-            guard !result.schedule.steps.isEmpty else {
-                throw ControlError("there is nothing to save yet; inject a fault first")
+            let schedule = self.schedule(of: try await self.directory.client.faults(), from: nil)
+            guard !schedule.steps.isEmpty else {
+                let reasons =
+                    ["there is nothing to save yet; inject a fault first"] + schedule.notes
+                throw ControlError(reasons.joined(separator: "\n"))
             }
-            name = try SavedExperiment.write(
-                self.initial,
-                schedule: result.schedule,
-                end: result.end
-            )
+            name = try SavedExperiment.write(self.initial, schedule: schedule)
+            notes = schedule.notes
+            if SavedExperiment.keepsAddresses(of: self.initial) {
+                notes.append(
+                    "the file keeps the name and addresses of this cluster; run tern down"
+                        + " \(self.initial.name) first"
+                )
+            }
         case .run(let plan, let history):
-            // These include the faults on a program's instances.
+            // These include the faults on a program's instances, and those that were given up.
             let run = history.session.board.snapshot
             guard run.phase == "load", let start = run.loadStart else {
                 throw ControlError("a run can be saved only during its load")
             }
-            result = self.schedule.schedule(
-                of: run.faults,
-                loadStart: start,
-                now: MonotonicClock.now()
-            )
-            name = try SavedExperiment.write(plan, schedule: result.schedule)
+            let begun = run.faults.filter { $0.effectiveStart != nil || $0.outcome != .effective }
+            let schedule = self.schedule(of: begun, from: start)
+            name = try SavedExperiment.write(plan, schedule: schedule)
+            notes = schedule.notes
         }
-        let notes = result.omitted.map {
-            "omitted \($0), because a run can restore only its own backups"
-        }
-        return ([ShellWord.line(["tern", "run", try Files.absolute(name)])] + notes).joined(
-            separator: "\n"
+        let command = ShellWord.line(["tern", "run", try Files.absolute(name)])
+        return ([command] + notes.map { "note: \($0)" }).joined(separator: "\n")
+    }
+
+    private func schedule(of records: [FaultRecord], from loadStart: Int64?) -> BoardSchedule {
+        BoardSchedule(
+            of: records,
+            in: self.journal,
+            loadStart: loadStart,
+            now: MonotonicClock.now()
         )
     }
 }

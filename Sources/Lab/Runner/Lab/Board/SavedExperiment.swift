@@ -6,7 +6,7 @@ import Platform
 /// Writes the experiments that the board saves into the working directory; it never replaces a file.
 enum SavedExperiment {
     /// Saves a run's experiment with another schedule, and returns the file's name.
-    static func write(_ plan: RunPlan, schedule: FaultSchedule) throws -> String {
+    static func write(_ plan: RunPlan, schedule: BoardSchedule) throws -> String {
         var experiment = plan.experiment
         experiment.file = "Saved from the board of a run of \(experiment.name)"
         let name = "\(Self.freeName()).yaml"
@@ -18,22 +18,21 @@ enum SavedExperiment {
         return name
     }
 
-    /// Saves the board's workload with a schedule that ends at `end`, and a file for a cluster like this one.
+    /// Saves the board's workload with a schedule, and a file for a cluster like this one.
     static func write(
         _ cluster: ResolvedCluster,
-        schedule: FaultSchedule,
-        end: Int64
+        schedule: BoardSchedule
     ) throws -> String {
         let name = Self.freeName()
         var experiment = BoardRecording.experiment
         experiment.file = "Saved from the board of cluster \(cluster.name)"
-        experiment.duration = end + 2_000_000_000
+        experiment.duration = schedule.end + 2_000_000_000
         // A cluster file has only voters.
         let learners = try cluster.members.filter { $0.isLearner == true }.map {
             ScheduledFault(at: 0, fault: try Fault(words: ["add", $0.name, "--learner"]))
         }
         let text = experiment.resolvedText(
-            schedule: FaultSchedule(learners + schedule.steps),
+            schedule: FaultSchedule(schedule.steps + learners),
             seed: .random(in: 0..<10_000),
             clusterPath: "./\(name).cluster.yaml"
         )
@@ -53,17 +52,22 @@ enum SavedExperiment {
         return "board-\(number)"
     }
 
-    /// The cluster's file without its directories and ports, so that both can run at once.
+    /// Whether the saved cluster has this one's name and addresses, so that only one of them can run.
     ///
-    /// Addresses stay if they select a host, or TLS with the user's own certificates.
-    private static func document(like cluster: ResolvedCluster, named name: String) -> JSONText {
-        var cluster = cluster
-        cluster.members = cluster.voters
-        let keepsAddresses = cluster.members.contains {
+    /// They stay if they select a host or a unit, or TLS with the user's own certificates.
+    static func keepsAddresses(of cluster: ResolvedCluster) -> Bool {
+        cluster.voters.contains {
             !$0.isLocal || $0.unit != nil
                 || cluster.tls == nil
                     && ($0.advertiseClientURL.isSecure || $0.advertisePeerURL.isSecure)
         }
+    }
+
+    /// The cluster's file without its directories and ports, so that both can run at once.
+    private static func document(like cluster: ResolvedCluster, named name: String) -> JSONText {
+        var cluster = cluster
+        cluster.members = cluster.voters
+        let keepsAddresses = Self.keepsAddresses(of: cluster)
         // The name selects the ports, and clients of the original must not write into a run.
         if !keepsAddresses { cluster.name = name }
         let dropped =

@@ -186,6 +186,11 @@ package struct ExperimentRun: Sendable {
         _ program: ProgramRun?
     ) async throws {
         self.session.enter("recovery")
+        if self.board.snapshot.commands > 0 {
+            // A fault from the board may be waiting for this heal, and must not land after the last one.
+            await nemesis.healAll()
+            while self.board.snapshot.commands > 0 { try await Task.sleep(for: .milliseconds(20)) }
+        }
         // The event of the last operation may still be on its way.
         if let cluster = try ClusterDirectory(path: self.plan.directory.path).cluster() {
             try roster.follow(cluster)

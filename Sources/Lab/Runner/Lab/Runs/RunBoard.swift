@@ -18,6 +18,12 @@ package final class RunBoard: Sendable {
         package var finding: Finding?
         /// The reason why the online check has stopped.
         var checkProblem: String?
+        /// The online check has seen the operations that returned by this time of the run's clock.
+        var checkedUntil = Int64.min
+        /// What its last check left undecided.
+        var checkDoubt: String?
+        /// The number of commands from the live board that are in progress.
+        package var commands = 0
         /// The start of the load on the monotonic clock.
         var loadStart: Int64?
         var isLoadStopped = false
@@ -26,6 +32,8 @@ package final class RunBoard: Sendable {
         var hasSupervisor = true
 
         package var violation: String? { self.finding?.sentence }
+
+        var endsEarly: Bool { self.finding != nil || !self.hasSupervisor || self.isLoadStopped }
 
         package var active: [FaultRecord] {
             self.faults.filter { $0.effectiveStart != nil && $0.effectiveEnd == nil }
@@ -75,10 +83,23 @@ package final class RunBoard: Sendable {
 
     func stopChecking(_ reason: String) { self.state.withLock { $0.checkProblem = reason } }
 
-    /// Whether load and faults must end: a violation was found, the supervisor is gone, or it was asked for.
-    package var endsEarly: Bool {
-        self.state.withLock { $0.finding != nil || !$0.hasSupervisor || $0.isLoadStopped }
+    package func checked(until time: Int64, doubt: String? = nil) {
+        self.state.withLock { ($0.checkedUntil, $0.checkDoubt) = (time, doubt) }
     }
+
+    /// Admits a command from the live board, until `endCommand`; false unless the load is running.
+    package func beginCommand() -> Bool {
+        self.state.withLock {
+            guard $0.phase == "load", !$0.endsEarly else { return false }
+            $0.commands += 1
+            return true
+        }
+    }
+
+    package func endCommand() { self.state.withLock { $0.commands -= 1 } }
+
+    /// Whether load and faults must end: a violation was found, the supervisor is gone, or it was asked for.
+    package var endsEarly: Bool { self.state.withLock { $0.endsEarly } }
 
     /// Notes what the online check found; the first finding stays.
     package func violated(_ finding: Finding) {

@@ -163,7 +163,8 @@ struct RunSession: Sendable {
             faultsBegun: faultsBegun
         )
         do {
-            guard let violation = try await sweeper.run() else { return }
+            let violation = try await sweeper.run { self.board.checked(until: $0) }
+            guard let violation else { return }
             self.board.violated(violation)
             let sentence = "the load stops because of a violation: \(violation.sentence)"
             self.recorder.event("note", [.init("text", sentence)])

@@ -6,9 +6,7 @@ package import Verdicts
 ///
 /// Reading the file keeps the checks off the recorder's path, and they judge what was written.
 package struct RunSweeper {
-    private static let pauseMin = Duration.milliseconds(250)
-    /// How much longer than a check the pause after it is: a small share of one processor is enough.
-    private static let restShare = 15
+    private static let pace = SideWork(pauseMin: .milliseconds(250))
 
     private var tail: HistoryTail
     private var check: OnlineCheck
@@ -32,21 +30,26 @@ package struct RunSweeper {
 
     /// Checks until there is a violation; nil when the task is cancelled first.
     ///
+    /// After a check without a finding, `passed` gets the time of the last request that it covered.
+    ///
     /// - Throws: What keeps the file from being read, or the supervisor from answering.
-    package mutating func run() async throws -> Finding? {
-        var orderDue = ContinuousClock.now + Self.pauseMin
+    package mutating func run(passed: (Int64) -> Void = { _ in }) async throws -> Finding? {
+        var orderDue = ContinuousClock.now + Self.pace.pauseMin
         var guaranteesDue = orderDue
         while (try? await Task.sleep(until: orderDue)) != nil {
             var begin = ContinuousClock.now
             while try self.tail.readPart() {}
             var finding = self.check.checkOrder(self.tail.history)
-            orderDue = Self.due(afterCheckFrom: begin)
+            orderDue = Self.pace.due(afterWorkFrom: begin)
             begin = .now
             if finding == nil, begin >= guaranteesDue {
                 finding = self.check.checkGuarantees(self.tail.history)
-                guaranteesDue = Self.due(afterCheckFrom: begin)
+                guaranteesDue = Self.pace.due(afterWorkFrom: begin)
             }
-            guard let finding else { continue }
+            guard let finding else {
+                if let last = self.tail.history.operations.last { passed(last.call) }
+                continue
+            }
             if try await self.hasAllEvents() { return finding }
             self.check = OnlineCheck(held: self.expectations)
         }
@@ -62,11 +65,5 @@ package struct RunSweeper {
         let clocks = self.tail.history.faults.count { $0.fault.kind == .clock }
         let begun = try await self.faultsBegun()
         return begun.count { $0 == .restore } <= restores && begun.count { $0 == .clock } <= clocks
-    }
-
-    private static func due(
-        afterCheckFrom begin: ContinuousClock.Instant
-    ) -> ContinuousClock.Instant {
-        .now + max(Self.pauseMin, (.now - begin) * Self.restShare)
     }
 }

@@ -15,17 +15,22 @@ struct AvailabilityLane {
     /// The whole gaps that include a restore or time without a quorum, ascending.
     private(set) var excused: [Range<Int64>] = []
 
-    init(of wanted: OperationClass, in course: RunCourse) {
+    /// Leaves out the periods that end before `start`.
+    init(of wanted: OperationClass, in course: RunCourse, from start: Int64) {
         let history = course.history
         let operations = history.operations.filter { history.operationClass($0) == wanted }
         // A break narrower than a third of a pixel would be invisible.
-        let breakMin = max(Self.waitMin, course.duration / 3_000)
+        let breakMin = max(Self.waitMin, (course.duration - start) / 3_000)
         for time in operations.filter({ $0.outcome == .ok }).map(\.ret).sorted() {
             let continues = self.served.last.map { time - $0.upperBound < breakMin } ?? false
             let start = continues ? self.served.removeLast().lowerBound : time
             self.served.append(start..<time)
         }
         self.findOutages(of: wanted, operations, course)
+        guard start > 0 else { return }
+        self.served.removeAll { $0.upperBound <= start }
+        self.outages.removeAll { $0.upperBound <= start }
+        self.excused.removeAll { $0.upperBound <= start }
     }
 
     private mutating func findOutages(

@@ -25,15 +25,17 @@ struct LatencyCloud {
 
     private let width: Double
     private let height: Double
+    private let start: Int64
     private let duration: Int64
 
     /// The most dots an outcome may have; beyond it spots become coarser.
     private static let limit = 16_000
 
-    /// The cloud of a run, `width` wide for its duration, `height` high, its top at `top`; operations
+    /// The cloud of a run, `width` wide for `duration` from `start`, `height` high, its top at `top`; operations
     /// without an answer are put at `infoLine`.
     init(
         _ history: History,
+        start: Int64,
         duration: Int64,
         width: Double,
         top: Double,
@@ -42,11 +44,16 @@ struct LatencyCloud {
     ) {
         self.width = width
         self.height = height
+        self.start = start
         self.duration = duration
         self.decades = Self.decades(of: history)
         self.ok = self.layer(history, .ok, top: top)
         self.fail = self.layer(history, .fail, top: top)
         self.info = self.infoLayer(history, line: infoLine)
+    }
+
+    private func x(_ time: Int64) -> Double {
+        Double(time - self.start) / Double(self.duration) * self.width
     }
 
     func depth(of latency: Int64) -> Double {
@@ -76,7 +83,7 @@ struct LatencyCloud {
         where operation.outcome == outcome && operation.ret != .max {
             points.append(
                 (
-                    x: Double(operation.ret) / Double(self.duration) * self.width,
+                    x: self.x(operation.ret),
                     y: top + self.depth(of: operation.ret - operation.call)
                 )
             )
@@ -87,7 +94,7 @@ struct LatencyCloud {
     private func infoLayer(_ history: History, line: Double) -> Layer {
         var points: [(x: Double, y: Double)] = []
         for operation in history.operations where operation.outcome == .info {
-            points.append((x: Double(operation.call) / Double(self.duration) * self.width, y: line))
+            points.append((x: self.x(operation.call), y: line))
         }
         return self.thinned(points)
     }

@@ -5,7 +5,9 @@ import Verdicts
 extension TimelineDrawing {
     /// Where the run's phases begin.
     mutating func phases() {
-        let phases = self.report.timeline.phases.prefix(60)
+        let all = self.report.timeline.phases
+        let first = all.lastIndex { !self.shows($0.time) } ?? 0
+        let phases = Array(all[first...].prefix(60))
         guard !phases.isEmpty else { return }
         self.canvas.name("phase", y: self.canvas.y + 12)
         for (index, phase) in phases.enumerated() {
@@ -32,7 +34,7 @@ extension TimelineDrawing {
         let top = self.canvas.y
         self.canvas.name("leader", y: top + 15)
         self.canvas.box((0, SVGCanvas.plot), y: top, height: 22, style: "track")
-        let leaders = self.report.timeline.leaders
+        let leaders = self.shownLeaders
         for leader in leaders.prefix(Self.spanLimit) {
             let span = self.span(leader.time)
             let length = Figures.duration(leader.time.upperBound - leader.time.lowerBound)
@@ -69,12 +71,13 @@ extension TimelineDrawing {
     /// What each member's process did; its colour is full while it leads.
     mutating func members() {
         let hasRosterChanges = self.hasRosterChanges
-        for (name, spans) in self.report.timeline.members {
+        for (name, all) in self.report.timeline.members {
+            let spans = all.filter { self.shows($0.time.upperBound) }
             let top = self.canvas.y
             self.canvas.name(name, y: top + 11)
             for span in spans.prefix(Self.spanLimit) { self.member(name, span, top) }
             self.noteOmission(spans.count, Self.spanLimit, "states of \(name)", "history.jsonl")
-            for leader in self.report.timeline.leaders.prefix(Self.spanLimit)
+            for leader in self.shownLeaders.prefix(Self.spanLimit)
             where leader.member == name {
                 self.canvas.box(
                     self.span(leader.time),
@@ -218,7 +221,7 @@ extension TimelineDrawing {
     /// When links between clients and a member were touched, a lane for each such member.
     mutating func clientLinks() {
         var lanes: [(member: String, faults: [FaultRecord])] = []
-        for fault in self.report.faults.prefix(Self.faultLimit) where fault.effectiveStart != nil {
+        for fault in self.shownFaults.prefix(Self.faultLimit) where fault.effectiveStart != nil {
             for member in fault.membersCutFromClients {
                 if let lane = lanes.firstIndex(where: { $0.member == member }) {
                     lanes[lane].faults.append(fault)
@@ -265,7 +268,11 @@ extension TimelineDrawing {
     }
 
     private mutating func availability(_ name: String, _ operations: OperationClass) {
-        let lane = AvailabilityLane(of: operations, in: self.report.judgement.course)
+        let lane = AvailabilityLane(
+            of: operations,
+            in: self.report.judgement.course,
+            from: self.start
+        )
         let top = self.canvas.y + 11
         self.canvas.name(name, y: top + 12)
         for time in lane.served {

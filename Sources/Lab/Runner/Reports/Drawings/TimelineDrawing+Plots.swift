@@ -11,8 +11,9 @@ extension TimelineDrawing {
         let lineY = self.canvas.y + 8
         let top = self.canvas.y + 30
         let cloud = LatencyCloud(
-            self.report.history,
-            duration: self.report.duration,
+            self.shownHistory,
+            start: self.start,
+            duration: self.length,
             width: SVGCanvas.plot,
             top: top,
             height: height,
@@ -42,7 +43,7 @@ extension TimelineDrawing {
         let layers = [cloud.ok, cloud.fail, cloud.info]
         let operations = layers.map(\.operations).reduce(0, +)
         let dots = layers.map(\.dots).reduce(0, +)
-        guard dots < operations else { return }
+        guard dots < operations, !self.isLive else { return }
         self.notes.append(
             "The \(Figures.count(operations)) operations are shown as \(Figures.quantity(dots, "dot")). "
                 + "Where dots overlap, only the slowest operation is shown. "
@@ -62,7 +63,7 @@ extension TimelineDrawing {
     mutating func rates() {
         let height = 44.0
         let top = self.canvas.y
-        let step = max(250_000_000, self.report.duration / 400)
+        let step = max(250_000_000, self.length / 400)
         let (done, undone) = self.rateBuckets(step)
         let most = max(1, done.max() ?? 1, undone.max() ?? 1)
         let perSecond = Double(most) * 1e9 / Double(step)
@@ -85,12 +86,12 @@ extension TimelineDrawing {
     }
 
     private func rateBuckets(_ step: Int64) -> (done: [Int], undone: [Int]) {
-        let count = Int((self.report.duration + step - 1) / step)
+        let count = Int((self.length + step - 1) / step)
         var done = [Int](repeating: 0, count: count)
         var undone = done
-        for operation in self.report.history.operations {
+        for operation in self.shownHistory.operations {
             let time = operation.ret == .max ? operation.call : operation.ret
-            let index = min(count - 1, max(0, Int(time / step)))
+            let index = min(count - 1, max(0, Int((time - self.start) / step)))
             if operation.outcome == .ok { done[index] += 1 } else { undone[index] += 1 }
         }
         return (done, undone)
@@ -99,8 +100,9 @@ extension TimelineDrawing {
     private func steps(_ counts: [Int], _ step: Int64, _ y: (Int) -> Double) -> String {
         var path = ""
         for (index, count) in counts.enumerated() {
-            let from = Figures.coordinate(self.x(Int64(index) * step))
-            let to = Figures.coordinate(self.x(min(self.report.duration, Int64(index + 1) * step)))
+            let time = self.start + Int64(index) * step
+            let from = Figures.coordinate(self.x(time))
+            let to = Figures.coordinate(self.x(min(self.report.duration, time + step)))
             path += index == 0 ? "\(from) " : "V"
             path += "\(Figures.coordinate(y(count)))H\(to)"
         }
@@ -108,14 +110,15 @@ extension TimelineDrawing {
     }
 
     /// What the script needs to read the timeline out, as JSON.
-    static func data(_ report: RunReport) -> String {
-        let step = max(100_000_000, report.duration / 3_000)
-        let count = Int((report.duration + step - 1) / step)
+    var data: String {
+        let (report, operations) = (self.report, self.shownHistory.operations)
+        let step = max(100_000_000, self.length / 3_000)
+        let count = Int((self.length + step - 1) / step)
         func counts(_ isWanted: (Operation) -> Bool) -> JSONText {
             var counts = [Int](repeating: 0, count: count)
-            for operation in report.history.operations where isWanted(operation) {
+            for operation in operations where isWanted(operation) {
                 let time = operation.ret == .max ? operation.call : operation.ret
-                counts[min(count - 1, max(0, Int(time / step)))] += 1
+                counts[min(count - 1, max(0, Int((time - self.start) / step)))] += 1
             }
             return .array(counts.map { .integer($0) })
         }
@@ -123,14 +126,14 @@ extension TimelineDrawing {
             counts { $0.outcome == .ok && report.history.operationClass($0) == wanted }
         }
         return JSONText.object([
-            ("d", .integer(report.duration)), ("b", .integer(step)),
+            ("a", .integer(self.start)), ("d", .integer(report.duration)), ("b", .integer(step)),
             ("o", .integer(report.clock.origin)),
             ("s", report.counts.serializableReads > 0 ? lane(.serializableRead) : .null),
             ("w", lane(.write)), ("r", lane(.read)), ("e", counts { $0.outcome != .ok }),
             (
                 "l",
                 .array(
-                    report.timeline.leaders.prefix(Self.spanLimit).map {
+                    self.shownLeaders.prefix(Self.spanLimit).map {
                         .array([
                             .integer($0.time.lowerBound), .string($0.member), .integer($0.term),
                         ])
@@ -140,7 +143,7 @@ extension TimelineDrawing {
             (
                 "f",
                 .array(
-                    report.faults.prefix(Self.faultLimit).map {
+                    self.shownFaults.prefix(Self.faultLimit).map {
                         let window = $0.window(until: report.duration)
                         return .array([
                             .integer(window.lowerBound), .integer(window.upperBound),

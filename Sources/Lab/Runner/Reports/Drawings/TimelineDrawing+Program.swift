@@ -7,7 +7,7 @@ extension TimelineDrawing {
         guard !program.instances.isEmpty else { return }
         let limit = Self.spanLimit * 4 / program.instances.count
         for instance in program.instances {
-            let events = program.events.filter { $0.instance == instance }
+            let events = self.shown(program.events.filter { $0.instance == instance })
             let changes = events.filter { $0.kind != .act }
             self.canvas.name(instance, y: self.canvas.y + 13)
             self.periods(changes.prefix(limit), isComplete: changes.count <= limit)
@@ -30,6 +30,12 @@ extension TimelineDrawing {
         )
     }
 
+    /// An instance's events in the picture, and the start and the claims of the process before them.
+    private func shown(_ events: [ProgramEvent]) -> [ProgramEvent] {
+        let first = events.lastIndex { $0.kind == .started && !self.shows($0.time) } ?? 0
+        return events[first...].filter { self.shows($0.time) || ![.act, .note].contains($0.kind) }
+    }
+
     /// Draws the lives of an instance's processes, and its claims above them.
     private mutating func periods(_ events: ArraySlice<ProgramEvent>, isComplete: Bool) {
         let end = isComplete ? self.report.duration : events.last?.time ?? 0
@@ -38,6 +44,7 @@ extension TimelineDrawing {
             let next = events[(index + 1)...].first {
                 $0.endsProcess || event.kind == .claim && $0.kind != .note && $0.text == event.text
             }
+            guard self.shows(next?.time ?? end) else { continue }
             let span = self.span(event.time..<max(event.time, next?.time ?? end))
             guard event.kind == .claim else {
                 self.canvas.box(

@@ -16,8 +16,8 @@ extension TimelineDrawing {
 
     /// Draws a member's absences in its lane, and its roles and stores in a row below.
     mutating func roster(of member: String, top: Double) {
-        let roles = self.report.timeline.roles(of: member)
-        var start: Int64 = 0
+        let roles = self.report.timeline.roles(of: member).filter { self.shows($0.time.upperBound) }
+        var start = self.start
         for role in roles.prefix(Self.spanLimit) {
             self.absence(of: member, from: start, to: role.time.lowerBound, top)
             start = role.time.upperBound
@@ -81,7 +81,7 @@ extension TimelineDrawing {
 
     /// A line through all lanes at each restore.
     func restoreMarks(_ height: Double) -> String {
-        self.report.timeline.restores.prefix(Self.faultLimit).map { time in
+        self.report.timeline.restores.filter(self.shows).prefix(Self.faultLimit).map { time in
             "<path class=\"epoch\" d=\"M\(Figures.coordinate(self.x(time))) 18"
                 + "V\(Figures.coordinate(height))\"><title>restore</title></path>"
         }.joined()

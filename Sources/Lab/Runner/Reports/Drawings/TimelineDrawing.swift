@@ -6,27 +6,44 @@ import Verdicts
 /// writes and reads were answered, how fast, and how many.
 struct TimelineDrawing {
     let report: RunReport
+    /// The time at the left edge; the right edge is the end of the run.
+    let start: Int64
+    /// Whether it is the board's, which has no files to refer to.
+    let isLive: Bool
+    /// The faults that reach into the picture.
+    let shownFaults: [FaultRecord]
     var canvas = SVGCanvas()
     var notes: [String] = []
 
     /// The most spans drawn in one lane; a run that changes leader more often shows its first ones.
     static let spanLimit = 1_500
     static let faultLimit = 300
+    /// The time that the board's picture covers; in a longer one, short faults and outages would blur.
+    static let liveSpan: Int64 = 180_000_000_000
 
-    init(_ report: RunReport) {
+    init(_ report: RunReport, isLive: Bool) {
+        let start = isLive ? max(0, report.duration - Self.liveSpan) : 0
         self.report = report
+        self.start = start
+        self.isLive = isLive
+        self.shownFaults = report.faults.filter {
+            start == 0 || $0.window(until: report.duration).upperBound > start
+        }
     }
 
     /// The picture, and what was left out of it.
-    static func draw(_ report: RunReport) -> (svg: String, notes: [String]) {
-        var drawing = TimelineDrawing(report)
+    static func draw(_ report: RunReport, isLive: Bool) -> (svg: String, notes: [String]) {
+        var drawing = TimelineDrawing(report, isLive: isLive)
+        if drawing.start > 0 {
+            drawing.notes.append("The timeline keeps the last \(SpanText.print(Self.liveSpan)).")
+        }
         drawing.violation()
         drawing.phases()
         drawing.leaders()
         drawing.members()
         drawing.instances()
-        drawing.faults("faults", report.faults.filter { !$0.isOperation })
-        drawing.faults("operations", report.faults.filter(\.isOperation))
+        drawing.faults("faults", drawing.shownFaults.filter { !$0.isOperation })
+        drawing.faults("operations", drawing.shownFaults.filter(\.isOperation))
         drawing.clientLinks()
         drawing.availability()
         drawing.latencies()
@@ -34,12 +51,32 @@ struct TimelineDrawing {
         return (drawing.assembled(), drawing.notes)
     }
 
+    var length: Int64 { self.report.duration - self.start }
+
+    /// Whether something that ends at this time reaches into the picture.
+    func shows(_ end: Int64) -> Bool { self.start == 0 || end > self.start }
+
+    var shownLeaders: [LeaderSpan] {
+        self.report.timeline.leaders.filter { self.shows($0.time.upperBound) }
+    }
+
+    /// The history without the operations before the picture.
+    var shownHistory: History {
+        var history = self.report.history
+        guard self.start > 0 else { return history }
+        history.operations.removeAll { !self.shows($0.ret == .max ? $0.call : $0.ret) }
+        return history
+    }
+
     func x(_ time: Int64) -> Double {
-        Double(time) / Double(self.report.duration) * SVGCanvas.plot
+        Double(time - self.start) / Double(self.length) * SVGCanvas.plot
     }
 
     func span(_ time: Range<Int64>) -> (from: Double, to: Double) {
-        (self.x(max(0, time.lowerBound)), self.x(min(self.report.duration, time.upperBound)))
+        (
+            self.x(max(self.start, time.lowerBound)),
+            self.x(min(self.report.duration, time.upperBound))
+        )
     }
 
     /// The style of a member's colour.
@@ -82,7 +119,7 @@ struct TimelineDrawing {
 
     /// Every lane is tinted while a fault is in force.
     private func shades(_ height: Double) -> String {
-        self.report.faults.prefix(Self.faultLimit).filter {
+        self.shownFaults.prefix(Self.faultLimit).filter {
             $0.effectiveStart != nil && !$0.isOperation
         }.map { fault in
             let span = self.span(fault.window(until: self.report.duration))
@@ -93,7 +130,7 @@ struct TimelineDrawing {
     }
 
     private var ticks: [(time: Int64, text: String)] {
-        Ticks.all(in: 0..<self.report.duration, count: 10, clock: self.report.clock)
+        Ticks.all(in: self.start..<self.report.duration, count: 10, clock: self.report.clock)
     }
 
     private func gridlines(_ height: Double) -> String {
@@ -119,8 +156,12 @@ struct TimelineDrawing {
         return self.report.history.operations[id].call
     }
 
+    private var violationX: Double? {
+        self.violationTime.flatMap { self.shows($0) ? self.x($0) : nil }
+    }
+
     private mutating func violation() {
-        guard let x = self.violationTime.map(self.x) else { return }
+        guard let x = self.violationX else { return }
         self.canvas.text(
             "first violation",
             over: (x, x),
@@ -132,7 +173,7 @@ struct TimelineDrawing {
     }
 
     private func violationMark(_ height: Double) -> String {
-        guard let x = self.violationTime.map({ Figures.coordinate(self.x($0)) }) else { return "" }
+        guard let x = self.violationX.map({ Figures.coordinate($0) }) else { return "" }
         return "<path class=\"mark\" d=\"M\(x) 18V\(Figures.coordinate(height))\">"
             + "<title>first violation</title></path>"
     }

@@ -4,8 +4,8 @@ import Histories
 import Verdicts
 
 extension HTMLReport {
-    func timeline() -> String {
-        let drawing = TimelineDrawing.draw(self.report)
+    func timeline(isLive: Bool = false) -> String {
+        let drawing = TimelineDrawing.draw(self.report, isLive: isLive)
         let notes = drawing.notes.map { "<p class=\"note\">\(Markup.escape($0))</p>" }.joined()
         let content = """
             <div class="panel"><div class="tools" role="toolbar" aria-label="Zoom">

@@ -51,7 +51,7 @@ struct HTMLReport {
             title: title,
             sections: sections,
             footer: self.footer(),
-            data: TimelineDrawing.data(self.report)
+            data: TimelineDrawing(self.report, isLive: false).data
         )
     }
 

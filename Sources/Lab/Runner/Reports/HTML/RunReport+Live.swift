@@ -4,6 +4,9 @@ package import Histories
 package import Verdicts
 
 extension RunReport {
+    /// The shortest wait that the timeline shows as an outage, in nanoseconds.
+    package static let outageMin = AvailabilityLane.waitMin
+
     /// A report on a history that is still growing, up to the time `now`; it runs no checker.
     ///
     /// `finding` is the violation that the online check has found in this history.
@@ -24,6 +27,7 @@ extension RunReport {
     /// `timeline` and `witness` are markup, in which all outside text is escaped. The rest is text.
     package var boardJSON: String {
         let page = HTMLReport(self)
+        let isLoading = self.timeline.phases.last?.name == "load"
         let faults = self.outages.suffix(HTMLReport.rowLimit).map { outage -> JSONText in
             let fault = self.faults[outage.fault]
             // The history lacks the start of an older fault, and so its figures.
@@ -36,7 +40,7 @@ extension RunReport {
                 outage.writeOutage,
                 downtime: outage.writeDowntime,
                 of: outage
-            )
+            ).map { isLoading ? $0.replacing(OutageWords.openMark, with: " so far") : $0 }
             return .object([
                 ("id", .integer(fault.id)),
                 ("title", .string(OutageWords.title(fault))),
@@ -45,8 +49,8 @@ extension RunReport {
             ])
         }
         return JSONText.object([
-            ("timeline", .string(page.timeline())),
-            ("data", .string(TimelineDrawing.data(self))),
+            ("timeline", .string(page.timeline(isLive: true))),
+            ("data", .string(TimelineDrawing(self, isLive: true).data)),
             ("witness", .string(page.violation())),
             ("members", .strings(self.timeline.members.map(\.name))),
             ("faults", .array(faults)),

@@ -1,5 +1,5 @@
 // The timeline's script, shared by report.html and the board. TimelineDrawing draws the picture, and
-// TimelineDrawing.data writes the data.
+// its `data` is the data.
 //
 // It adds the zoom and the tooltip, and fits the timeline to a narrow screen. It returns a function
 // that replaces the picture with a later one of the same run. While the view reaches the end, it
@@ -27,7 +27,9 @@ const read = () => {
     rows.get(y).push(e);
   }
 };
-let from = Math.max(0, data.d - longest), to = data.d;
+// The picture covers the time from data.a to data.d.
+const whole = () => data.d - data.a;
+let from = Math.max(data.a, data.d - longest), to = data.d;
 const px = (t) => (t - from) / (to - from) * width;
 const step = (span) => {
   const raw = span / Math.min(10, width / 50), p = Math.pow(10, Math.floor(Math.log10(raw)));
@@ -44,7 +46,7 @@ const node = (tag, attributes) => {
   for (const k in attributes) e.setAttribute(k, attributes[k]);
   return e;
 };
-const ends = (e) => [e.dataset.a, e.dataset.b].map((x) => px(+x / drawn * data.d));
+const ends = (e) => [e.dataset.a, e.dataset.b].map((x) => px(data.a + x / drawn * whole()));
 const need = (text) => text.length * 6.3;
 // The texts and left edges to try, best first.
 const choices = (e) => {
@@ -82,20 +84,20 @@ const place = (row) => {
   }
 };
 const draw = () => {
-  const x0 = from / data.d * drawn, w = (to - from) / data.d * drawn;
+  const x0 = (from - data.a) / whole() * drawn, w = (to - from) / whole() * drawn;
   plot.setAttribute("viewBox", `${x0} 0 ${w} ${height}`);
   rows.forEach(place);
   const s = step(to - from);
   grid.textContent = ""; ticks.textContent = "";
   for (let t = data.o + Math.ceil((from - data.o) / s) * s; t <= to; t += s) {
-    const at = t / data.d * drawn;
+    const at = (t - data.a) / whole() * drawn;
     grid.append(node("path", { class: "grid", d: `M${at} 18V${height}` }));
     const x = px(t), label = node("text", { x, y: 11 });
     label.setAttribute("text-anchor", x < 20 ? "start" : x > width - 24 ? "end" : "middle");
     label.textContent = clock(t, s);
     ticks.append(label);
   }
-  one("#span").textContent = to - from >= data.d ? ""
+  one("#span").textContent = to - from >= whole() ? ""
     : `${seconds(from, 3)} to ${seconds(to, 3)} s`;
 };
 // Below 860 pixels the plot becomes narrower, so that the texts keep their size.
@@ -107,17 +109,17 @@ const fit = () => {
   draw();
 };
 const zoom = (a, b) => {
-  const least = Math.min(1e6, data.d);
+  const least = Math.min(1e6, whole());
   if (b - a < least) { const m = (a + b) / 2; a = m - least / 2; b = m + least / 2; }
-  const span = Math.min(b - a, data.d);
-  from = Math.max(0, Math.min(a, data.d - span)); to = Math.min(from + span, data.d);
-  longest = span < data.d ? span : Infinity;
+  const span = Math.min(b - a, whole());
+  from = Math.max(data.a, Math.min(a, data.d - span)); to = Math.min(from + span, data.d);
+  longest = span < whole() ? span : Infinity;
   draw();
 };
 const scale = (k) => { const m = (from + to) / 2, h = (to - from) / 2 * k; zoom(m - h, m + h); };
 const shift = (k) => { const h = (to - from) * k; zoom(from + h, to + h); };
 const acts = { in: () => scale(.5), out: () => scale(2), left: () => shift(-.4),
-  right: () => shift(.4), reset: () => zoom(0, data.d) };
+  right: () => shift(.4), reset: () => zoom(data.a, data.d) };
 all("[data-act]", chart.parentElement).forEach((b) =>
   b.addEventListener("click", () => acts[b.dataset.act]()));
 all("[data-zoom]").forEach((a) => a.addEventListener("click", () => {
@@ -160,7 +162,7 @@ const line = (label, value) => {
   b.textContent = value; p.append(label + " ", b); tip.append(p);
 };
 const show = (x, event) => {
-  const t = time(x), i = Math.min(data.w.length - 1, Math.floor(t / data.b));
+  const t = time(x), i = Math.min(data.w.length - 1, Math.floor((t - data.a) / data.b));
   cross.style.display = "block";
   cross.setAttribute("x1", left + x); cross.setAttribute("x2", left + x);
   tip.textContent = "";
@@ -190,7 +192,8 @@ read();
 fit();
 return (picture, later) => {
   if (pressed !== null) return;
-  if (to >= data.d - 1 || to > later.d) { to = later.d; from = Math.max(0, to - longest); }
+  if (to >= data.d - 1 || to > later.d) { to = later.d; from = Math.max(later.a, to - longest); }
+  else if (from < later.a) { to = Math.min(later.d, to + later.a - from); from = later.a; }
   data = later;
   svg.replaceWith(picture);
   read();

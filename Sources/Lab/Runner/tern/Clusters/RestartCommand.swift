@@ -18,12 +18,8 @@ struct RestartCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
-        let directory = try self.cluster.directory()
-        try self.consent.value.requireToStop(in: directory)
-        let client = try await directory.runningClient()
-        let names = try await client.members(meantBy: self.members)
-        try await StartedMembers(names, of: client).restart().forEach(note)
-        let status = try await client.status()
-        print(try self.options.show(status, as: ClusterText.members(status, names)))
+        let actions = ClusterActions(on: try self.cluster.directory(), consent: self.consent.value)
+        let result = try await actions.restart(self.members, note: note)
+        print(try self.options.show(result.status, as: result.text))
     }
 }

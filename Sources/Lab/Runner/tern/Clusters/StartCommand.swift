@@ -15,10 +15,8 @@ struct StartCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
-        let client = try await self.cluster.directory().runningClient()
-        let names = try await client.status().members(meantBy: self.members, whoAre: .down)
-        try await StartedMembers(names, of: client).start().forEach(note)
-        let status = try await client.status()
-        print(try self.options.show(status, as: ClusterText.members(status, names)))
+        let actions = ClusterActions(on: try self.cluster.directory())
+        let result = try await actions.start(self.members, note: note)
+        print(try self.options.show(result.status, as: result.text))
     }
 }

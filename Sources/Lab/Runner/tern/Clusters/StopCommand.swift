@@ -21,12 +21,8 @@ struct StopCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
-        let directory = try self.cluster.directory()
-        try self.consent.value.requireToStop(in: directory)
-        let client = try await directory.runningClient()
-        let names = try await client.members(meantBy: self.members)
-        try await client.send(.stop(members: names))
-        let status = try await client.status()
-        print(try self.options.show(status, as: ClusterText.members(status, names)))
+        let actions = ClusterActions(on: try self.cluster.directory(), consent: self.consent.value)
+        let result = try await actions.stop(self.members)
+        print(try self.options.show(result.status, as: result.text))
     }
 }

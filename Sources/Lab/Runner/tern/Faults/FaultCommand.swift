@@ -29,16 +29,10 @@ struct FaultCommand<Verb: FaultVerb>: AsyncParsableCommand {
 
     func run() async throws {
         let fault = try self.arguments.fault()
-        let duration = try self.duration.map { try SpanText.parse($0) }
-        guard duration != 0 else {
-            throw ControlError(
-                "--for \(self.duration ?? ""): the duration must be greater than zero",
-                exitCode: 64
-            )
-        }
-        guard duration == nil || !fault.runsToCompletion else {
+        let request = try FaultRequest(fault, for: self.duration, seed: self.options.seed)
+        guard self.duration == nil || !fault.runsToCompletion else {
             throw ValidationError("give --for or --until, not both")
         }
-        try await self.options.inject(fault, for: duration)
+        try await self.options.inject(request)
     }
 }

@@ -1,7 +1,6 @@
 import ArgumentParser
 import Faults
 import Lab
-import Platform
 
 /// The options that faults and cluster operations share.
 struct FaultOptions: ParsableArguments {
@@ -20,26 +19,20 @@ struct FaultOptions: ParsableArguments {
     /// Injects a fault or runs an operation, and prints the result.
     ///
     /// Exits with 2 if a probe failed.
-    func inject(_ typed: Fault, for duration: Int64? = nil) async throws {
-        // The supervisor has another working directory. Text shows the paths as they were typed.
-        let fault = try typed.mappingPaths(Files.absolute)
+    func inject(_ request: FaultRequest) async throws {
         let directory = try self.cluster.directory()
-        try self.consent.value.require(for: fault, in: directory)
-        let request = FaultRequest(
-            fault: fault,
-            typed: typed,
-            duration: duration,
-            seed: self.seed ?? .random(in: 0...9_999)
-        )
-        guard let record = try await request.send(to: directory) else { return }
-        var shown = record
-        shown.fault = typed
-        let text = Screen.output.table(
-            FaultText.done(shown, for: duration, cluster: directory.name)
-        )
-        let scope = try directory.labClientNote(on: fault)
-        print(try self.output.show([record], as: text + (scope.map { "\n\($0)" } ?? "")))
-        if let scope, self.output.output == .json { note(scope) }
-        if let failure = FaultFailure([shown]) { throw failure }
+        let result = try await ClusterActions(on: directory, consent: self.consent.value)
+            .inject(request) { try await request.send(to: $0, of: directory.name) }
+        try self.output.finish(with: result)
+    }
+}
+
+extension OutputOptions {
+    /// Prints the result of a command, and throws if a probe failed.
+    func finish(with result: ClusterActions.FaultResult) throws {
+        let text = result.records.isEmpty ? result.text : Screen.output.table(result.text)
+        print(try self.show(result.records, as: text + (result.scope.map { "\n\($0)" } ?? "")))
+        if let scope = result.scope, self.output == .json { note(scope) }
+        if let failure = result.failure { throw failure }
     }
 }

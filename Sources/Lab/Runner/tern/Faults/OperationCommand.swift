@@ -1,5 +1,6 @@
 import ArgumentParser
 import Faults
+import Lab
 
 /// The command for one kind of cluster operation, with the same words as in an experiment file.
 struct OperationCommand<Verb: FaultVerb>: AsyncParsableCommand {
@@ -17,6 +18,7 @@ struct OperationCommand<Verb: FaultVerb>: AsyncParsableCommand {
     @OptionGroup var options: FaultOptions
 
     func run() async throws {
-        try await self.options.inject(self.arguments.fault())
+        let fault = try self.arguments.fault()
+        try await self.options.inject(FaultRequest(fault, for: nil, seed: self.options.seed))
     }
 }

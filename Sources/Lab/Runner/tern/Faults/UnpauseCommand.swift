@@ -1,7 +1,4 @@
 import ArgumentParser
-import Chaos
-import Clusters
-import Faults
 import Lab
 
 struct UnpauseCommand: AsyncParsableCommand {
@@ -18,20 +15,7 @@ struct UnpauseCommand: AsyncParsableCommand {
     @OptionGroup var options: OutputOptions
 
     func run() async throws {
-        let client = try await self.cluster.directory().runningClient()
-        let status = try await client.status()
-        let pauses = try ActivePauses(
-            holding: status.members(meantBy: self.members, whoAre: .paused),
-            among: status.activeFaults,
-            frozen: status.reachability.frozen,
-            members: status.members.map(\.process.member)
-        )
-        if !pauses.woken.isEmpty { try await client.send(.unpause(members: pauses.woken)) }
-        pauses.notes.forEach(note)
-        guard pauses.ending.isEmpty else {
-            return try await client.heal(pauses.ending.map(\.id), self.options)
-        }
-        let text = ClusterText.members(try await client.status(), pauses.woken)
-        print(try self.options.show([FaultRecord](), as: text))
+        let actions = ClusterActions(on: try self.cluster.directory())
+        try self.options.finish(with: await actions.unpause(self.members, note: note))
     }
 }

@@ -2,24 +2,16 @@ import Faults
 import Lab
 import Platform
 
-/// Asks a supervisor for a fault or an operation, and waits for the result.
-struct FaultRequest: Sendable {
+extension FaultRequest {
     private enum Event: Sendable {
         /// The supervisor's checks have passed.
         case accepted
-        case answered(FaultRecord?)
+        case answered(FaultRecord)
         case interrupted
     }
 
-    let fault: Fault
-    /// The same fault with its paths as they were typed.
-    let typed: Fault
-    let duration: Int64?
-    let seed: UInt64
-
     /// Ctrl-C ends only the wait for an operation, because the supervisor runs it.
-    func send(to directory: ClusterDirectory) async throws -> FaultRecord? {
-        let client = try await directory.runningClient()
+    func send(to client: ControlClient, of cluster: String) async throws -> FaultRecord {
         guard self.fault.runsToCompletion else { return try await self.answer(of: client) }
         let (events, sink) = AsyncThrowingStream.makeStream(of: Event.self)
         for number in [Signals.interrupt, Signals.terminate] {
@@ -53,27 +45,12 @@ struct FaultRequest: Sendable {
                 if Terminal.isErrorOutput { note("") }
                 throw ControlError(
                     "interrupted, but \(self.typed) \(isAccepted ? "continues" : "may continue") in"
-                        + " the background; follow it with tern status \(directory.name)",
+                        + " the background; follow it with tern status \(cluster)",
                     exitCode: 130
                 )
             }
         }
-        return nil
-    }
-
-    private func answer(of client: ControlClient) async throws -> FaultRecord? {
-        let request = ControlRequest.inject(
-            fault: self.fault,
-            forMilliseconds: self.duration.map { Int(max(1, $0 / 1_000_000)) },
-            seed: self.seed
-        )
-        do {
-            guard case .fault(let record) = try await client.send(request) else { return nil }
-            return record
-        } catch let error as ControlError {
-            let sentence = error.description.replacing("\(self.fault)", with: "\(self.typed)")
-            throw ControlError(sentence, exitCode: error.exitCode)
-        }
+        throw CancellationError()
     }
 
     private func awaitAcceptance(by client: ControlClient, since begun: Int64) async throws {
