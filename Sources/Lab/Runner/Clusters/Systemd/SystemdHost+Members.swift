@@ -103,6 +103,12 @@ extension SystemdHost: Host {
         try await site.lease.note(managed.unit, isDown: staysDown)
     }
 
+    /// A held member keeps its deadline: systemd may restart it before the lab's stop takes effect.
+    func noteStart(of member: String) async {
+        guard (try? await self.tracker(of: member))?.isHeld != true else { return }
+        await self.clearDeadline(of: member)
+    }
+
     func clearDeadline(of member: String) async {
         guard let (managed, site) = try? self.place(of: member), managed.hasDeadline else { return }
         let clearing = Task { _ = try? await site.lease.clear(managed.unit) }

@@ -159,7 +159,7 @@ package actor SystemdHost {
             }
             broadcast.send(event)
             if event.kind == .started {
-                Task { [event] in await self?.clearDeadline(of: event.member) }
+                Task { [event] in await self?.noteStart(of: event.member) }
             }
         }
         let site = Site(

@@ -62,6 +62,14 @@ extension SystemdManager {
         try await self.wait(for: unit, toBe: "killed", within: .seconds(30)) {
             $0.process?.start != before.process?.start && !(hold && $0.state == .waiting)
         }
+        // With a very short RestartSec=, systemd restarts the unit before the lab can stop it.
+        guard hold, try self.tracker(of: unit).process != nil else { return }
+        try await self.call("StopUnit", .text(unit), .text("replace"))
+        // It may have exited already.
+        try? await self.signal(unit, SIGKILL, whom: "main")
+        try await self.wait(for: unit, toBe: "killed", within: .seconds(30)) {
+            $0.process == nil && $0.state != .waiting
+        }
     }
 
     /// Freezes a unit's cgroup.
