@@ -36,7 +36,9 @@ public struct Accounts: Sendable {
     public internal(set) var revision: UInt64 = 1
     var users: [Name: User] = [:]
     var roles: [Name: Role] = [:]
-    var merged: [Name: UserRights] = [:]
+    /// Caches for `rights(of:)`.
+    var userRights: [Name: UserRights] = [:]
+    var largeRoleKeys: [Name: PermittedKeys] = [:]
 
     /// The user that must be there while permissions are in force, and the role that may everything.
     public static let root = "root"

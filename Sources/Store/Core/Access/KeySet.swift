@@ -36,9 +36,15 @@ struct KeySet: Sendable {
         }
     }
 
-    /// Whether it holds a key, and all behind it up to an end.
-    func covers(_ key: [UInt8], _ rangeEnd: [UInt8]) -> Bool {
-        self.end(around: key).map { End(key, rangeEnd) <= $0 } ?? false
+    /// Whether the sets together hold a key, and all behind it up to an end.
+    static func cover(_ sets: [KeySet], _ key: [UInt8], _ rangeEnd: [UInt8]) -> Bool {
+        let wanted = End(key, rangeEnd)
+        var next = key
+        while let end = sets.lazy.compactMap({ [next] in $0.end(around: next) }).max() {
+            guard end < wanted, case .before(let uncovered) = end else { return true }
+            next = uncovered
+        }
+        return false
     }
 
     /// The end of the range that holds a key.

@@ -55,10 +55,12 @@ public struct Rights {
         for key in keys() { try self.write(key) }
     }
 
-    private func use(_ keys: KeySet?, _ key: [UInt8], _ rangeEnd: [UInt8]) throws(EtcdError) {
+    private func use(_ keys: [KeySet]?, _ key: [UInt8], _ rangeEnd: [UInt8]) throws(EtcdError) {
         try self.beSomebody()
         if self.isOutdated { throw .authOldRevision }
-        guard self.isRoot || keys?.covers(key, rangeEnd) == true else { throw .permissionDenied }
+        guard self.isRoot || KeySet.cover(keys ?? [], key, rangeEnd) else {
+            throw .permissionDenied
+        }
     }
 
     // Whole requests.

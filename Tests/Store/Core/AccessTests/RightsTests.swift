@@ -140,6 +140,26 @@ import Testing
         #expect(throws: EtcdError.permissionDenied) { try read() }
     }
 
+    @Test func `large and small roles cover a range together, until one changes`() throws {
+        func permission(_ key: UInt8) -> Permission {
+            Permission(permType: .read, key: [key], rangeEnd: [key + 1])
+        }
+        let large = [1, 2].map { stride(from: $0, to: 120, by: 3).map(permission) }
+        let small = stride(from: 3, to: 120, by: 3).map { [permission($0)] }
+        var accounts = try Self.accounts(large + small)
+        func read(_ key: UInt8, _ end: UInt8) throws(EtcdError) {
+            try accounts.rights(of: Principal(name: "u", revision: accounts.revision))
+                .read([key], [end])
+        }
+        try read(1, 120)
+        #expect(throws: EtcdError.permissionDenied) { try read(1, 121) }
+        let revocation = AuthRoleRevokePermissionRequest(role: "r0", key: [61], rangeEnd: [62])
+        _ = try accounts.apply(.authRoleRevokePermission(revocation)) { _ in [] }
+        try read(1, 61)
+        try read(62, 120)
+        #expect(throws: EtcdError.permissionDenied) { try read(1, 120) }
+    }
+
     @Test func `a hash may be wrapped in lines, as Go reads it`() throws {
         var accounts = try Self.accounts([])
         let change = AuthUserChangePasswordRequest(name: "u", hashedPassword: "JDJh\r\nJDEw\n")
