@@ -84,9 +84,7 @@ extension Member {
         }
         self.renewals?.renew(asked.id, deadline: errand.deadline) { outcome in
             switch outcome {
-            case .answered(let ttl):
-                let kept = LeaseKeepAliveResponse(header: self.header, id: asked.id, ttl: ttl)
-                errand.body(.success(kept.encode()))
+            case .answered(let ttl): errand.body(self.renewed(asked.id, ttl: ttl))
             case .failed: self.retry(errand)
             case .unsupported: self.forwardAlone(errand, to: leader)
             }
@@ -159,6 +157,10 @@ extension Member {
         }
     }
 
+    private func renewed(_ lease: Int64, ttl: Int64) -> Forwarded {
+        .success(LeaseKeepAliveResponse(header: self.header, id: lease, ttl: ttl).encode())
+    }
+
     private func promoted(_ members: [ClusterMember]) -> [UInt8] {
         MemberPromoteResponse(header: self.core.header, members: members.map(\.message)).encode()
     }
@@ -170,8 +172,7 @@ extension Member {
             guard var kept = try? LeaseKeepAliveResponse(decoding: response.body) else { break }
             kept.header = self.header
             return .success(kept.encode())
-        case (.keepAlive(let asked), 404):
-            return .success(LeaseKeepAliveResponse(header: self.header, id: asked.id).encode())
+        case (.keepAlive(let asked), 404): return self.renewed(asked.id, ttl: 0)
         case (.timeToLive, 200):
             guard let answer = try? LeaseInternalResponse(decoding: response.body),
                 var left = answer.leaseTimeToLiveResponse

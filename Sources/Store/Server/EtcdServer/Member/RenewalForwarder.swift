@@ -7,7 +7,8 @@ import TLS
 /// Sends a follower's lease renewals to one leader in batches, on a connection that stays open.
 ///
 /// Renewals that arrive while a batch is in flight form the next one. If the response is late, the next batch
-/// takes a new connection, so that a dead connection does not let leases expire.
+/// takes a new connection. A reused connection may have died silently, so a batch on it fails early and is
+/// retried before its leases expire.
 final class RenewalForwarder {
     enum Outcome {
         /// The TTL, or `RenewalBatch.notFound`.
@@ -17,6 +18,8 @@ final class RenewalForwarder {
         case unsupported
     }
 
+    private typealias Connection = (exchange: HTTPExchange, url: MemberURL)
+
     private struct Renewal {
         let lease: Int64
         let deadline: NIODeadline
@@ -25,6 +28,7 @@ final class RenewalForwarder {
 
     /// How long the next batch waits for the response to the last.
     private static let waitMax: TimeAmount = .milliseconds(100)
+    private static let reusedTimeout: TimeAmount = .milliseconds(500)
 
     let leader: UInt64
     private let urls: [MemberURL]
@@ -35,7 +39,7 @@ final class RenewalForwarder {
     /// Sends the waiting renewals when it fires; nil while no batch is queued or in flight.
     private var timer: Scheduled<Void>?
     private var lastBatch = 0
-    private var idle: (exchange: HTTPExchange, url: MemberURL)?
+    private var idle: Connection?
     private var isSupported = true
 
     init(
@@ -77,7 +81,7 @@ final class RenewalForwarder {
     private func send(_ batch: [Renewal]) {
         self.lastBatch += 1
         let number = self.lastBatch
-        let deadline = batch.reduce(NIODeadline.distantFuture) { min($0, $1.deadline) }
+        let deadline = batch.reduce(NIODeadline.distantPast) { max($0, $1.deadline) }
         let body = ByteBuffer(bytes: RenewalBatch.encode(batch.map(\.lease)))
         self.slots.acquire(for: self.leader) {
             self.post(body, deadline) { response in
@@ -89,7 +93,8 @@ final class RenewalForwarder {
     }
 
     private func complete(_ batch: [Renewal], _ response: HTTPResponse?) {
-        if response?.status == 404 { self.isSupported = false }
+        // A proxy may refuse an unknown path with another status than 404.
+        if let response, (400..<500).contains(response.status) { self.isSupported = false }
         guard let response, response.status == 200, let ttls = RenewalBatch.decode(response.body),
             ttls.count == batch.count
         else {
@@ -106,26 +111,39 @@ final class RenewalForwarder {
         _ deadline: NIODeadline,
         _ completion: @escaping (HTTPResponse?) -> Void
     ) {
+        if let idle = self.idle.take(), idle.exchange.isIdle {
+            let timeout = min(Self.reusedTimeout, deadline - .now())
+            return self.post(body, on: idle, timeout: timeout, completion)
+        }
         self.connect(self.urls[...], deadline) { connection in
-            guard let (exchange, url) = connection else { return completion(nil) }
-            var head = HTTPRequestHead(version: .http1_1, method: .POST, uri: RenewalBatch.path)
-            head.headers.add(name: "Host", value: url.authority)
-            exchange.perform(head, body: body, timeout: deadline - .now()) { result in
-                self.idle?.exchange.fail("finished")
-                self.idle = (exchange, url)
-                completion(try? result.get())
-            }
+            guard let connection else { return completion(nil) }
+            self.post(body, on: connection, timeout: deadline - .now(), completion)
         }
     }
 
-    /// Takes the idle connection, or dials the URLs in order.
+    private func post(
+        _ body: ByteBuffer,
+        on connection: Connection,
+        timeout: TimeAmount,
+        _ completion: @escaping (HTTPResponse?) -> Void
+    ) {
+        var head = HTTPRequestHead(version: .http1_1, method: .POST, uri: RenewalBatch.path)
+        head.headers.add(name: "Host", value: connection.url.authority)
+        connection.exchange.perform(head, body: body, timeout: timeout) { result in
+            guard case .success(let response) = result else { return completion(nil) }
+            self.idle?.exchange.fail("finished")
+            self.idle = connection
+            completion(response)
+        }
+    }
+
+    /// Dials the URLs in order.
     private func connect(
         _ urls: ArraySlice<MemberURL>,
         _ deadline: NIODeadline,
-        _ completion: @escaping ((exchange: HTTPExchange, url: MemberURL)?) -> Void
+        _ completion: @escaping (Connection?) -> Void
     ) {
         guard let url = urls.first, .now() < deadline else { return completion(nil) }
-        if let idle = self.idle.take(), idle.exchange.isIdle { return completion(idle) }
         let exchange = HTTPExchange(
             operation: "POST \(url)\(RenewalBatch.path)",
             bodyBytesMax: 1 << 20

@@ -5,7 +5,7 @@ struct DescriptorBudget {
     let clients: Int
     let probes: Int
     let peers: Int
-    /// Requests that are passed on to one leader, each on a connection of its own.
+    /// Requests that are passed on to one leader, or batches of renewals, each with a connection.
     let forwards: Int
 
     /// What etcd keeps back from its clients.

@@ -64,11 +64,40 @@ import Testing
         await connection.close()
     }
 
+    @Test func `a renewal survives the silent death of the connection for batches`() async throws {
+        let fixture = try await ternd(2)
+        let leader = try await EtcdMember.leader(of: fixture.members)
+        let follower = try #require(fixture.members.first { $0.name != leader.name })
+        // Only batches reuse a connection.
+        let relay = try await ForgetfulRelay.start(
+            to: leader.peerPort,
+            losing: "POST /leases",
+            after: 1,
+            isSilent: true
+        )
+        let leaderID = String(try await leader.status().header?.memberID ?? 0, radix: 16)
+        let detour = "--peer-urls=http://127.0.0.1:\(relay.port)"
+        try await follower.etcdctl.run(["member", "update", leaderID, detour])
+        _ = try await follower.asking {
+            try await $0.leaseGrant(LeaseGrantRequest(ttl: 600, id: 1))
+        }
+        let isLost = try await eventually {
+            let output = try await follower.etcdctl.run(["lease", "keep-alive", "--once", "1"])
+            #expect(output.contains("TTL(600)"))
+            return try await relay.forgotten != nil
+        }
+        #expect(isLost)
+        await relay.close()
+    }
+
     @Test func `a promotion has succeeded although the leader's answer was lost`() async throws {
         let fixture = try await ternd(2)
         let leader = try await EtcdMember.leader(of: fixture.members)
         let follower = try #require(fixture.members.first { $0.name != leader.name })
-        let relay = try await ForgetfulRelay.start(to: leader.peerPort)
+        let relay = try await ForgetfulRelay.start(
+            to: leader.peerPort,
+            losing: "POST /members/promote/"
+        )
         let detour = "http://127.0.0.1:\(relay.port)"
         let leaderID = try await leader.status().header?.memberID ?? 0
         let moved = ["member", "update", String(leaderID, radix: 16), "--peer-urls=\(detour)"]

@@ -1,8 +1,7 @@
 import NIOCore
 import NIOPosix
 
-/// A relay in front of a member's peer port that loses one answer: the first that says of a promotion that
-/// it succeeded.
+/// A relay in front of a member's peer port that loses one successful response.
 final class ForgetfulRelay: Sendable {
     let port: Int
     private let channel: any Channel
@@ -14,7 +13,15 @@ final class ForgetfulRelay: Sendable {
         self.forgot = forgot
     }
 
-    static func start(to target: Int) async throws -> ForgetfulRelay {
+    /// Loses a response to a request that begins with `prefix`, after `spared` on the same connection.
+    ///
+    /// The connection is then closed, or stays open and silent if `isSilent`.
+    static func start(
+        to target: Int,
+        losing prefix: String,
+        after spared: Int = 0,
+        isSilent: Bool = false
+    ) async throws -> ForgetfulRelay {
         let loop = MultiThreadedEventLoopGroup.singleton.next()
         let forgot = NIOLoopBoundBox<String?>.makeBoxSendingValue(nil, eventLoop: loop)
         let channel = try await ServerBootstrap(group: loop)
@@ -23,19 +30,22 @@ final class ForgetfulRelay: Sendable {
                 ClientBootstrap(group: loop).channelOption(.autoRead, value: false)
                     .connect(host: "127.0.0.1", port: target)
                     .flatMapThrowing { far in
-                        var promotion: String?
+                        var requests: [String] = []
                         let out = Pump(to: far) { bytes in
-                            if bytes.starts(with: "POST /members/promote/".utf8) {
-                                promotion = String(decoding: bytes, as: UTF8.self)
+                            if bytes.starts(with: prefix.utf8) {
+                                requests.append(String(decoding: bytes, as: UTF8.self))
                             }
                             return true
                         }
+                        var isDead = false
                         let back = Pump(to: near) { bytes in
-                            let isLost =
-                                promotion != nil && forgot.value == nil
-                                && bytes.starts(with: "HTTP/1.1 200 ".utf8)
-                            if isLost { forgot.value = promotion }
-                            return !isLost
+                            if requests.count > spared, forgot.value == nil,
+                                bytes.starts(with: "HTTP/1.1 200 ".utf8)
+                            {
+                                (forgot.value, isDead) = (requests.last, true)
+                                if !isSilent { far.close(promise: nil) }
+                            }
+                            return !isDead
                         }
                         try near.pipeline.syncOperations.addHandler(out)
                         try far.pipeline.syncOperations.addHandler(back)
@@ -58,7 +68,7 @@ final class ForgetfulRelay: Sendable {
     func close() async { try? await self.channel.close() }
 }
 
-/// Passes on what one end of a connection says, and ends both when something is not to pass.
+/// Copies the bytes that `passes` accepts to the other connection, and closes it with this one.
 private final class Pump: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
@@ -72,7 +82,7 @@ private final class Pump: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let bytes = Self.unwrapInboundIn(data)
-        guard self.passes(bytes.readableBytesView) else { return context.close(promise: nil) }
+        guard self.passes(bytes.readableBytesView) else { return }
         self.target.writeAndFlush(bytes, promise: nil)
     }
 
