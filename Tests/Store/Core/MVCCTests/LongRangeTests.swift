@@ -41,4 +41,48 @@ struct LongRangeTests {
         #expect(measured == whole.bytes.count)
         #expect(sent.bytes == whole.bytes)
     }
+
+    @Test(arguments: 1...3 as ClosedRange<UInt64>)
+    func `later pages at a past revision are counted without a walk to the end`(seed: UInt64) throws
+    {
+        let keyspace = Keyspace(MemoryBackend())
+        var random = SeededRandom(seed: seed)
+        var scratch = WireWriter()
+        var live: Set<UInt8> = []
+        func change() throws {
+            let (key, header) = (UInt8(1 + random.below(250)), ResponseHeader())
+            if random.below(4) == 0 {
+                keyspace.deleteRange(
+                    DeleteRangeRequest(key: [key]),
+                    header: header,
+                    into: &scratch
+                )
+                live.remove(key)
+            } else {
+                try keyspace.put(PutRequest(key: [key]), header: header, into: &scratch)
+                live.insert(key)
+            }
+        }
+        for _ in 0..<600 { try change() }
+        var request = RangeRequest(key: [1], rangeEnd: [0], limit: 5)
+        var rest = live.sorted()[...]
+        while !rest.isEmpty {
+            var writer = WireWriter()
+            let limit = RangeLimit(keys: 30, bytes: 10_000)
+            let long = try keyspace.range(
+                request,
+                header: ResponseHeader(),
+                limit: limit,
+                into: &writer
+            )
+            try #require(long == nil)
+            let page = try RangeResponse(decoding: writer.bytes)
+            #expect(page.count == rest.count)
+            #expect(page.kvs.map { $0.key[0] } == Array(rest.prefix(5)))
+            if request.revision == 0 { request.revision = page.header?.revision ?? 0 }
+            request.key = try #require(page.kvs.last).key + [0]
+            rest = rest.dropFirst(5)
+            for _ in 0..<5 { try change() }
+        }
+    }
 }

@@ -11,7 +11,7 @@ struct KeyState: BitwiseCopyable, Sendable {
     var created: Int64
     /// How often it was written since.
     var version: Int64
-    /// The length of its row; 0 if a later revision has replaced it.
+    /// The length of its row; 0 if unknown, as after a later revision has replaced it.
     var rowBytes: UInt32 = 0
 }
 
@@ -144,6 +144,7 @@ struct KeyIndex: Sendable {
         self.records[handle].sub = sub
         self.records[handle].created = created
         self.records[handle].version = version
+        self.records[handle].rowBytes = 0
         return (handle, KeyState(modified: revision, created: created, version: version))
     }
 

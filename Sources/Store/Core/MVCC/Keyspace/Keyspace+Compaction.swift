@@ -93,6 +93,7 @@ extension Keyspace {
             return true
         }
         for key in doomed { self.store.delete(.key, key.span) }
+        self.counts.compactedRows &+= doomed.count
         if let next {
             self.compaction = CompactionProgress(
                 revision: progress.revision,

@@ -56,7 +56,9 @@ extension Keyspace {
             header,
             revision: revision,
             current: self.revisionInTransaction,
-            count: isCurrent ? self.countLive(request.key, request.rangeEnd) : nil
+            count: isCurrent
+                ? self.countLive(request.key, request.rangeEnd)
+                : self.countFromEarlierPage(request, at: revision)
         )
     }
 
@@ -83,9 +85,12 @@ extension Keyspace {
             request.rangeEnd,
             at: revision,
             limit: request.mustSeeAll || limit == Int.max ? Int.max : limit + 1,
-            visits: most.keys
+            visits: most.keys,
+            knownCount: revision < self.revisionInTransaction
+                ? self.countFromEarlierPage(request, at: revision) : nil
         )
         guard let total else { return false }
+        self.rememberCount(total, of: request, at: revision)
         if request.filters { self.found.removeAll { !request.passes($0.state) } }
         guard self.sortFound(request, most) else { return false }
         let isMore = self.found.count > limit
@@ -108,16 +113,16 @@ extension Keyspace {
         upTo bytesMax: Int,
         _ writer: inout WireWriter
     ) -> Bool {
-        var (known, isExact) = (0, true)
+        var (known, areAllKnown) = (0, true)
         for key in self.found.dropLast() {
             if let bytes = key.state.splicedBytes(keysOnly: keysOnly) {
                 known += bytes
             } else {
-                isExact = false
+                areAllKnown = false
             }
         }
         guard self.found.isEmpty || known <= bytesMax else { return false }
-        if isExact {
+        if areAllKnown {
             self.splice(self.found, keysOnly, into: &writer)
             return true
         }
@@ -157,7 +162,8 @@ extension Keyspace {
         _ end: [UInt8],
         at revision: Int64,
         limit: Int,
-        visits: Int
+        visits: Int,
+        knownCount: Int? = nil
     ) -> Int? {
         self.found.removeAll(keepingCapacity: true)
         guard !end.isEmpty else {
@@ -174,9 +180,10 @@ extension Keyspace {
             if self.found.count < limit {
                 self.take(handle, at: revision)
                 total = self.found.count
+            } else if let knownCount {
+                return knownCount
             } else if isCurrent {
-                total = self.countLive(key, end)
-                break
+                return self.countLive(key, end)
             } else if self.index.state(handle, at: revision) != nil {
                 total += 1
             }

@@ -145,6 +145,7 @@ extension Keyspace {
         image.lessor.advance(ticks: self.lessor.tick - image.lessor.tick)
         self.store = image.store
         self.index = image.index
+        self.pageCounts = []
         self.lessor = image.lessor
         self.currentRevision = image.currentRevision
         self.compactRevision = image.compactRevision

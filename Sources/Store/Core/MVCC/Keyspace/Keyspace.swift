@@ -42,6 +42,8 @@ public final class Keyspace<Store: Backend> {
     var row = WireWriter()
     /// The rows that a range found, used again for every range.
     var found: [FoundKey] = []
+    /// Oldest first.
+    var pageCounts: [PageCount] = []
 
     /// What watchers are to be told, until the shell takes it.
     public var watchMessages = WatchMessages()

@@ -9,6 +9,7 @@ public struct KeyspaceCounts: Sendable {
     public internal(set) var deletions = 0
     /// Transactions of more than one operation: etcd counts no others.
     public internal(set) var transactions = 0
+    public internal(set) var compactedRows = 0
     public internal(set) var leasesGranted = 0
     public internal(set) var leasesRevoked = 0
     /// Events told, once for each watcher.

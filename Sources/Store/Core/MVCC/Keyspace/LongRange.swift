@@ -119,11 +119,13 @@ extension Keyspace {
     ) -> Bool {
         let isDone = self.findNext(&range, limit, into: &writer)
         self.spliceDeferred(&range, into: &writer)
-        if isDone { Self.writeCounts(of: range, into: &writer) }
-        return isDone
+        guard isDone else { return false }
+        Self.writeCounts(of: range, into: &writer)
+        self.rememberCount(range.knownCount ?? range.counted, of: range.request, at: range.revision)
+        return true
     }
 
-    /// Does the same, but only returns the length of the piece; `scratch` is left as it was.
+    /// Advances a range like `rangeStep`, and returns the piece's length; `scratch` is left as it was.
     func measureStep(
         _ range: inout LongRange,
         limit: RangeLimit,

@@ -16,8 +16,8 @@ public enum LongRead: Sendable {
 
 /// A transaction that only reads, and is too long to be answered at once.
 ///
-/// The answer of each range stands behind its length. So all ranges are read once to measure them, and then
-/// once more.
+/// The answer of each range stands behind its length. So all ranges are measured before the first is
+/// sent.
 public struct LongTxn: Sendable {
     let header: [UInt8]
     let shape: TxnShape
@@ -28,6 +28,8 @@ public struct LongTxn: Sendable {
     var lengths: [Int]
     /// The bytes before each range's answer and behind the last; empty until all are measured.
     var frames: [[UInt8]] = []
+    /// The bytes that a step has measured instead of writing; nil while the answer itself is wanted.
+    var unwritten: Int?
 
     init(header: [UInt8], shape: TxnShape, ranges: [LongRange]) {
         self.header = header
@@ -59,7 +61,7 @@ extension Keyspace {
         }
     }
 
-    /// Does the same, but only returns the length of the piece; `scratch` is left as it was.
+    /// Advances a read like `readStep`, and returns the piece's length; `scratch` is left as it was.
     public func measureStep(
         _ read: inout LongRead,
         limit: RangeLimit,
@@ -73,9 +75,11 @@ extension Keyspace {
         case .txn(var txn):
             let start = scratch.bytes.count
             defer { scratch.removeAll(from: start) }
+            txn.unwritten = 0
             let isDone = self.step(&txn, limit, into: &scratch)
+            let bytes = scratch.bytes.count - start + (txn.unwritten ?? 0)
             read = .txn(txn)
-            return (scratch.bytes.count - start, isDone)
+            return (bytes, isDone)
         }
     }
 
@@ -97,9 +101,13 @@ extension Keyspace {
         }
         var range = txn.current.take() ?? txn.ranges[txn.place]
         let isDone: Bool
-        if isMeasuring {
+        if isMeasuring || txn.unwritten != nil {
             let piece = self.measureStep(&range, limit: limit, scratch: &writer)
-            txn.lengths[txn.place] += piece.bytes
+            if isMeasuring {
+                txn.lengths[txn.place] += piece.bytes
+            } else {
+                txn.unwritten = piece.bytes
+            }
             isDone = piece.isDone
         } else {
             isDone = self.rangeStep(&range, limit: limit, into: &writer)

@@ -27,8 +27,8 @@ public enum RequestChecks {
     ///   what the operations' own checks throw.
     public static func check(_ request: TxnRequest, operationsMax: Int) throws(EtcdError) {
         try Self.checkOperations(request, operationsMax)
-        _ = try TxnWrites(request.success)
-        _ = try TxnWrites(request.failure)
+        try TxnWrites.check(request.success)
+        try TxnWrites.check(request.failure)
     }
 
     private static func checkOperations(_ request: TxnRequest, _ max: Int) throws(EtcdError) {
