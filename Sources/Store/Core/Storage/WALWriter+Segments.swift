@@ -41,7 +41,9 @@ extension WALWriter {
             self.spare = .absent
             self.capacity = self.spareBytes
         } else {
-            self.capacity = self.nextBytes
+            // Writes wait for this room, so it is small if the spare is only late.
+            let isLate = self.spare == .preparing
+            self.capacity = isLate ? min(self.nextBytes, Self.segmentBytesFirst) : self.nextBytes
             steps.append(.prepare(room, size: self.capacity))
         }
         let head = self.encoder.take()
