@@ -31,6 +31,50 @@ import Testing
         #expect(isHeeded)
     }
 
+    @Test func `blank members with a new token replace a running cluster one by one`() async throws
+    {
+        let checks = ["--corrupt-check-time=100ms", "--feature-gates=InitialCorruptCheck=true"]
+        let fixture = try await ternd(3, flags: checks)
+        let members = fixture.members
+        try await members[0].etcdctl.run(["put", "old", "yes"])
+        for member in members {
+            member.kill()
+            try FileManager.default.removeItem(atPath: member.dataDirectory)
+            try member.launch(adding: ["--initial-cluster-token=another"])
+            guard member === members[0] else { continue }
+            try await member.awaitLog(
+                "bootstrapping a new cluster, although",
+                #""error":"cluster ID mismatch""#
+            )
+        }
+        for member in members { try await member.untilHealthy(deadline: .now + .seconds(60)) }
+        #expect(try await members[0].read("old") == "")
+        try await EtcdMember.leader(of: members).awaitLog("finished peer corruption check")
+        #expect(try await members[0].etcdctl.run(["alarm", "list"]) == "")
+
+        // The token is now an old one, even with another list of members.
+        members[2].kill()
+        try FileManager.default.removeItem(atPath: members[2].dataDirectory)
+        let two = members[1...].map { "\($0.name)=http://127.0.0.1:\($0.peerPort)" }
+        try members[2].launch(adding: [
+            "--initial-cluster-token=another", "--initial-cluster=\(two.joined(separator: ","))",
+        ])
+        try await members[2].awaitLog("has already been bootstrapped")
+    }
+
+    /// After a restore or a change of peer URLs, no member's ID derives from the configured token.
+    @Test func `a wiped member is refused if its peers cannot prove their token`() async throws {
+        let fixture = try await ternd(2)
+        let (peer, wiped) = (fixture.members[0], fixture.members[1])
+        peer.kill()
+        try peer.launch(adding: ["--initial-cluster-token=unrelated"])
+        try await peer.untilHealthy(deadline: .now + .seconds(60))
+        wiped.kill()
+        try FileManager.default.removeItem(atPath: wiped.dataDirectory)
+        try wiped.launch(adding: ["--initial-cluster-token=from-before-the-restore"])
+        try await wiped.awaitLog("has already been bootstrapped")
+    }
+
     @Test func `a cluster is founded beside a member that takes connections and says nothing`()
         async throws
     {

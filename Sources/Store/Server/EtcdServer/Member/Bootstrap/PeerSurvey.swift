@@ -11,6 +11,8 @@ struct PeerSurvey {
         let url: MemberURL
         let clusterID: UInt64
         let members: [ClusterMember]
+        /// See `TokenHash`.
+        let tokenHash: String?
     }
 
     /// Those who answered, in the order in which they were named.
@@ -53,6 +55,7 @@ extension PeerSurvey.Answer {
         guard let members = PeerSurvey.members(response),
             let id = response.header("X-Etcd-Cluster-ID").flatMap({ UInt64($0, radix: 16) })
         else { return nil }
-        self.init(url: url, clusterID: id, members: members)
+        let tokenHash = response.header(TokenHash.header)
+        self.init(url: url, clusterID: id, members: members, tokenHash: tokenHash)
     }
 }

@@ -30,19 +30,36 @@ struct StartQuestions {
         let others = self.configuration.initialCluster.peerURLs(besides: self.configuration.name)
         let timeout = min(Self.founderPatience, self.configuration.peerTimeoutMilliseconds)
         let urls = others.compactMap { try? MemberURL(peer: $0) }
-        let silent = try self.ask(urls, timeout) { answer in
+        let survey = try self.survey(urls, timeout)
+        let replaced = self.clustersWithAnotherToken(survey.answers)
+        for answer in survey.answers {
             let known =
                 answer.members.first { $0.id == founded.nodeID }
                 ?? answer.members.first { !Set($0.peerURLs).isDisjoint(with: own) }
-            if let known {
-                if let refusal = Self.refusal(of: known, self.configuration) { return refusal }
-                let place = WALMetadata(nodeID: known.id, clusterID: answer.clusterID)
-                if place == founded { return nil }
+            // A member does not replace the cluster that has just added it.
+            if replaced.contains(answer.clusterID), known?.clientURLs.isEmpty != true {
+                self.logger.warn(
+                    "bootstrapping a new cluster, although a peer runs one with another token",
+                    .text("peer-url", answer.url.description),
+                    .id("remote-peer-cluster-id", answer.clusterID)
+                )
+                continue
             }
-            return "a cluster is already running at \(answer.url), and "
-                + "--initial-cluster-state new would bootstrap another: add this member to "
-                + "it if necessary, and start it with --initial-cluster-state existing"
+            if let known {
+                if let refusal = Self.refusal(of: known, self.configuration) {
+                    throw ProgramError(refusal)
+                }
+                if founded == WALMetadata(nodeID: known.id, clusterID: answer.clusterID) {
+                    continue
+                }
+            }
+            throw ProgramError(
+                "a cluster is already running at \(answer.url), and "
+                    + "--initial-cluster-state new would bootstrap another: add this member to "
+                    + "it if necessary, and start it with --initial-cluster-state existing"
+            )
         }
+        let silent = survey.silent
         guard !silent.isEmpty else { return }
         self.logger.warn(
             """
@@ -51,6 +68,16 @@ struct StartQuestions {
             """,
             .texts("peer-urls", silent.map(\.description))
         )
+    }
+
+    /// The IDs of the clusters that were provably bootstrapped with another token than this member's.
+    ///
+    /// The default token never counts as another: a member that joined often has none configured.
+    private func clustersWithAnotherToken(_ answers: [PeerSurvey.Answer]) -> Set<UInt64> {
+        let token = self.configuration.clusterToken
+        guard token != FlagTable.byName["initial-cluster-token"]?.initial else { return [] }
+        let own = TokenHash.of(token)
+        return Set(answers.filter { $0.tokenHash != nil && $0.tokenHash != own }.map(\.clusterID))
     }
 
     /// Why a member without data must not take the place of one that has been in the cluster; nil when
@@ -71,13 +98,15 @@ struct StartQuestions {
         var urls = others.compactMap { try? MemberURL(peer: $0) }
         let timeout = self.configuration.peerTimeoutMilliseconds
         for attempt in 0...(Self.patience / timeout) where !urls.isEmpty {
-            urls = try self.ask(urls, timeout) { answer in
-                guard answer.clusterID == own.clusterID else { return nil }
-                return
+            let survey = try self.survey(urls, timeout)
+            if let answer = survey.answers.first(where: { $0.clusterID == own.clusterID }) {
+                throw ProgramError(
                     "a member of this cluster is running at \(answer.url): "
-                    + "--force-new-cluster is only for the last surviving member; stop the "
-                    + "others permanently, or start without the flag"
+                        + "--force-new-cluster is only for the last surviving member; stop the "
+                        + "others permanently, or start without the flag"
+                )
             }
+            urls = survey.silent
             guard attempt == 0, !urls.isEmpty else { continue }
             self.logger.warn(
                 "waiting for peers to report whether they are running",
@@ -91,23 +120,13 @@ struct StartQuestions {
         )
     }
 
-    /// Asks all of them once; `refusal` judges what each says.
-    ///
-    /// - Returns: Those who took the connection and said nothing for `timeout` milliseconds.
-    private func ask(
-        _ urls: [MemberURL],
-        _ timeout: Int,
-        _ refusal: (PeerSurvey.Answer) -> String?
-    ) throws -> [MemberURL] {
-        let survey = try PeerSurvey(
+    /// Asks each peer once, for at most `timeout` milliseconds.
+    private func survey(_ urls: [MemberURL], _ timeout: Int) throws -> PeerSurvey {
+        try PeerSurvey(
             urls,
             tls: self.configuration.peerTLS,
             timeout: .milliseconds(Int64(timeout)),
             self.loop
         )
-        for answer in survey.answers {
-            if let sentence = refusal(answer) { throw ProgramError(sentence) }
-        }
-        return survey.silent
     }
 }

@@ -98,7 +98,11 @@ struct PeerAdapter {
     }
 
     private var memberList: HTTPResponse {
-        .json(ClusterMember.encodeList(self.member.core.members))
+        var response = HTTPResponse.json(ClusterMember.encodeList(self.member.core.members))
+        if let hash = TokenHash.proven(by: self.member.core.id, self.member.configuration) {
+            response.headers.append((TokenHash.header, hash))
+        }
+        return response
     }
 
     /// Answers once this member knows all that was agreed on before, or why it does not.
