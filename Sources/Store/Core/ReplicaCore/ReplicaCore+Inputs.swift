@@ -35,7 +35,9 @@ extension ReplicaCore {
             || self.peers.publishTick != nil || self.raft.leader == 0
             || self.v2.store.nextExpiry != nil
         let longest = isWaitedFor ? self.options.heartbeatTicks : self.options.ticksPerSecond
-        return UInt64(max(1, min(longest, self.raft.ticksUntilDue ?? longest)))
+        let due = UInt64(max(1, min(longest, self.raft.ticksUntilDue ?? longest)))
+        let resumes = self.chores.compactionResumes
+        return resumes > self.now ? min(due, resumes - self.now) : due
     }
 
     /// Takes in a message from another member; a snapshot only when its database is durable under

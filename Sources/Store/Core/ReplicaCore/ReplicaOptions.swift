@@ -55,6 +55,10 @@ public struct ReplicaOptions: Sendable {
     /// How many keys or rows a turn looks at for what takes long: long ranges, compaction, the
     /// keyspace of a received database.
     public var sliceRows = 1_000
+    /// How many rows a compaction examines between pauses; `--compaction-batch-limit`.
+    public var compactionBatchRows = 1_000
+    /// Ticks between the batches of a compaction; `--compaction-sleep-interval`.
+    public var compactionPauseTicks: UInt64 = 0
     /// How many bytes of rows a turn reads for a long range.
     public var sliceBytes = 1 << 20
     /// How many bytes of the v2 store a turn writes for a snapshot.
@@ -115,6 +119,10 @@ public struct ReplicaOptions: Sendable {
         if self.sliceRows < 1 || self.sliceBytes < 1 {
             return "turns that examine \(self.sliceRows) records and \(self.sliceBytes) bytes"
         }
+        if self.compactionBatchRows < 1 {
+            return "compaction batches of \(self.compactionBatchRows) records"
+        }
+        if self.commitBytes < 1 { return "a commit every \(self.commitBytes) bytes" }
         if self.dumpBytes < 1 { return "turns that dump \(self.dumpBytes) bytes" }
         if self.commitChanges < 1 { return "a commit every \(self.commitChanges) changes" }
         return nil

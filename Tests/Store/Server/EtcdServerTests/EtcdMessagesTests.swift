@@ -23,15 +23,26 @@ import Testing
         try await leader.awaitLog(" became leader at term ", "set initial cluster version")
         try await member.awaitLog("raft.node: \(id) elected leader ")
 
-        // A compaction that a crash interrupts is finished, and raises no alarm.
-        for value in 1...5 { try await leader.etcdctl.run(["put", "key", "\(value)"]) }
-        try await member.etcdctl.run(["compact", "5"])
+        // A compaction that a restart interrupts is finished, and raises no alarm.
         member.kill()
         try await leader.awaitLog("lost TCP streaming connection with remote peer")
+        try member.launch(adding: ["--compaction-batch-limit=1", "--compaction-sleep-interval=1h"])
+        try await member.untilHealthy(deadline: .now + .seconds(60))
+        for value in 1...5 { try await leader.etcdctl.run(["put", "key", "\(value)"]) }
+        try await member.etcdctl.run(["compact", "5"])
+        try await leader.awaitLog("finished scheduled compaction")
+        _ = member.terminate()
+        let log = try String(contentsOfFile: member.logPath, encoding: .utf8)
+        #expect(
+            log.contains("compact tree index") && !log.contains("finished scheduled compaction")
+        )
         try FileManager.default.removeItem(atPath: member.logPath)
         try await member.restart()
-        try await member.awaitLog("established TCP streaming connection with remote peer")
-        try await leader.awaitLog("finished scheduled compaction", "finished compaction hash check")
+        try await member.awaitLog(
+            "established TCP streaming connection with remote peer",
+            "finished scheduled compaction"
+        )
+        try await leader.awaitLog("finished compaction hash check")
         #expect(try await leader.etcdctl.run(["alarm", "list"]) == "")
 
         _ = member.terminate()
@@ -44,6 +55,19 @@ import Testing
             "the member has been permanently removed from the cluster",
             "data-dir used by this member must be removed"
         )
+    }
+
+    @Test func `a compaction pauses between its batches, and then goes on`() async throws {
+        let fixture = try await ternd(flags: [
+            "--experimental-compaction-batch-limit=2", "--compaction-sleep-interval=200ms",
+        ])
+        let member = fixture.members[0]
+        for value in 1...8 { try await member.etcdctl.run(["put", "key", "\(value)"]) }
+        let took = try await ContinuousClock().measure {
+            try await member.etcdctl.run(["compact", "9", "--physical"])
+        }
+        // Four batches have three pauses, each rounded to ticks.
+        #expect(took > .milliseconds(500))
     }
 
     @Test func `a start logs its settings, and defragments if enough space is free`() async throws {

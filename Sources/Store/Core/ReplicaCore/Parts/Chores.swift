@@ -4,6 +4,10 @@ import MVCC
 struct Chores {
     /// Who waits until a compaction has deleted its last row.
     var compactionWaiters: [UInt64] = []
+    /// Rows that the compaction has examined since its last pause.
+    var compactionRows = 0
+    /// The tick at which a paused compaction resumes.
+    var compactionResumes: UInt64 = 0
     var hashings: [Hashing] = []
     var ranges = LongRanges()
 

@@ -20,7 +20,8 @@ extension ReplicaCore {
     private func compactStep() {
         guard self.snapshots.installing == nil else { return }
         if let revision = self.keyspace.compacting {
-            guard !self.chores.ranges.areTouched(byCompactionAt: revision),
+            guard self.now >= self.chores.compactionResumes,
+                !self.chores.ranges.areTouched(byCompactionAt: revision),
                 !self.keyspace.compactionWaitsForWatchers
             else { return }
             // What is deleted stays in memory until it is committed.
@@ -28,12 +29,19 @@ extension ReplicaCore {
                 self.commits.isOnItsWay && self.commits.changes >= self.options.commitChanges
             guard !isBehind else { return }
             self.commits.isDirty = true
-            self.commits.changes += (self.options.sliceRows + 1) / 2
-            guard self.keyspace.compactStep(limit: self.options.sliceRows, bytesMax: Self.hashBytes)
-            else {
-                self.out.hasMore = true
+            let batchRest = self.options.compactionBatchRows - self.chores.compactionRows
+            let rows = min(self.options.sliceRows, batchRest)
+            self.commits.changes += (rows + 1) / 2
+            guard self.keyspace.compactStep(limit: rows, bytesMax: Self.hashBytes) else {
+                self.chores.compactionRows += rows
+                if rows == batchRest {
+                    self.chores.compactionRows = 0
+                    self.chores.compactionResumes = self.now + self.options.compactionPauseTicks
+                }
+                if self.now >= self.chores.compactionResumes { self.out.hasMore = true }
                 return
             }
+            self.chores.compactionRows = 0
             self.out.events.append(
                 .compactionFinished(revision: self.keyspace.compactRevision)
             )

@@ -61,6 +61,9 @@ extension ServerConfiguration {
         self.commitInterval = interval == 0 ? 5_000_000_000 : interval
         let changes = values.integer("backend-batch-limit")
         self.commitChangesMax = changes == 0 ? 10_000 : changes
+        let batch = values.integer("compaction-batch-limit")
+        self.compactionBatchRows = batch > 0 ? batch : 1_000
+        self.compactionPause = max(0, values.nanoseconds("compaction-sleep-interval"))
         self.transactionOperationsMax = values.integer("max-txn-ops")
         // A message's length has 32 bits on the wire.
         self.requestBytesMax = min(values.integer("max-request-bytes"), Int(UInt32.max))

@@ -92,6 +92,9 @@ package struct ServerConfiguration: Sendable {
     package var peerReadTimeout: Int64
     /// Nanoseconds a write to a peer's connection may take.
     package var peerWriteTimeout: Int64
+    package var compactionBatchRows: Int
+    /// Nanoseconds between the batches of a compaction; 0 for none.
+    package var compactionPause: Int64
     /// Nanoseconds of silence after which a watch that asked for it is told the revision.
     package var watchProgressInterval: Int64
     /// Nanoseconds between looks whether a downgrade is complete; 0 for none.

@@ -99,10 +99,20 @@ struct HealthCheckCounts {
 struct SnapshotCounts {
     /// Nil unless one is being sent.
     var sendBegan: Int64?
-    var received = 0
     private(set) var sent = 0
     private(set) var failed = 0
     private(set) var sendTimes = Histogram(from: 100_000_000, count: 10)
+
+    var receiving = 0
+    private(set) var received = 0
+    private(set) var receiveFailures = 0
+    private(set) var receiveTimes = Histogram(from: 100_000_000, count: 10)
+
+    mutating func endReceiving(began: Int64, succeeded: Bool) {
+        self.receiving -= 1
+        if succeeded { self.received += 1 } else { self.receiveFailures += 1 }
+        if succeeded { self.receiveTimes.add(MonotonicClock.now() - began) }
+    }
 
     mutating func endSending(succeeded: Bool) {
         let began = self.sendBegan.take()

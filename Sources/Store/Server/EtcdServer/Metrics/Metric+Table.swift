@@ -223,6 +223,11 @@ extension Metric {
             "Time to finish a compaction.",
             each: { [Series([], $0.counts.compactions, unit: 1_000_000)] }
         ),
+        Metric(
+            .counter,
+            "etcd_debugging_mvcc_db_compaction_keys_total",
+            "Revisions of keys deleted by compactions."
+        ) { $0.core.keyspace.counts.compactedRows },
         Metric(.gauge, "etcd_debugging_mvcc_keys_total", "Current number of keys.") {
             $0.core.keyspace.keyCount
         },
@@ -388,6 +393,24 @@ extension Metric {
             "etcd_network_snapshot_receive_success",
             "Snapshots received from a peer.",
             each: { $0.snapshotSeries("From") { Series($0, $1.received) } }
+        ),
+        Metric(
+            .counter,
+            "etcd_network_snapshot_receive_failures",
+            "Snapshots that could not be received from a peer.",
+            each: { $0.snapshotSeries("From") { Series($0, $1.receiveFailures) } }
+        ),
+        Metric(
+            .gauge,
+            "etcd_network_snapshot_receive_inflights_total",
+            "Snapshots that are being received from a peer.",
+            each: { $0.snapshotSeries("From") { Series($0, $1.receiving) } }
+        ),
+        Metric(
+            .histogram,
+            "etcd_network_snapshot_receive_total_duration_seconds",
+            "Time to receive and save a snapshot from a peer.",
+            each: { $0.snapshotSeries("From") { Series($0, $1.receiveTimes) } }
         ),
     ]
 

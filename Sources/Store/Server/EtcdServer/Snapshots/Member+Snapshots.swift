@@ -73,7 +73,8 @@ extension Member {
             options: self.configuration.databaseOptions
         )
         let program = self.configuration.compatibility.serverVersion
-        return try SnapshotInlet(
+        let began = MonotonicClock.now()
+        let inlet = try SnapshotInlet(
             path: database.path,
             directory: self.directory.path(of: file.directory),
             on: WorkThread(),
@@ -81,10 +82,15 @@ extension Member {
             building: { try database.build(for: snapshot, program: program) },
             built: {
                 self.receivedDatabases[file] = $0
-                self.counts.snapshots[message.from, default: .init()].received += 1
+                self.counts.snapshots[message.from]?.endReceiving(began: began, succeeded: true)
                 self.logger.info("received and saved database snapshot", sender)
+            },
+            aborted: {
+                self.counts.snapshots[message.from]?.endReceiving(began: began, succeeded: false)
             }
         )
+        self.counts.snapshots[message.from, default: .init()].receiving += 1
+        return inlet
     }
 
     /// Makes a received database this member's own, which needs room for no more than its name.

@@ -16,6 +16,7 @@ final class SnapshotInlet: SnapshotSink {
     private let loop: any EventLoop
     private let building: @Sendable () throws -> LMDBBuild
     private let built: (LMDBBuild) -> Void
+    private let aborted: () -> Void
     private let descriptor: Int32
     private var isOpen = true
 
@@ -28,6 +29,7 @@ final class SnapshotInlet: SnapshotSink {
     ///   - loop: Where everything else is.
     ///   - building: Builds a database of the whole file, or says why none can be made of it.
     ///   - built: Takes what was built, before the sender hears that it has arrived.
+    ///   - aborted: Called instead of `built` if the attempt fails.
     /// - Throws: When the file cannot be made.
     init(
         path: String,
@@ -35,7 +37,8 @@ final class SnapshotInlet: SnapshotSink {
         on thread: WorkThread,
         loop: any EventLoop,
         building: @escaping @Sendable () throws -> LMDBBuild,
-        built: @escaping (LMDBBuild) -> Void
+        built: @escaping (LMDBBuild) -> Void,
+        aborted: @escaping () -> Void = {}
     ) throws(PlatformError) {
         self.path = path
         self.directory = directory
@@ -43,6 +46,7 @@ final class SnapshotInlet: SnapshotSink {
         self.loop = loop
         self.building = building
         self.built = built
+        self.aborted = aborted
         unlink(path)
         self.descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         guard self.descriptor >= 0 else { throw PlatformError("creating", path) }
@@ -79,6 +83,7 @@ final class SnapshotInlet: SnapshotSink {
         guard self.isOpen else { return }
         if Self.hasName(self.descriptor) { unlink(self.path) }
         self.close()
+        self.aborted()
     }
 
     private func close() {

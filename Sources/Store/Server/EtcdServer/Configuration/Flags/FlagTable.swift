@@ -123,7 +123,12 @@ enum FlagTable {
             .meaningless
         ),
         Flag("backend-batch-interval", .duration, "0s", "Maximum time before a backend commit."),
-        Flag("backend-batch-limit", .signed, "0", "Maximum number of changes in a backend commit."),
+        Flag(
+            "backend-batch-limit",
+            .signed,
+            "0",
+            "Maximum number of changes before a backend commit; 1 MiB of entries also starts one."
+        ),
         Flag("max-txn-ops", .unsigned, "128", "Maximum number of operations in a transaction."),
         Flag("max-request-bytes", .unsigned, "1572864", "Maximum request size, in bytes."),
         Flag(
@@ -525,15 +530,13 @@ enum FlagTable {
                     "\(prefix)compaction-batch-limit",
                     .signed,
                     "1000",
-                    "Maximum number of revisions deleted per compaction batch.",
-                    .notYet
+                    "Number of revisions that a compaction examines between pauses."
                 ),
                 Flag(
                     "\(prefix)compaction-sleep-interval",
                     .duration,
-                    "10ms",
-                    "Pause between compaction batches.",
-                    .notYet
+                    "0s",
+                    "Pause between compaction batches; 0 for none."
                 ),
                 Flag(
                     "\(prefix)watch-progress-notify-interval",

@@ -389,6 +389,9 @@ struct MemberStart {
         options.quotaBytes = Int(max(0, configuration.quotaBytes))
         options.commitChanges = max(1, configuration.commitChangesMax)
         options.commitTicks = timing.ticks(nanoseconds: configuration.commitInterval)
+        options.compactionBatchRows = configuration.compactionBatchRows
+        let pause = configuration.compactionPause
+        options.compactionPauseTicks = pause == 0 ? 0 : timing.ticks(nanoseconds: pause)
         options.strictReconfiguration = configuration.checksReconfiguration
         options.learnersMax = configuration.learnersMax
         // Three halves of the election timeout in whole heartbeats, in whole seconds, as in etcd.
