@@ -8,6 +8,7 @@ struct Tally: Sendable {
     var inFlight = 0
     private(set) var isOver = false
     private var isCounting = false
+    private var operations = 0
     private var latencies: [UInt32] = []
     private var began = NIODeadline.now()
     private var ended = NIODeadline.now()
@@ -28,7 +29,9 @@ struct Tally: Sendable {
     }
 
     mutating func count(nanoseconds: Int64) {
-        guard self.isCounting else { return }
+        // A request that outlasts the load adds its latency, or a stall at the end would be hidden.
+        guard self.isCounting || self.isOver else { return }
+        if self.isCounting { self.operations += 1 }
         self.latencies.append(UInt32(clamping: nanoseconds / 1_000))
     }
 
@@ -38,7 +41,7 @@ struct Tally: Sendable {
             sorted.isEmpty ? 0 : Double(sorted[Int(Double(sorted.count - 1) * share)]) / 1_000
         }
         return Measured(
-            operations: sorted.count,
+            operations: self.operations,
             seconds: Double((self.ended - self.began).nanoseconds) / 1e9,
             median: at(0.5),
             percentile99: at(0.99),
