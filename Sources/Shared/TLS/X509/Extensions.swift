@@ -74,7 +74,7 @@ struct Extensions {
         case .subjectAltName:
             self.alternativeNamesEncoding = value.rest
             self.alternativeNames = try value.enter().all(GeneralName.alternative)
-            if isCritical, self.alternativeNames.isEmpty { throw DER.Invalid() }
+            if isCritical, self.alternativeNames.isEmpty { self.hasUnknownCritical = true }
         case .nameConstraints:
             self.nameConstraints = try NameConstraints(value, isCritical: isCritical)
         case .subjectKeyIdentifier:
