@@ -13,6 +13,8 @@ package struct OnlineCheck: Sendable {
     private var eventsSeen = 0
     /// The number of operations at which the epochs are checked next; nil before the first restore.
     private var nextEpochCheck: Int?
+    /// The number of operations that `checkOrder` has examined.
+    package private(set) var orderedCount = 0
 
     package init(held expectations: Expectations) {
         var expectations = expectations
@@ -32,11 +34,13 @@ package struct OnlineCheck: Sendable {
         }
         self.eventsSeen = history.events.count
         guard let due = self.nextEpochCheck else {
+            self.orderedCount = history.operations.count
             return self.sweep.advance(history).map(Finding.init)
         }
         // The incremental sweep needs rising revisions. Checking everything whenever the history has
         // grown by an eighth costs a constant factor.
         guard history.operations.count >= due else { return nil }
+        self.orderedCount = history.operations.count
         self.nextEpochCheck = history.operations.count * 9 / 8 + 1
         let likely = PlacedHistory(history, Epochs(of: history, faults: history.faults))
         let placed = likely.with(likely.placement.relaxed)

@@ -63,6 +63,11 @@ import Verdicts
                 try await shell.succeed("heal", "--all")
             }
             try await shell.succeed("compact")
+            guard !isSabotaged else { return }
+            // The fault heals although its member was stopped meanwhile.
+            try await shell.succeed("slow-disk", "n1", "5ms")
+            try await shell.succeed("stop", "n1")
+            try await shell.succeed("heal", "--all")
         }
     }
 

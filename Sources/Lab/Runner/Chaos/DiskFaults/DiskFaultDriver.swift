@@ -68,10 +68,20 @@ package actor DiskFaultDriver: FaultDriver {
                 }
             }
             if self.hasFailedCalls(fault) { try? await Task.sleep(for: Self.exitTime) }
-            let results = await self.processes.probe(fault, phase)
+            let results = await fault.action.members.probeEach {
+                [await self.probeRecovery(of: $0, fault)]
+            }
             restarts.cancel()
             return results
         }
+    }
+
+    /// A member that the user has stopped stays down, unless the fault may have made it exit.
+    private func probeRecovery(of member: String, _ fault: ActiveFault) async -> ProbeResult {
+        guard !self.hasFailedCalls(fault), await self.injector.absence(of: member) == "stopped"
+        else { return await self.processes.look(at: member, .after, fault) }
+        let detail = ProbeResult.notAsked + "\(member) is stopped"
+        return ProbeResult(phase: .after, name: "process \(member)", passed: true, detail: detail)
     }
 
     private func hasFailedCalls(_ fault: ActiveFault) -> Bool {

@@ -8,7 +8,7 @@ extension ProcessFaultDriver {
         await fault.action.members.probeEach { [await self.look(at: $0, phase, fault)] }
     }
 
-    private func look(
+    func look(
         at member: String,
         _ phase: ProbeResult.Phase,
         _ fault: ActiveFault

@@ -52,6 +52,8 @@ extension SystemdHost: Host {
     package func start(_ member: String) async throws {
         let (managed, site) = try self.place(of: member)
         try await site.manager.start(managed.unit)
+        // If its owner has started it already, no event follows.
+        await self.clearDeadline(of: member)
     }
 
     package func stop(_ member: String) async throws {

@@ -19,7 +19,11 @@ struct BoardCheck: Sendable {
     /// The last time on the recording's clock at which the cluster is known to have been the same.
     private var confirmed = Int64.min
 
-    init(_ session: RunSession, client: ControlClient, supervisor: ProcessIdentity) {
+    /// The IDs of faults that had failed before the load began; they never get an end.
+    private let failedEarlier: Set<Int>
+
+    init(_ session: RunSession, client: ControlClient, supervisor: ProcessIdentity) async {
+        self.failedEarlier = Set(((try? await client.faults()) ?? []).filter(\.isStuck).map(\.id))
         self.session = session
         self.client = client
         self.supervisor = supervisor
@@ -49,7 +53,7 @@ struct BoardCheck: Sendable {
             history = history.asKnown(at: self.confirmed)
         }
         // The backup may be older than the history, so nothing tells which writes a restore keeps.
-        let known = faults ?? board.snapshot.faults
+        let known = (faults ?? board.snapshot.faults).filter { !self.failedEarlier.contains($0.id) }
         guard !known.contains(where: { $0.isRestore && $0.end ?? .max > clock.origin }) else {
             board.stopChecking("a restore ended the workload; switch it on again")
             return board.stopLoad()
@@ -91,9 +95,10 @@ struct BoardCheck: Sendable {
 }
 
 extension History {
-    /// The operations as they stood at a time: later requests are missing, and later responses unknown.
+    /// The history as it stood at a time: later events and requests are missing, and later responses unknown.
     package func asKnown(at time: Int64) -> History {
         var history = self
+        history.events.removeAll { $0.time > time }
         history.operations = Array(self.operations.prefix { $0.call <= time })
         for (id, operation) in history.operations.enumerated()
         where operation.ret > time && operation.ret != .max {

@@ -88,8 +88,9 @@ struct BoardRecording: Sendable {
             target: self.roster,
             recorder: session.recorder
         )
+        let initial = await BoardCheck(session, client: self.client, supervisor: self.supervisor)
         let checking = Task {
-            var check = BoardCheck(session, client: self.client, supervisor: self.supervisor)
+            var check = initial
             while (try? await Task.sleep(for: BoardCheck.pace.pauseMin)) != nil {
                 await check.check(isLast: false)
             }

@@ -77,7 +77,7 @@ actor BoardWorkload {
         if let report = self.recording.close() { self.reports.append(report) }
         if self.reports.isEmpty { try? Files.remove(self.root) }
         let keys =
-            "note: the workload's keys may be left; delete them with ternctl del --prefix \(self.prefix)"
+            "note: the workload's keys may be left; once the cluster is up, delete them with ternctl del --prefix \(self.prefix)"
         return self.reports.map { "a violation was found: \($0)" } + (isClean ? [] : [keys])
     }
 

@@ -30,7 +30,7 @@ package struct RunSweeper {
 
     /// Checks until there is a violation; nil when the task is cancelled first.
     ///
-    /// After a check without a finding, `passed` gets the time of the last request that it covered.
+    /// After a check without a finding, `passed` gets the time of the last request whose order was checked.
     ///
     /// - Throws: What keeps the file from being read, or the supervisor from answering.
     package mutating func run(passed: (Int64) -> Void = { _ in }) async throws -> Finding? {
@@ -47,7 +47,8 @@ package struct RunSweeper {
                 guaranteesDue = Self.pace.due(afterWorkFrom: begin)
             }
             guard let finding else {
-                if let last = self.tail.history.operations.last { passed(last.call) }
+                let count = self.check.orderedCount
+                if count > 0 { passed(self.tail.history.operations[count - 1].call) }
                 continue
             }
             if try await self.hasAllEvents() { return finding }
