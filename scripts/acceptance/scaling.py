@@ -5,10 +5,10 @@ if its own work grows tenfold. The machine should be otherwise idle.
 """
 import argparse
 import itertools
-import pathlib
 import queue
 import statistics
 import tempfile
+import time
 from collections.abc import Callable
 from typing import Any
 
@@ -147,7 +147,8 @@ class Store:
         }
 
     def nanoseconds(self) -> int:
-        return sum(int(path.read_text().split()[0]) for path in pathlib.Path(f"/proc/{self.pid}/task").glob("*/schedstat"))
+        """The process's CPU clock, numbered as by clock_getcpuclockid; it includes threads that have ended."""
+        return time.clock_gettime_ns(~self.pid << 3 | 2)
 
     def microseconds(self, repetitions: int, request: Callable[[], object]) -> float:
         """The median of five samples, since a backend commit may fall into one."""

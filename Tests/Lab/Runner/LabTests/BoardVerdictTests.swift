@@ -85,6 +85,26 @@ import Verdicts
         #expect(!findings(until: 60).isEmpty)
     }
 
+    @Test func `the end of a cluster leaves no doubt about the time before it`() {
+        var history = self.history([(0, 10)])
+        history.events.append(CheckOutcome.doubt("It ended.", at: 30 * Self.millisecond))
+        func doubts(until time: Int64) -> [String] {
+            let known = history.asKnown(at: time * Self.millisecond)
+            return Judgement(of: known, held: .unspoken, effort: .brief).outcome.undecided
+        }
+        #expect(!doubts(until: 20).contains("It ended."))
+        #expect(doubts(until: 30).contains("It ended."))
+    }
+
+    @Test(arguments: [false, true])
+    func `operations count as checked only if their order was`(isLinearizable: Bool) {
+        var held = Expectations.unspoken
+        held.linearizable = isLinearizable
+        var check = OnlineCheck(held: held)
+        #expect(check.checkOrder(self.history([(0, 10), (20, 30)])) == nil)
+        #expect(check.orderedCount == (isLinearizable ? 2 : 0))
+    }
+
     @Test func `a run admits commands only during its load, and knows those in progress`() {
         let run = RunBoard()
         #expect(!run.beginCommand())

@@ -38,7 +38,7 @@ final class SnapshotInlet: SnapshotSink {
         loop: any EventLoop,
         building: @escaping @Sendable () throws -> LMDBBuild,
         built: @escaping (LMDBBuild) -> Void,
-        aborted: @escaping () -> Void = {}
+        aborted: @escaping () -> Void
     ) throws(PlatformError) {
         self.path = path
         self.directory = directory
