@@ -127,6 +127,7 @@ def check_story(lab: Lab) -> None:
     lab.tern("down")
     page.read("#banner", "Cluster three is down")
     assert "cluster three is down" in board.expect_exit(0)
+    page.read("#verdict", "No violation so far")
     expect_clean(page, board)
     page.open("about:blank")
     expect_story_repeated(lab, file)

@@ -85,17 +85,6 @@ import Verdicts
         #expect(!findings(until: 60).isEmpty)
     }
 
-    @Test func `the end of a cluster leaves no doubt about the time before it`() {
-        var history = self.history([(0, 10)])
-        history.events.append(CheckOutcome.doubt("It ended.", at: 30 * Self.millisecond))
-        func doubts(until time: Int64) -> [String] {
-            let known = history.asKnown(at: time * Self.millisecond)
-            return Judgement(of: known, held: .unspoken, effort: .brief).outcome.undecided
-        }
-        #expect(!doubts(until: 20).contains("It ended."))
-        #expect(doubts(until: 30).contains("It ended."))
-    }
-
     @Test(arguments: [false, true])
     func `operations count as checked only if their order was`(isLinearizable: Bool) {
         var held = Expectations.unspoken

@@ -95,10 +95,9 @@ struct BoardCheck: Sendable {
 }
 
 extension History {
-    /// The history as it stood at a time: later events and requests are missing, and later responses unknown.
+    /// The operations as they stood at a time: later requests are missing, and later responses unknown.
     package func asKnown(at time: Int64) -> History {
         var history = self
-        history.events.removeAll { $0.time > time }
         history.operations = Array(self.operations.prefix { $0.call <= time })
         for (id, operation) in history.operations.enumerated()
         where operation.ret > time && operation.ret != .max {

@@ -67,7 +67,7 @@ struct BoardRecording: Sendable {
         self.supervisor = status.supervisor
         await events.record(status)
         self.following = Task {
-            await events.follow(directory.client)
+            await events.follow(directory.client, mayEnd: true)
             // The next cluster on these ports must not get the load.
             session.board.stopLoad()
         }

@@ -22,7 +22,9 @@ actor RunEvents {
     }
 
     /// Follows the supervisor's events until it ends or the task is cancelled.
-    func follow(_ client: ControlClient) async {
+    ///
+    /// Its end makes a run inconclusive, unless `mayEnd`: the user takes a board's cluster down at will.
+    func follow(_ client: ControlClient, mayEnd: Bool = false) async {
         do {
             for try await event in client.events() { self.take(event) }
         } catch {
@@ -33,7 +35,7 @@ actor RunEvents {
             )
         }
         guard (try? await client.status()) == nil, !Task.isCancelled else { return }
-        self.recorder.doubt("The cluster's supervisor ended during the run.")
+        if !mayEnd { self.recorder.doubt("The cluster's supervisor ended during the run.") }
         self.board.loseSupervisor()
     }
 
