@@ -76,6 +76,12 @@ package struct ExpectationResult: Sendable, Hashable, Encodable {
     package var sentence: String
     /// The same with names, values and times; empty when the sentence says it all.
     package var detail: String
+    /// The counts that the result rests on, such as `38 watches, 9,114 events`.
+    package var evidence: String
+    /// False if the run has nothing that the check applies to.
+    ///
+    /// The status is then `holds`, but the expectation is not counted as met.
+    package var isApplicable: Bool
 
     package init(
         name: String,
@@ -83,7 +89,9 @@ package struct ExpectationResult: Sendable, Hashable, Encodable {
         observed: String,
         status: RunStatus,
         sentence: String = "",
-        detail: String = ""
+        detail: String = "",
+        evidence: String = "",
+        isApplicable: Bool = true
     ) {
         self.name = name
         self.expected = expected
@@ -91,5 +99,7 @@ package struct ExpectationResult: Sendable, Hashable, Encodable {
         self.status = status
         self.sentence = sentence
         self.detail = detail
+        self.evidence = evidence
+        self.isApplicable = isApplicable
     }
 }

@@ -25,6 +25,8 @@ package struct Judgement: Sendable {
     package let outcome: CheckOutcome
     package let results: [ExpectationResult]
     package let status: RunStatus
+    /// Sentences that follow the verdict: crashes, likely causes and next steps.
+    package private(set) var remarks: [String] = []
 
     /// Judges a history.
     ///
