@@ -182,12 +182,12 @@ import Workloads
         #expect(schedule.steps.count > 5)
         // Who will lead then is not known, in neither of them.
         #expect(schedule.steps.contains { $0.isOptional })
-        let resolved = experiment.resolvedText(schedule: schedule, seed: 5)
+        let resolved = experiment.resolvedText(schedule: schedule, seed: .max)
         // The cluster file is gone with its directory, so the copy names one that is there.
         let copy = resolved.replacingOccurrences(of: experiment.clusterFile, with: "three.yaml")
         let again = try Self.withExperiment(copy) { try Experiment.load($0) }
         #expect(again.disturbance == .schedule(schedule))
-        #expect(again.seed == 5 && again.rate == 0.5 && again.pinning == ["n1"])
+        #expect(again.seed == .max && again.rate == 0.5 && again.pinning == ["n1"])
         #expect(again.workload.resolvedWeights == experiment.workload.resolvedWeights)
         #expect(again.expectations == experiment.expectations)
     }
@@ -196,16 +196,26 @@ import Workloads
         let experiment = Experiment(name: "x", file: "x.yaml", clusterFile: "clusters/three.yaml")
         let text = experiment.resolvedText(schedule: FaultSchedule([]), seed: 1)
         let here = FileManager.default.currentDirectoryPath
-        #expect(text.contains("cluster: \"\(here)/clusters/three.yaml\"\n"), "\(text)")
+        #expect(
+            try StrictYAML.parse(text, file: "f")["cluster"]?.string
+                == "\(here)/clusters/three.yaml"
+        )
     }
 
-    @Test func `a name of two lines is none of the resolved text's own`() throws {
-        let name = "/x\nseed: 9\ny.yaml"
+    @Test(arguments: ["\nseed: 9\ny", "\u{7F}\u{1B}\u{85}\u{FFFF}", "\u{2028} “a”\u{A0}\"\\ #😀:"])
+    func `the resolved text can be read back with any file name`(part: String) throws {
+        let name = "/x\(part)"
         let experiment = Experiment(name: "x", file: name, clusterFile: name)
         let text = experiment.resolvedText(schedule: FaultSchedule([]), seed: 1)
         let value = try StrictYAML.parse(text, file: "f")
         #expect(value["cluster"]?.string == name)
         #expect(value["seed"]?.integer == 1)
+        for key in ["watch", "lease", "users"] {
+            #expect(value["expectations"]?[key]?.boolean != nil)
+        }
+        #expect(
+            try StrictYAML.parse(value.json.prettyForYAML, file: "f")["cluster"]?.string == name
+        )
     }
 
     @Test func `an experiment called like its cluster does not take itself for it`() throws {

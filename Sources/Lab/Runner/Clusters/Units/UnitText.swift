@@ -22,13 +22,17 @@ package enum UnitText {
 
     /// A text inside a comment, which ends with its line.
     package static func comment(_ text: String) -> String {
-        text.split(whereSeparator: \.isNewline).joined(separator: " ")
+        text.unicodeScalars.split { !$0.isPrintableInYAML }.map { String($0) }.joined(
+            separator: " "
+        )
     }
 
-    private static func doubling(_ character: Character, in text: String) -> String {
-        guard text.contains(character) else { return text }
-        return text.split(separator: character, omittingEmptySubsequences: false)
-            .joined(separator: "\(character)\(character)")
+    private static func doubling(_ scalar: Unicode.Scalar, in text: String) -> String {
+        String(
+            String.UnicodeScalarView(
+                text.unicodeScalars.flatMap { $0 == scalar ? [$0, $0] : [$0] }
+            )
+        )
     }
 
     private static func quoted(_ word: String) -> String {

@@ -111,7 +111,10 @@ extension Experiment {
         self.rate = value["rate"]?.number ?? self.rate
         self.clients = value["clients"]?.integer ?? self.clients
         self.duration = value["duration"]?.duration?.nanoseconds ?? self.duration
-        self.seed = value["seed"]?.integer.map(UInt64.init) ?? self.seed
+        if let seed = value["seed"], let text = seed.string ?? seed.integer.map({ "\($0)" }) {
+            self.seed = UInt64(text)
+            if self.seed == nil { problems.append(seed.problem("a seed must be less than 2^64")) }
+        }
         if let pinning = value["clientPinning"], pinning.isList {
             self.pinning = pinning.items.compactMap(\.string)
             self.mentions += pinning.items.compactMap { item in

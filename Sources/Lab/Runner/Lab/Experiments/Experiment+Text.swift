@@ -18,89 +18,84 @@ extension Experiment {
     ) -> String {
         // Fails only when the working directory is gone.
         let clusterFile = clusterPath ?? (try? Files.absolute(self.clusterFile)) ?? self.clusterFile
-        var lines = [
-            "# \(UnitText.comment(self.file)), with all random choices generated from seed \(seed).",
-            "apiVersion: tern/v1",
-            "kind: Experiment",
-            "cluster: \(Self.quoted(clusterFile))",
-        ]
-        if let store = self.store { lines.append("store: \(store.rawValue)") }
-        if !self.flags.isEmpty { lines.append("flags:") }
-        lines += self.flags.map { "  \($0.name): \(Self.quoted($0.chosen(seed: seed).value))" }
-        lines += [
-            "workload:",
-            "  kind: \(self.workload.kind.rawValue)",
-            "  keys: \(self.workload.keys)",
-            "  valueSize: \(self.workload.valueSize)",
-            "  reads: \(self.workload.reads.rawValue)",
-            "  pageSize: \(self.workload.pageSize)",
-            "  watchers: \(self.workload.watchers)",
-            "  ttl: \(self.workload.ttl)",
-            "  weights:",
-        ]
-        lines += self.workload.resolvedWeights.map { "    \($0.action): \($0.weight)" }
-        lines += [
-            "rate: \(self.rateText)",
-            "clients: \(self.clients)",
-            "clientPinning: \(self.pinningText)",
-            "duration: \(SpanText.print(self.duration))",
-            "seed: \(seed)",
-        ]
-        lines += self.scheduleLines(schedule)
-        lines += self.programLines
-        lines += self.expectationLines
-        return lines.joined(separator: "\n") + "\n"
+        let flags = self.flags.map { ($0.name, JSONText.string($0.chosen(seed: seed).value)) }
+        let document = Self.mapping([
+            "apiVersion": .string("tern/v1"),
+            "kind": .string("Experiment"),
+            "cluster": .string(clusterFile),
+            "store": self.store.map { .string($0.rawValue) },
+            "flags": flags.isEmpty ? nil : .object(flags),
+            "workload": self.workloadDocument,
+            "rate": Int(exactly: self.rate).map { .integer($0) } ?? .number(self.rate),
+            "clients": .integer(self.clients),
+            "clientPinning": self.pinning.map(JSONText.strings)
+                ?? .string(ExperimentDescription.roundRobin),
+            "duration": Self.span(self.duration),
+            "seed": Int64(exactly: seed).map { .integer($0) } ?? .string("\(seed)"),
+            "schedule": .array(schedule.steps.map(Self.document(of:))),
+            "program": self.programDocument,
+            "expectations": self.expectationsDocument,
+        ])
+        return
+            "# \(UnitText.comment(self.file)), with all random choices generated from seed \(seed).\n"
+            + document.yaml(inlineFrom: 2)
     }
 
-    private var pinningText: String {
-        guard let pinning = self.pinning else { return ExperimentDescription.roundRobin }
-        return "[\(pinning.map(Self.quoted).joined(separator: ", "))]"
+    private var workloadDocument: JSONText {
+        Self.mapping([
+            "kind": .string(self.workload.kind.rawValue),
+            "keys": .integer(self.workload.keys),
+            "valueSize": .integer(self.workload.valueSize),
+            "reads": .string(self.workload.reads.rawValue),
+            "pageSize": .integer(self.workload.pageSize),
+            "watchers": .integer(self.workload.watchers),
+            "ttl": .integer(self.workload.ttl),
+            "weights": .object(
+                self.workload.resolvedWeights.map { ("\($0.action)", .integer($0.weight)) }
+            ),
+        ])
     }
 
-    private func scheduleLines(_ schedule: FaultSchedule) -> [String] {
-        guard !schedule.steps.isEmpty else { return ["schedule: []"] }
-        return ["schedule:"]
-            + schedule.steps.map { step in
-                let length = step.duration.map { ", for: \(SpanText.print($0))" } ?? ""
-                let fault = Self.quoted(step.fault.description)
-                let choice = step.isOptional ? ", optional: true" : ""
-                let seed = step.seed.map { ", seed: \"\($0)\"" } ?? ""
-                return
-                    "  - {at: \(SpanText.print(step.at)), fault: \(fault)\(length)\(choice)\(seed)}"
-            }
+    private static func document(of step: ScheduledFault) -> JSONText {
+        Self.mapping([
+            "at": Self.span(step.at),
+            "fault": .string(step.fault.description),
+            "for": step.duration.map(Self.span),
+            "optional": step.isOptional ? .boolean(true) : nil,
+            "seed": step.seed.map { .string("\($0)") },
+        ])
     }
 
-    private var expectationLines: [String] {
-        var lines = ["expectations:", "  linearizable: \(self.expectations.linearizable)"]
-        if self.expectations.watch { lines.append("  watch: true") }
-        if self.expectations.lease { lines.append("  lease: true") }
-        if self.workload.kind == .users { lines.append("  users: \(self.expectations.users)") }
-        if let lost = self.expectations.lostAcks { lines.append("  lostAcks: \(lost)") }
-        if let status = self.expectations.exitStatus { lines.append("  exitStatus: \(status)") }
-        if self.expectations.exclusive { lines.append("  exclusive: true") }
-        return lines + self.limitLines(.newLeaderWithin, max: self.expectations.newLeaderWithin)
-            + self.limitLines(.writeOutage, max: self.expectations.writeOutage)
+    private var programDocument: JSONText? {
+        guard let program = self.program else { return nil }
+        return Self.mapping([
+            "instances": .integer(program.instances),
+            "directory": .string(program.directory),
+            "command": program.command.isEmpty ? nil : .strings(program.command),
+            "wait": program.wait.map(Self.span),
+        ])
     }
 
-    private func limitLines(_ subject: PercentileLimit.Subject, max: Int64?) -> [String] {
+    private var expectationsDocument: JSONText {
+        let expected = self.expectations
+        return Self.mapping([
+            "linearizable": .boolean(expected.linearizable),
+            "watch": .boolean(expected.watch),
+            "lease": .boolean(expected.lease),
+            "users": .boolean(expected.users),
+            "lostAcks": expected.lostAcks.map { .integer($0) },
+            "exitStatus": expected.exitStatus.map { .integer($0) },
+            "exclusive": expected.exclusive ? .boolean(true) : nil,
+            "newLeaderWithin": self.limits(.newLeaderWithin, max: expected.newLeaderWithin),
+            "writeOutage": self.limits(.writeOutage, max: expected.writeOutage),
+        ])
+    }
+
+    private func limits(_ subject: PercentileLimit.Subject, max: Int64?) -> JSONText? {
         let percentiles = self.expectations.percentiles.filter { $0.subject == subject }
-            .map { "    p\($0.percent): \(SpanText.print($0.limit))" }
-        let max = max.map { [SpanText.print($0)] } ?? []
-        guard !percentiles.isEmpty else { return max.map { "  \(subject.rawValue): \($0)" } }
-        return ["  \(subject.rawValue):"] + percentiles + max.map { "    max: \($0)" }
-    }
-
-    private var programLines: [String] {
-        guard let program = self.program else { return [] }
-        var lines = [
-            "program:", "  instances: \(program.instances)",
-            "  directory: \(Self.quoted(program.directory))",
-        ]
-        if !program.command.isEmpty {
-            lines.append("  command: [\(program.command.map(Self.quoted).joined(separator: ", "))]")
-        }
-        if let wait = program.wait { lines.append("  wait: \(SpanText.print(wait))") }
-        return lines
+            .map { ("p\($0.percent)", Self.span($0.limit)) }
+        guard !percentiles.isEmpty else { return max.map(Self.span) }
+        return .object(percentiles + (max.map { [("max", Self.span($0))] } ?? []))
     }
 
     /// The rate as a file writes it: without a fraction where it has none.
@@ -108,6 +103,12 @@ extension Experiment {
         self.rate == self.rate.rounded() ? "\(Int(self.rate))" : "\(self.rate)"
     }
 
-    /// A double-quoted scalar: what YAML 1.2 (chapter 7.3.1) shares with JSON.
-    private static func quoted(_ text: String) -> String { JSONEscapes.plain.quoted(text) }
+    private static func span(_ nanoseconds: Int64) -> JSONText {
+        .string(SpanText.print(nanoseconds))
+    }
+
+    /// The entries that have a value.
+    private static func mapping(_ entries: KeyValuePairs<String, JSONText?>) -> JSONText {
+        .object(entries.compactMap { key, value in value.map { (key, $0) } })
+    }
 }

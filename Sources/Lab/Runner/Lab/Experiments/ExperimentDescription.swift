@@ -95,7 +95,16 @@ package enum ExperimentDescription {
             ),
             YAMLField(
                 "seed",
-                .integer(0...Int.max),
+                .either([
+                    .integer(0...Int.max),
+                    .text(
+                        YAMLText(
+                            "a seed in quotes",
+                            pattern: "[0-9]{1,20}",
+                            rule: "at most 20 digits"
+                        )
+                    ),
+                ]),
                 "The seed of all random choices. Default: randomly generated for each run,"
                     + " and printed."
             ),

@@ -24,6 +24,6 @@ struct ConfigCommand: ParsableCommand {
         let resolution = try ClusterPreview(file: self.file, shipped: ShippedFiles.file(self.file))
         resolution.notes.forEach(note)
         let document = resolution.cluster.document
-        print(self.options.output == .json ? document.pretty : document.yaml, terminator: "")
+        print(self.options.output == .json ? document.prettyForYAML : document.yaml, terminator: "")
     }
 }
