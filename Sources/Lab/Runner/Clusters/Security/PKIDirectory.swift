@@ -61,8 +61,8 @@ package struct PKIDirectory {
                 .issue(by: usage == nil ? nil : Authority(self.pair("ca")))
         }
         try Files.makeDirectories("\(self.path)/etcd")
-        try Files.writeAtomically(made.key, to: pair.key, mode: 0o600)
-        try Files.writeAtomically(made.certificate, to: pair.certificate)
+        try OutputFile.write(made.key, to: pair.key, mode: 0o600)
+        try OutputFile.write(made.certificate, to: pair.certificate)
         return [pair.certificate, pair.key]
     }
 
@@ -79,7 +79,7 @@ package struct PKIDirectory {
             let authority = try Authority(self.pair("ca"))
             return try paths.map { try authority.renew($0, days: self.days) }
         }
-        for (path, text) in zip(paths, renewed) { try Files.writeAtomically(text, to: path) }
+        for (path, text) in zip(paths, renewed) { try OutputFile.write(text, to: path) }
         return paths
     }
 

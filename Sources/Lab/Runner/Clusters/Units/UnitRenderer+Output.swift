@@ -13,7 +13,7 @@ extension UnitRenderer {
         var paths: [String] = []
         for unit in units {
             let path = "\(directory)/\(unit.name)"
-            try Files.writeAtomically(unit.text.utf8, to: path)
+            try OutputFile.write(unit.text.utf8, to: path)
             paths.append(path)
         }
         return paths

@@ -9,7 +9,7 @@ enum SavedExperiment {
     static func write(_ plan: RunPlan, schedule: BoardSchedule) throws -> String {
         var experiment = plan.experiment
         experiment.file = "Saved from the board of a run of \(experiment.name)"
-        let name = "\(Self.freeName()).yaml"
+        let name = "\(try Self.freeName()).yaml"
         let steps = FaultSchedule(schedule.steps.filter { $0.at < experiment.duration })
         try Files.writeAtomically(
             Array(experiment.resolvedText(schedule: steps, seed: plan.seed).utf8),
@@ -23,7 +23,7 @@ enum SavedExperiment {
         _ cluster: ResolvedCluster,
         schedule: BoardSchedule
     ) throws -> String {
-        let name = Self.freeName()
+        let name = try Self.freeName()
         var experiment = BoardRecording.experiment
         experiment.file = "Saved from the board of cluster \(cluster.name)"
         experiment.duration = schedule.end + 2_000_000_000
@@ -44,9 +44,11 @@ enum SavedExperiment {
         return "\(name).yaml"
     }
 
-    private static func freeName() -> String {
+    private static func freeName() throws -> String {
         var number = 1
-        while ["yaml", "cluster.yaml"].contains(where: { Files.exists("board-\(number).\($0)") }) {
+        let taken = Set(try Files.list("."))
+        while ["yaml", "cluster.yaml"].contains(where: { taken.contains("board-\(number).\($0)") })
+        {
             number += 1
         }
         return "board-\(number)"

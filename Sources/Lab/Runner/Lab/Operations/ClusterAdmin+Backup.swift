@@ -17,7 +17,9 @@ extension ClusterAdmin {
     ///
     /// An existing file is replaced only by a complete one.
     func backUp(to file: String) async throws -> ProbeResult {
-        let path = self.path(ofBackup: file)
+        guard let path = try OutputFile.replaceablePath(self.path(ofBackup: file)) else {
+            throw ControlError("\(file) is not a regular file", exitCode: 64)
+        }
         let partial = "\(path).\(getpid()).part"
         defer { try? Files.remove(partial) }
         let (leader, size, revision) = try await self.retry("save a snapshot") {

@@ -60,7 +60,7 @@ extension Experiment {
     /// Writes a resolved experiment, and returns the path.
     func write(to path: String) throws -> String {
         let text = self.resolvedText(schedule: FaultSchedule(self.steps), seed: self.seed ?? 0)
-        try Files.writeAtomically(Array(text.utf8), to: path)
+        try OutputFile.write(Array(text.utf8), to: path)
         return path
     }
 }

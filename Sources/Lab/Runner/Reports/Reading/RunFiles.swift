@@ -181,20 +181,6 @@ package struct RunFiles: Sendable {
     }
 }
 
-extension RunFiles {
-    /// Writes a report to a file, whole or not at all.
-    package static func write(_ text: String, to file: String) throws(UnusableFile) {
-        do {
-            try Data(text.utf8).write(to: URL(fileURLWithPath: file), options: .atomic)
-        } catch {
-            throw UnusableFile(
-                "cannot write \(file): check that its directory exists and is writable",
-                exitCode: 3
-            )
-        }
-    }
-}
-
 extension RunReport {
     /// One line of JSON that says where a report was put, and what it says.
     package func receipt(file: String) -> String {

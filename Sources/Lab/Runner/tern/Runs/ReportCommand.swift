@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import Lab
+import Platform
 import Reports
 import Verdicts
 
@@ -36,7 +37,7 @@ struct ReportCommand: ParsableCommand {
         case nil where self.format == .html:
             throw try self.options.output.show(report.write(to: directory), in: directory)
         case nil, "-": print(try report.text(as: self.format), terminator: "")
-        case let file?: try RunFiles.write(report.text(as: self.format), to: file)
+        case let file?: try OutputFile.write(report.text(as: self.format).utf8, to: file)
         }
         throw ExitCode(report.status.exitCode)
     }
@@ -55,7 +56,7 @@ struct ReportCommand: ParsableCommand {
             if self.out == nil {
                 try report.write(to: RunDirectory(existing: files.path))
             } else {
-                try RunFiles.write(report.text(as: self.format), to: target)
+                try OutputFile.write(report.text(as: self.format).utf8, to: target)
             }
             switch self.options.output {
             case .text:
