@@ -17,6 +17,12 @@ package final class FileLock: Sendable {
         close(self.descriptor)
     }
 
+    /// Whether the previous holder has deleted the file, so that this lock excludes nobody.
+    package var isDeleted: Bool {
+        var status = stat()
+        return fstat(self.descriptor, &status) == 0 && status.st_nlink == 0
+    }
+
     /// A descriptor that belongs to this value, for a child to inherit.
     ///
     /// From now on the lock is held until the last process that has it lets go.

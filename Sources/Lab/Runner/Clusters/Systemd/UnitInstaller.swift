@@ -213,11 +213,10 @@ package struct UnitInstaller: Sendable {
         guard self.shell.host != nil, !self.cluster.hasForeignUnits else { return [] }
         let former = self.cluster.original.members.filter { $0.remoteHost == self.shell.host }
         let storage = Set((self.members + former).flatMap(self.cluster.storage(of:))).sorted()
-        // A mount point cannot be deleted, only emptied.
+        let directories = self.members.flatMap(self.cluster.storeDirectories(of:))
+        for directory in directories { try await directory.delete(on: self.shell) }
         let script = """
-            for path in \(ShellWord.line(self.paths)); do
-                rm -rf -- "$path" 2>/dev/null || find "$path" -mindepth 1 -delete
-            done
+            rm -rf -- \(ShellWord.line(directories.map { ResolvedCluster.staged($0.path) }))
             \(self.filesRemoval)
             for path in \(ShellWord.line(storage)); do ls -d "$path".old-* 2>/dev/null || true; done
             """

@@ -113,7 +113,7 @@ package struct ClusterDown: Sendable {
                 result.add(.deleted, deleted)
                 result.kept += kept
             }
-            try self.deleteData(cluster, keepsLogs: keepsLogs, &result)
+            try await self.deleteData(cluster, keepsLogs: keepsLogs, &result)
         } else if Files.exists(self.directory.dataPath) {
             result.kept.append("data and logs in \(self.directory.path)")
         }
@@ -175,8 +175,8 @@ package struct ClusterDown: Sendable {
         let units = try await self.units(of: cluster, ifNeeded: !cluster.hasForeignUnits, &result)
         try await self.detach()
         guard !cluster.hasForeignUnits else {
-            try self.deleteData(nil, keepsLogs: false, &result)
-            try self.catalog.unregister(cluster.name)
+            try await self.deleteData(nil, keepsLogs: false, &result)
+            try self.catalog.unregister(cluster.name, at: self.directory)
             result.kept.append("its units and data, untouched")
             return result
         }
@@ -241,18 +241,33 @@ package struct ClusterDown: Sendable {
         _ cluster: ResolvedCluster?,
         keepsLogs: Bool,
         _ result: inout Result
-    ) throws {
-        for path in cluster?.localStorage ?? [] { try Files.remove(ResolvedCluster.staged(path)) }
-        for member in cluster?.localMembers ?? [] where Files.exists(member.dataDirectory) {
-            try Files.remove(member.dataDirectory)
-            result.add(.deleted, ["data of \(member.name)"])
-        }
+    ) async throws {
+        if let cluster { try await self.deleteStorage(of: cluster, &result) }
         // Where a cluster's file put its state elsewhere, the catalog has a link.
         let path = self.directory.path
         let home = Files.isLink(path) ? try Files.destination(ofLink: path) : path
         try self.deleteState(in: ClusterDirectory(path: home), keepsLogs: keepsLogs, &result)
         if home != path { try Files.remove(path) }
-        if let cluster { try self.catalog.unregister(cluster.name) }
+        if let cluster { try self.catalog.unregister(cluster.name, at: self.directory) }
+    }
+
+    private func deleteStorage(of cluster: ResolvedCluster, _ result: inout Result) async throws {
+        for member in cluster.localMembers {
+            var hadData = false
+            for directory in cluster.storeDirectories(of: member) {
+                try Files.remove(ResolvedCluster.staged(directory.path))
+                if try await directory.delete(on: LocalFiles()) { hadData = true }
+            }
+            if hadData { result.add(.deleted, ["data of \(member.name)"]) }
+        }
+        // The catalog's own data directory is deleted whole.
+        let isOwn = self.catalog.owns(self.directory)
+        for path in cluster.localStorage
+        where !(isOwn && path.hasPrefix("\(self.directory.dataPath)/"))
+            && (try? Files.list(path).isEmpty) == false
+        {
+            result.kept.append("other files in \(path)")
+        }
     }
 
     /// Deletes what the lab made in a directory, in which there may be other things, too.
@@ -267,6 +282,9 @@ package struct ClusterDown: Sendable {
             let isShared = part == directory.dataPath && !self.catalog.owns(directory)
             if isShared, (try? Files.list(part).isEmpty) != true { continue }
             try Files.remove(part)
+        }
+        if keepsLogs, !self.catalog.owns(directory), directory.logs.contains(where: Files.exists) {
+            try Files.writeAtomically([], to: directory.failurePath)
         }
         guard try Files.list(directory.path).isEmpty else { return }
         try Files.remove(directory.path)

@@ -40,8 +40,14 @@ package struct ClusterUp: Sendable {
     /// Throws one sentence otherwise, and then leaves nothing behind but what was there before and the
     /// logs, which may say why; a cluster whose members had data stays as it is.
     package func run() async throws -> Result {
-        let begun = ContinuousClock.now
         let directory = try self.request.directory(in: self.catalog)
+        return try await self.catalog.withLock(on: directory, progress: self.progress) {
+            try await self.run(in: directory)
+        }
+    }
+
+    private func run(in directory: ClusterDirectory) async throws -> Result {
+        let begun = ContinuousClock.now
         if self.request.installs {
             try await self.detach(from: directory)
         } else {
@@ -72,6 +78,10 @@ package struct ClusterUp: Sendable {
         if !hadData { for path in directory.logs { try Files.remove(path) } }
         // Rendered units write data here without a record of the cluster.
         hadData = hadData || self.catalog.owns(directory) && Files.exists(directory.dataPath)
+        hadData = hadData || Files.exists(directory.secretsPath)
+        // An earlier failure may have left an empty directory.
+        var needsUndo =
+            (try? Files.list(directory.path).isEmpty) == true && self.catalog.owns(directory)
         do {
             var (cluster, reservation) = try self.request.resolve(
                 previous: directory.cluster(),
@@ -79,19 +89,26 @@ package struct ClusterUp: Sendable {
             )
             defer { withExtendedLifetime(reservation) {} }
             // Somebody may have put a backup where the members of a new cluster look for their data.
-            hadData = hadData || cluster.localMembers.contains { Files.exists($0.dataDirectory) }
+            hadData = hadData || cluster.localStorage.contains(where: Files.exists)
             try cluster.checkIsLaunchable()
             try cluster.interceptDisks(asTold: self.request.allowsDiskFaults)
             let units = try await self.survey(&cluster)
             hadData = hadData || units.contains { $0.occupiedPath != nil }
             try cluster.checkOwnership(of: units, recorded: directory.cluster())
-            if !units.contains(where: \.isActive) {
+            try await cluster.checkNewWALDirectories()
+            if units.contains(where: \.isActive) {
+                // Members that were running before keep running after a failure.
+                needsUndo = false
+            } else {
                 try cluster.checkPortsAreFree(self.request.portOrigin)
+                needsUndo = true
             }
             let status = try await self.launch(cluster, in: directory, reservation, units)
             return Self.result(status, wasUp: false, since: begun)
         } catch {
-            await self.undo(directory, hadData: hadData, keepsLogs: !Task.isCancelled)
+            if needsUndo {
+                await self.undo(directory, hadData: hadData, keepsLogs: !Task.isCancelled)
+            }
             throw error
         }
     }

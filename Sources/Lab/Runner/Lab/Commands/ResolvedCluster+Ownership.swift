@@ -2,6 +2,21 @@ import Clusters
 import Platform
 
 extension ResolvedCluster {
+    /// Throws if etcd would delete the user's files: it replaces the directory in which it creates a WAL.
+    func checkNewWALDirectories() async throws {
+        for member in self.localMembers
+        where self.store(of: member).kind == .etcd && member.unit == nil {
+            guard let path = self.walDirectory(of: member),
+                (try? Files.list(path))?.contains(where: { $0.hasSuffix(".wal") }) == false,
+                let other = try await StoreDirectory(wal: path).otherFiles(on: LocalFiles()).first
+            else { continue }
+            throw ControlError(
+                "etcd would delete \(other); set the wal-dir of \(member.name) to an empty directory",
+                exitCode: 64
+            )
+        }
+    }
+
     /// Throws if a start would adopt data or replace secrets that the lab has no record of.
     ///
     /// - Parameters:

@@ -12,12 +12,15 @@ extension ClusterAdmin {
         return places.first ?? nil
     }
 
-    /// Deletes a directory; on an installed or remote cluster, renames it and returns its new path.
+    /// Deletes the store's files; on an installed or remote cluster, renames their directory and returns its new path.
     @discardableResult
     func discard(_ path: String, of member: ResolvedMember) async throws -> String? {
         let files = try await self.host.files(of: member)
-        guard await self.roster.cluster.protectsData else {
-            try await files.remove(path)
+        let cluster = await self.roster.cluster
+        guard cluster.protectsData else {
+            try await cluster.storeDirectories(of: member).first { $0.path == path }?.delete(
+                on: files
+            )
             return nil
         }
         guard try await files.exists(path) else { return nil }
@@ -27,7 +30,7 @@ extension ClusterAdmin {
     }
 
     /// The reason why a member's directories cannot be deleted or renamed; nil if they can.
-    func obstacleToDiscarding(_ member: ResolvedMember) async throws -> String? {
+    func obstacleToDiscarding(_ member: ResolvedMember, isRestore: Bool) async throws -> String? {
         let paths = await self.roster.cluster.storage(of: member)
         let script = """
             for path; do
@@ -42,6 +45,13 @@ extension ClusterAdmin {
         )
         if let line = found.split(separator: "\n").last(where: { $0.contains("; name ") }) {
             return "\(line) in the cluster file"
+        }
+        let cluster = await self.roster.cluster
+        // These directories are renamed or replaced whole. etcd does so with that of a new WAL.
+        let whole = isRestore || cluster.protectsData ? paths : Array(paths.dropFirst())
+        for other in try await cluster.otherFiles(of: member, on: self.host.files(of: member))
+        where whole.contains(where: { other.hasPrefix("\($0)/") }) {
+            return "\(other) is not a file of the store; move it out of that directory"
         }
         guard member.isLocal, try await self.host.absence(of: member.name) != nil else {
             return nil

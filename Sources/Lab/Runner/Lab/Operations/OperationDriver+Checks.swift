@@ -71,6 +71,9 @@ extension OperationDriver {
         case .backup(let file):
             let path = self.admin.path(ofBackup: file)
             if Files.isDirectory(path) { return "\(path) is a directory" }
+            if try OutputFile.replaceablePath(path) == nil {
+                return "\(path) is not a regular file"
+            }
             return Files.isDirectory(Files.parent(of: path))
                 ? nil : "there is no directory \(Files.parent(of: path))"
         case .restore(let file, _):
@@ -109,7 +112,12 @@ extension OperationDriver {
                     "cannot \(kind.rawValue) \(member.name): \(member.host) cannot be reached"
                 )
             }
-            if kind != .upgrade, let obstacle = try await self.admin.obstacleToDiscarding(member) {
+            if kind != .upgrade,
+                let obstacle = try await self.admin.obstacleToDiscarding(
+                    member,
+                    isRestore: kind == .restore
+                )
+            {
                 return obstacle
             }
         }

@@ -107,9 +107,10 @@ package struct ClusterCatalog: Sendable {
         try Files.makeLink(place.path, to: directory.path)
     }
 
-    func unregister(_ name: String) throws {
-        let place = self.directory(of: name)
-        if Files.isLink(place.path) { try Files.remove(place.path) }
+    /// Removes the link that `register` made, unless the name now belongs to another directory.
+    func unregister(_ name: String, at directory: ClusterDirectory) throws {
+        let place = self.directory(of: name).path
+        if (try? Files.destination(ofLink: place)) == directory.path { try Files.remove(place) }
     }
 
     /// Where the clusters of runs in progress are pointed to: they live in their runs' directories.

@@ -57,10 +57,12 @@ package struct ClusterDirectory: Hashable, Sendable {
     var cleanupPath: String { "\(self.path)/cleanup-pending" }
     /// Exists once the user has allowed faults on an installed cluster.
     var consentPath: String { "\(self.path)/faults-allowed" }
+    /// Marks the logs of a failed first start as the lab's, in a directory that the user has named.
+    var failurePath: String { "\(self.path)/tern-start-failed" }
     var runtimePath: String { "\(self.path)/notify" }
 
     /// Where it can be read why a cluster did not come up.
-    var logs: [String] { [self.supervisorLogPath, self.logsPath] }
+    var logs: [String] { [self.supervisorLogPath, self.logsPath, self.failurePath] }
 
     /// Everything that the lab makes in it.
     var parts: [String] {
@@ -72,10 +74,12 @@ package struct ClusterDirectory: Hashable, Sendable {
 
     /// Throws when somebody else's files are where the lab would make its own, and later delete them.
     ///
-    /// Every start leaves its record or its log, so that what lies there without either is not the lab's.
+    /// Every start leaves its record or its marker, so that what lies there without either is not the lab's.
     func checkIsOwn() throws(ControlError) {
-        guard !Files.exists(self.clusterPath), !Files.exists(self.supervisorLogPath) else { return }
-        let places = [self.unitsPath, self.logsPath, self.runtimePath]
+        guard !Files.exists(self.clusterPath) else { return }
+        let allowed =
+            [self.dataPath, self.secretsPath] + (Files.exists(self.failurePath) ? self.logs : [])
+        let places = self.parts.filter { !allowed.contains($0) }
         guard let taken = places.first(where: Files.exists) else { return }
         throw ControlError(
             "\(taken) already exists and was not created by tern up, which needs this"

@@ -51,7 +51,10 @@ struct DownCommand: AsyncParsableCommand {
                     try self.consent.value.require("Delete these units and their data", on: cluster)
                 }
                 if !self.volumes { try self.consent.value.requireToStop(in: directory) }
-                results.append(try await down.run(deletesData: self.volumes))
+                let result = try await catalog.withLock(on: directory, progress: note) {
+                    try await down.run(deletesData: self.volumes)
+                }
+                results.append(result)
             } catch {
                 failures.append(error)
             }

@@ -100,7 +100,9 @@ extension UnitsCommand {
 
         func run() async throws {
             let directory = try ClusterCatalog().find(self.name, among: .any)
-            let result = try await ClusterDown(directory).uninstall()
+            let result = try await ClusterCatalog().withLock(on: directory, progress: note) {
+                try await ClusterDown(directory).uninstall()
+            }
             print(try self.options.show(result, as: ClusterText.uninstalled(result)))
         }
     }
