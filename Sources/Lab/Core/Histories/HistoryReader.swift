@@ -374,6 +374,9 @@ extension HistoryReader {
         }
         guard let time else { throw Malformed("has no integer time in nanoseconds") }
         event.time = try Self.possible(time)
+        if self.version ?? 0 < HistoryWriter.formatVersionWithTypedEvents {
+            event.migrateFromVersion4()
+        }
         self.history.events.append(event)
     }
 

@@ -39,8 +39,10 @@ public struct HistoryWriter: Sendable {
     public static let formatVersionWithForeignWrites: Int64 = 4
     /// The header field that says that it has.
     static let foreignWrites = LabEvent.Field("foreignWrites", "yes")
+    /// The version in which no verdict depends on the text of an event.
+    public static let formatVersionWithTypedEvents: Int64 = 5
     /// The newest version; see "Versions" in `docs/reference/history-format.md`.
-    public static let formatVersionMax: Int64 = 4
+    public static let formatVersionMax: Int64 = 5
 
     public init() {}
 

@@ -24,6 +24,7 @@ extension Expectations {
         if self.serializableReadsMayBeStale { words.append("staleReads") }
         if self.clockDriftMax > 0 { words.append("clockDrift=\(self.clockDriftMax)") }
         if self.agreement { words.append("agreement") }
+        if self.progress { words.append("progress") }
         words.append("operations=\(self.operationsMin)")
         return LabEvent.Field(Self.name, words.joined(separator: " "))
     }
@@ -60,6 +61,7 @@ extension Expectations {
             case "exclusive": self.exclusive = true
             case "staleReads": self.serializableReadsMayBeStale = true
             case "agreement": self.agreement = true
+            case "progress": self.progress = true
             default: return false
             }
             return true

@@ -32,6 +32,8 @@ package struct Expectations: Sendable, Hashable {
     package var operationsMin = 1
     /// Whether the members' data must have been compared at the end.
     package var agreement = true
+    /// Whether the run must end by proving that writes, watches and leases make progress.
+    package var progress = false
 
     /// What a run promises whose file promises nothing.
     package init() {}

@@ -1,5 +1,4 @@
 package import Faults
-import Histories
 
 extension FaultRecord {
     /// The time it is held responsible for: from its effective (else requested) start to its
@@ -58,34 +57,5 @@ extension FaultRecord {
         case .ineffective: return "The fault \(self.title) did not take effect\(seen ?? "")."
         case .notHealed: return "The fault \(self.title) was not healed\(seen ?? "")."
         }
-    }
-}
-
-extension FaultRecord {
-    /// Reads a `fault` event; nil for any other event, or an invalid one.
-    init?(_ event: LabEvent) {
-        guard event.name == "fault" else { return nil }
-        self.init(fields: event.fields.map { (name: $0.name, value: $0.value) })
-        guard self.isPossible else { return nil }
-    }
-
-    /// Whether its times are those of a history, whatever an event says.
-    private var isPossible: Bool {
-        let times = [
-            self.requestedStart, self.requestedEnd, self.effectiveStart, self.effectiveEnd,
-        ]
-        return times.compactMap(\.self).allSatisfy { History.times.contains($0) }
-    }
-}
-
-extension History {
-    /// The faults of the run, as its `fault` events tell them: of each the last word, in order of their
-    /// numbers.
-    package var faults: [FaultRecord] {
-        var records: [Int: FaultRecord] = [:]
-        for event in self.events {
-            if let record = FaultRecord(event) { records[record.id] = record }
-        }
-        return records.values.sorted { $0.id < $1.id }
     }
 }

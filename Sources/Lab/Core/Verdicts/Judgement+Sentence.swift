@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 
@@ -33,7 +34,9 @@ extension Judgement {
     package var doubts: [String] {
         var doubts = [self.course.delay?.complaint].compactMap(\.self)
         doubts += self.course.faults.compactMap(\.complaint)
-        let rest = self.results.filter { $0.status == .inconclusive }.map(\.statement)
+        // Without any response, the checks have nothing to add.
+        let isEmpty = self.sweep.ok == 0 && !self.outcome.undecided.isEmpty
+        let rest = self.results.filter { $0.status == .inconclusive && !isEmpty }.map(\.statement)
         for sentence in self.outcome.undecided + rest where !doubts.contains(sentence) {
             doubts.append(sentence)
         }
@@ -55,8 +58,8 @@ extension Judgement {
 
     /// The parts of the schedule that did not happen as planned.
     private var omissions: String {
-        let skipped = self.course.history.events.count {
-            $0.name == "note" && $0["text"]?.contains(ScheduledFault.skippedMark) == true
+        let skipped = self.course.history.events(of: NoteEvent.self).count {
+            $0.event.skipped != nil
         }
         let missed = self.course.faults.count(where: \.missedItsPoint)
         let parts = [
@@ -67,7 +70,7 @@ extension Judgement {
     }
 
     private var success: String {
-        let count = self.results.count
+        let count = self.results.count(where: \.isApplicable)
         let operations = Figures.quantity(self.course.history.operations.count, "operation")
         let met =
             count == 0
@@ -99,6 +102,9 @@ extension Judgement {
 extension ExpectationResult {
     /// A line of a list of promises: `ok   lostAcks: expected 0, observed 0`.
     package var line: String {
+        guard self.isApplicable else {
+            return "  --   \(self.name): not applicable, \(self.observed)"
+        }
         let mark =
             switch self.status {
             case .holds: "ok  "
@@ -106,6 +112,7 @@ extension ExpectationResult {
             case .inconclusive: "?   "
             }
         return "  \(mark) \(self.name): expected \(self.expected), observed \(self.observed)"
+            + (self.evidence.isEmpty ? "" : " (\(self.evidence))")
     }
 
     /// Why it ended as it did, with everything that is known.

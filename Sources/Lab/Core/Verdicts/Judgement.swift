@@ -48,6 +48,9 @@ package struct Judgement: Sendable {
         var outcome = known
         if let complaint = course.delay?.complaint { outcome.doubt(complaint) }
         outcome.addRecorded(in: history)
+        let crashes = CrashReview(of: course)
+        outcome.findings += crashes.outcome.findings
+        for doubt in crashes.outcome.undecided { outcome.doubt(doubt) }
         checks.add(to: &outcome)
         if expectations.exclusive, let finding = course.program.exclusivity.finding {
             outcome.findings.append(finding)
@@ -55,13 +58,15 @@ package struct Judgement: Sendable {
         if history.isTruncated, expectations.agreement {
             outcome.doubt("The last line of the history is truncated and was ignored.")
         }
-        for epoch in course.epochs.all.dropLast() {
-            let earlier = MemberAgreement(in: history, after: epoch.start, until: epoch.end)
-            outcome.compare(earlier, isWanted: false)
+        if let difference = AgreementChecker.difference(in: course) {
+            outcome.findings.append(difference)
         }
-        outcome.compare(course.agreement, isWanted: expectations.agreement)
         let results = expectations.results(of: checks, course: course)
-        outcome.weigh(checks.sweep, least: expectations.operationsMin, results: results)
+        outcome.weigh(history, least: expectations.operationsMin, results: results)
+        // Each undecided check is a reason for doubt, unless nothing at all was answered.
+        for result in results where result.status == .inconclusive && checks.sweep.ok > 0 {
+            outcome.doubt(result.statement)
+        }
         self.init(
             course: course,
             outcome: outcome,
@@ -70,6 +75,7 @@ package struct Judgement: Sendable {
             guarantees: Guarantees(checks.reports),
             restores: restores
         )
+        self.remarks = crashes.remarks + self.advice
     }
 
     private static func check(

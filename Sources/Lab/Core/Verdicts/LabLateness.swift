@@ -22,7 +22,7 @@ package struct LabLateness: Sendable {
 
     /// Reads the `delay` events of a history.
     init(in history: History) {
-        let delays = history.events.compactMap { LabDelay($0) }.filter { $0.length > 0 }
+        let delays = history.events(of: LabDelay.self).map(\.event).filter { $0.length > 0 }
         for delay in delays.sorted(by: { $0.start < $1.start }) {
             let end = self.stretches.count - 1
             guard end >= 0, delay.start <= self.stretches[end].time.upperBound else {

@@ -19,7 +19,7 @@ package struct LostWrites: Sendable, Hashable {
                 newest[keyValue.key] = keyValue.modRevision
             }
         }
-        let deletions = Deletions(history)
+        let deletions = Deletions(history, until: final.ret)
         for (id, operation) in history.operations.enumerated()
         where operation.outcome == .ok && operation.ret <= final.call {
             let steps = operation.succeeded ? operation.success : operation.failure
@@ -50,8 +50,9 @@ private struct Deletions {
     private var newest: [Symbol: Int64] = [:]
     private var ranges: [OfRange] = []
 
-    init(_ history: History) {
-        for operation in history.operations where operation.outcome != .fail {
+    init(_ history: History, until end: Int64) {
+        for operation in history.operations
+        where operation.outcome != .fail && operation.call <= end {
             let isKnown = operation.outcome == .ok
             let branches =
                 isKnown

@@ -50,7 +50,9 @@ package struct OnlineCheck: Sendable {
     }
 
     private static func isRestore(_ event: LabEvent) -> Bool {
-        event.name == RestoreEvent.eventName || FaultRecord(event)?.isRestore == true
+        event.name == RestoreEvent.eventName
+            || event.name == FaultStateEvent.eventName
+                && FaultStateEvent(event)?.record.isRestore == true
     }
 
     /// Checks watches, leases and permissions, at a cost that grows with the whole history.

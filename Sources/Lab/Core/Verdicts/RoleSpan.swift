@@ -10,8 +10,7 @@ package struct RoleSpan: Sendable, Hashable {
     ///
     /// The first roster also applies to the time before it.
     static func all(in history: History, until end: Int64) -> [String: [RoleSpan]]? {
-        let rosters = history.events.filter { $0.time <= end }
-            .compactMap { event in RosterEvent(event).map { (time: event.time, roster: $0) } }
+        let rosters = history.events(of: RosterEvent.self).filter { $0.time <= end }
             .sorted { $0.time < $1.time }
         guard !rosters.isEmpty else { return nil }
         var spans: [String: [RoleSpan]] = [:]

@@ -43,23 +43,27 @@ package struct RunTimeline: Sendable {
     /// Reads the events of a history that ends at `end`.
     package init(of history: History, until end: Int64) {
         self.roster = RoleSpan.all(in: history, until: end)
-        let hasVoters = history.events.contains { $0.name == "voters" }
-        for event in history.events where event.time <= end {
-            switch event.name {
-            case "phase": self.phases.append((event["name"] ?? "", event.time))
-            case "voters":
-                let names = (event["members"] ?? "").split(separator: ",").map(String.init)
-                self.voters.append((max(event.time, self.voters.last?.time ?? .min), names))
-            case RosterEvent.eventName where !hasVoters:
-                let names = RosterEvent(event)?.voters ?? []
-                self.voters.append((max(event.time, self.voters.last?.time ?? .min), names))
-            case RestoreEvent.eventName: self.restores.append(event.time)
-            default: continue
-            }
+        self.phases = history.events(of: RunPhase.self).filter { $0.time <= end }.map {
+            ($0.event.rawValue, $0.time)
         }
-        self.restores.sort()
-        for name in Self.memberNames(history, roster: self.roster) {
-            let spans = Self.spans(of: name, in: history, until: end)
+        var voters = history.events(of: VotersEvent.self).map { ($0.time, $0.event.members) }
+        if voters.isEmpty {
+            voters = history.events(of: RosterEvent.self).map { ($0.time, $0.event.voters) }
+        }
+        for (time, names) in voters where time <= end {
+            self.voters.append((max(time, self.voters.last?.time ?? .min), names))
+        }
+        // A restore with invalid fields still begins an epoch.
+        self.restores = history.events.filter {
+            $0.name == RestoreEvent.eventName && $0.time <= end
+        }.map(\.time).sorted()
+        let states = Dictionary(
+            grouping: history.events(of: MemberStateEvent.self),
+            by: \.event.member
+        )
+        let names = Set(history.members).union(states.keys).union((self.roster ?? [:]).keys)
+        for name in names.sorted() where !name.isEmpty {
+            let spans = Self.spans(of: states[name] ?? [], until: end)
             self.members.append((name, self.whilePresent(name, spans)))
             self.deaths[name] = spans.filter { $0.state == .down }.map(\.time.lowerBound)
         }
@@ -152,19 +156,8 @@ package struct RunTimeline: Sendable {
         }
     }
 
-    private static func memberNames(_ history: History, roster: [String: [RoleSpan]]?) -> [String] {
-        var names = history.members.filter { !$0.isEmpty }
-        names += (roster ?? [:]).keys.filter { !names.contains($0) }
-        for event in history.events where event.name == "member" {
-            guard let name = event["member"], !name.isEmpty, !names.contains(name) else { continue }
-            names.append(name)
-        }
-        return names.sorted()
-    }
-
     private static func spans(
-        of name: String,
-        in history: History,
+        of events: [(time: Int64, event: MemberStateEvent)],
         until end: Int64
     ) -> [MemberSpan] {
         var spans: [MemberSpan] = []
@@ -173,39 +166,38 @@ package struct RunTimeline: Sendable {
         var start: Int64 = 0
         var isFirst = true
         var note: String?
-        for event in history.events where event.name == "member" && event["member"] == name {
-            guard event.time <= end else { continue }
-            if let detail = event["detail"], state == .down {
+        for (time, event) in events where time <= end {
+            if let detail = event.detail, state == .down {
                 if detail.hasPrefix("start limit") { note = detail }
-                if event["state"] == "started" { note = "then \(detail)" }
+                if event.state == .started { note = "then \(detail)" }
             }
             guard let next = Self.state(after: event) else { continue }
             if isFirst, next == .starting { state = .down }
             if isFirst, next == .unobserved { state = next }
             isFirst = false
             guard next != state else { continue }
-            if start < event.time {
-                spans.append(MemberSpan(time: start..<event.time, state: state, note: note))
+            if start < time {
+                spans.append(MemberSpan(time: start..<time, state: state, note: note))
             }
             note = nil
             state = next
-            start = event.time
+            start = time
         }
         if start < end { spans.append(MemberSpan(time: start..<end, state: state, note: note)) }
         return spans
     }
 
-    private static func state(after event: LabEvent) -> MemberSpan.State? {
-        switch event["state"] {
-        case "started": .starting
-        case "ready", "running": .running
-        case "paused": .paused
-        case "exited": .down
-        case "unreachable": .unreachable
-        case "unobserved": .unobserved
-        // A process may outlive any other signal.
-        case "killed" where event["detail"]?.hasSuffix("KILL") ?? true: .down
-        default: nil
+    private static func state(after event: MemberStateEvent) -> MemberSpan.State? {
+        switch event.state {
+        case .started: .starting
+        case .ready, .running: .running
+        case .paused: .paused
+        case .exited: .down
+        case .unreachable: .unreachable
+        case .unobserved: .unobserved
+        // A process may outlive any signal but SIGKILL.
+        case .killed: event.signal ?? 9 == 9 ? .down : nil
+        case .stopping, .waiting, .failed: nil
         }
     }
 }

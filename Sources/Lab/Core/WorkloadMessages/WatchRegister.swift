@@ -34,6 +34,11 @@ public struct WatchRegister: Sendable {
         self.current[Slot(client: client, slot: slot)] = nil
     }
 
+    /// The watches that have a slot, in a fixed order.
+    public var all: [(client: Int, number: Int32)] {
+        self.current.map { (client: $0.key.client, number: $0.value) }.sorted { $0 < $1 }
+    }
+
     /// Whether a watch still has its slot, so that its workload wants to hear of it.
     public func isCurrent(_ order: WatchOrder) -> Bool {
         self.current[Slot(client: order.client, slot: order.slot)] == order.number

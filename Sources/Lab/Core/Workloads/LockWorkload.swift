@@ -73,8 +73,6 @@ public struct LockWorkload: Workload {
         self.sessions = (0..<clients).map { Session(lease: Int64($0 + 1) * 1_000_000_000) }
     }
 
-    public var formatVersionMin: Int64 { HistoryWriter.formatVersionWithNestingAndLocks }
-
     public mutating func next(client: Int, symbols: inout SymbolTable) -> WorkloadOperation {
         let session = self.sessions[client]
         switch session.phase {

@@ -70,13 +70,6 @@ public struct TransactionsWorkload: Workload {
         self.open = Array(repeating: nil, count: clients)
     }
 
-    public var formatVersionMin: Int64 {
-        let nests = self.options.resolvedWeights.contains {
-            $0.action == Action.nested.rawValue && $0.weight > 0
-        }
-        return nests ? HistoryWriter.formatVersionWithNestingAndLocks : HistoryWriter.formatVersion
-    }
-
     public mutating func next(client: Int, symbols: inout SymbolTable) -> WorkloadOperation {
         (self.client, self.written) = (client, [])
         let action = self.actions.draw(&self.clients[client].random)

@@ -20,15 +20,12 @@ public protocol Workload: Sendable {
     /// or closed nothing is told any more.
     mutating func watched(client: Int, slot: Int, _ notice: WatchNotice)
 
-    /// The oldest history format that can hold its requests.
-    var formatVersionMin: Int64 { get }
 }
 
 extension Workload {
     /// Most workloads leave their watches to the checkers.
     public mutating func watched(client: Int, slot: Int, _ notice: WatchNotice) {}
 
-    public var formatVersionMin: Int64 { HistoryWriter.formatVersion }
 }
 
 /// The options of a workload, as an experiment file gives them.
@@ -48,6 +45,9 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         case transactions
         /// Locks and elections, with fenced writes.
         case lock
+
+        public var hasWatches: Bool { [.kubernetes, .watch, .lease].contains(self) }
+        public var hasLeases: Bool { [.lease, .lock].contains(self) }
     }
 
     public enum Reads: String, Codable, CaseIterable, Hashable, Sendable {

@@ -1,3 +1,4 @@
+import Verdicts
 import Faults
 package import Histories
 import ReplicaCore
@@ -32,10 +33,9 @@ package struct PolledRun {
             let before = (tracker.leader, tracker.term)
             tracker.take(Self.answer(of: node, isStarting: isStarting), from: node.name)
             guard before != (tracker.leader, tracker.term) else { continue }
-            let fields = [
-                LabEvent.Field("member", tracker.leader ?? ""), .init("term", "\(tracker.term)"),
-            ]
-            events.append(LabEvent(time: world.now, name: "leader", fields: fields))
+            events.append(
+                LeaderEvent(member: tracker.leader ?? "", term: tracker.term).event(at: world.now)
+            )
         }
         var history = world.history
         history.events.removeAll { $0.name == "message" }

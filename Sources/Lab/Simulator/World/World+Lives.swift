@@ -1,3 +1,4 @@
+import Verdicts
 import Basics
 import EtcdAPI
 import MVCC
@@ -29,7 +30,7 @@ extension World {
             core.commitIndex,
             at: self.now
         )
-        self.record(node, "ready")
+        self.record(node, .ready)
         if let finding = self.logCheck.observe(place, core) { self.fail(finding) }
         node.lastTick = self.now
         node.isTickPlanned = true
@@ -67,7 +68,7 @@ extension World {
         )
         self.dropHeld(node)
         node.crash(cutsPower: cutsPower, &self.random)
-        self.record(node, "killed")
+        self.record(node, .killed)
         if wasUp {
             self.breakConnections(of: node)
             self.breakCalls(of: node)
@@ -141,7 +142,7 @@ extension World {
         guard node.isAwake else { return }
         node.isPaused = true
         self.trace.note("paused", Int32(node.place), at: self.now)
-        self.record(node, "paused")
+        self.record(node, .paused)
         guard let time else { return }
         self.queue.push(.resume(Int32(node.place), life: node.life), at: self.now + time)
     }
@@ -154,7 +155,7 @@ extension World {
         let missed =
             node.isTickPlanned ? 0 : max(0, self.now - node.lastTick) / node.tickTime
         self.trace.note("resumed, missed ticks: $1", Int32(place), UInt64(missed), at: self.now)
-        self.record(node, "running")
+        self.record(node, .running)
         if missed > 0 {
             node.core?.tick(UInt64(missed))
             self.planTurn(node)

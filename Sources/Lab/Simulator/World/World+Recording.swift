@@ -1,3 +1,4 @@
+import Verdicts
 import Faults
 import Histories
 import Raft
@@ -16,10 +17,14 @@ extension World {
         )
     }
 
+    private func record(_ event: some RunEvent) {
+        self.history.events.append(event.event(at: self.now))
+    }
+
     /// Tells what a member's process does now: `ready`, `paused`, `running`, `killed`.
-    func record(_ node: Node, _ state: String) {
+    func record(_ node: Node, _ state: MemberStateEvent.State) {
         guard self.options.recordsWorld else { return }
-        self.record("member", [("member", node.name), ("state", state)])
+        self.record(MemberStateEvent(state, of: node.name))
         self.recordLeader()
     }
 
@@ -32,7 +37,7 @@ extension World {
         let (place, recordedTerm) = self.recordedLeader
         guard leader != place || term != recordedTerm else { return }
         self.recordedLeader = (leader, term)
-        self.record("leader", [("member", leader.map { "n\($0 + 1)" } ?? ""), ("term", "\(term)")])
+        self.record(LeaderEvent(member: leader.map { "n\($0 + 1)" } ?? "", term: term))
     }
 
     private func recordVoters(of leader: Int?) {
@@ -41,7 +46,7 @@ extension World {
         guard voters != self.recordedVoters else { return }
         self.recordedVoters = voters
         let names = voters.compactMap { self.place(of: $0) }.map { self.nodes[$0].name }
-        self.record("voters", [("members", names.joined(separator: ","))])
+        self.record(VotersEvent(members: names))
     }
 
     func record(fault number: Int, _ effect: FaultEffect, isOver: Bool) {
@@ -59,7 +64,7 @@ extension World {
             effectiveStart: effect.start,
             effectiveEnd: isOver ? self.now : nil
         )
-        self.record("fault", record.fields(phase: isOver ? .healed : .bit))
+        self.record(FaultStateEvent(record, origin: 0))
     }
 
     /// Tells that a message came to its end: it arrived, or it never will.

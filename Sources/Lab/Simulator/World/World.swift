@@ -187,15 +187,12 @@ package final class World {
         // No operation shows what was seen inside the members: whoever judges the history has to be told.
         guard self.judgement == nil else { return }
         self.history.events.append(
-            CheckOutcome.event(
-                of: Finding(
-                    kind: property.rawValue,
-                    sentence: property.breach,
-                    detail: sentence,
-                    witness: []
-                ),
-                at: self.now
-            )
+            Finding(
+                kind: property.rawValue,
+                sentence: property.breach,
+                detail: sentence,
+                witness: []
+            ).event(at: self.now)
         )
     }
 

@@ -277,7 +277,7 @@ private struct Sketch {
         expectations.operationsMin = 3
         #expect(Sketch.healthy.verdict(expectations).status == .inconclusive)
         var doubted = Sketch.healthy
-        doubted.history.events.append(CheckOutcome.doubt("It rained.", at: 1))
+        doubted.history.events.append(DoubtEvent(text: "It rained.").event(at: 1))
         #expect(doubted.verdict().sentence == "Inconclusive: It rained.")
     }
 

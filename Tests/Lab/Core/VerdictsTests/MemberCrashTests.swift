@@ -4,15 +4,17 @@ import Testing
 import Verdicts
 
 @Suite struct MemberCrashTests {
+    enum Exit { case error, refusal, panic, segfault }
+
     private static let second: Int64 = 1_000_000_000
 
-    /// The event for a process of n1 that lives for these seconds, under a fault from 10 s to 20 s.
-    private func event(
+    /// The verdict on a process of n1 that lives for these seconds, under a fault from 10 s to 20 s.
+    private func judge(
+        _ exit: Exit,
         _ life: ClosedRange<Int64>,
         under fault: String = "kill n2",
-        exit: String = "exit status 1",
-        log: [String] = []
-    ) throws -> LabEvent? {
+        _ change: (inout MemberCrash) -> Void = { _ in }
+    ) throws -> Judgement {
         let fault = try Fault(parsing: fault)
         let record = FaultRecord(
             id: 1,
@@ -21,32 +23,75 @@ import Verdicts
             requestedStart: 10 * Self.second,
             requestedEnd: 20 * Self.second
         )
-        let life = life.lowerBound * Self.second...life.upperBound * Self.second
-        return MemberCrash(member: "n1", life: life, exit: exit, log: log)?.event(
-            under: [record],
-            origin: 0
-        )
+        var crash = MemberCrash(member: "n1")
+        crash.startedAt = life.lowerBound * Self.second
+        crash.wasReady = exit != .refusal
+        if exit == .segfault { crash.signal = 11 } else { crash.exitStatus = 2 }
+        if exit == .panic {
+            (crash.isPanic, crash.firstLine, crash.log) = (
+                true, "panic: planted", ["panic: planted", "main.go:1"]
+            )
+        }
+        change(&crash)
+        #expect(MemberCrash(crash.event(at: 0)) == crash)
+        var history = History()
+        history.events = [
+            FaultStateEvent(record, origin: 0).event(at: 20 * Self.second),
+            crash.event(at: life.upperBound * Self.second),
+        ]
+        return Judgement(of: history, held: .unspoken)
     }
 
     @Test(
         arguments: [
-            ("failed-sync n1", 0...11, false), ("full-disk n1", 0...21, false),
-            ("replace n1", 12...13, false),
-            ("failed-sync n1", 0...9, true), ("failed-sync n1", 0...23, true),
-            ("failed-sync n2", 0...11, true),
-            ("full-disk n1", 20...21, true), ("slow-disk n1 forever", 0...11, true),
-            ("power-loss n1", 20...21, true),
-            ("corrupt n1 db", 12...13, false), ("corrupt n1 db", 15...21, true),
-            ("corrupt n2 db", 0...13, true),
-            ("defrag n1", 0...11, true), ("replace n1", 12...21, true),
-        ] as [(String, ClosedRange<Int64>, Bool)]
+            ("failed-sync n1", .panic, 0...11, false), ("full-disk n1", .error, 0...21, false),
+            ("failed-sync n1", .segfault, 0...11, true), ("failed-sync n1", .error, 0...9, true),
+            ("failed-sync n1", .error, 0...23, true), ("failed-sync n2", .error, 0...11, true),
+            ("full-disk n1", .error, 20...21, true), ("slow-disk n1 forever", .error, 0...11, true),
+            ("power-loss n1", .refusal, 20...21, true), ("defrag n1", .error, 0...11, true),
+            ("corrupt n1 db", .segfault, 12...13, false), ("corrupt n1 db", .error, 15...21, true),
+            ("corrupt n2 db", .error, 0...13, true), ("remove n1", .panic, 0...11, false),
+            ("remove n1", .segfault, 0...11, true), ("replace n1", .refusal, 12...13, false),
+            ("replace n1", .error, 12...13, true), ("replace n1", .refusal, 12...21, true),
+            ("upgrade n1 --store tern", .refusal, 12...13, false),
+            ("upgrade n1 --store tern", .panic, 0...13, true),
+            ("upgrade n1 --store tern", .segfault, 12...13, true),
+        ] as [(String, Exit, ClosedRange<Int64>, Bool)]
     )
-    func `only some faults explain an exit`(
+    func `a fault excuses one member, interval and kind of exit, and hides no panic`(
         _ fault: String,
+        _ exit: Exit,
         _ life: ClosedRange<Int64>,
         _ isViolation: Bool
     ) throws {
-        #expect(try self.event(life, under: fault)?.name == (isViolation ? "finding" : nil))
+        let verdict = try self.judge(exit, life, under: fault)
+        #expect(verdict.outcome.findings.map(\.kind) == (isViolation ? ["member-crash"] : []))
+        let text = ([verdict.sentence, verdict.evidence] + verdict.remarks).joined()
+        #expect(text.contains("panic: planted") == (exit == .panic))
+        #expect(text.contains(/SIGSEGV|signal 11/) == (exit == .segfault))
+    }
+
+    @Test(
+        arguments: [
+            (11, 99, .segfault, false), (15, 99, .panic, false), (15, 99, .segfault, true),
+            (1, 5, .error, true),
+        ] as [(Int32, Int64, Exit, Bool)]
+    )
+    func `a signal excuses only the exit that it causes`(
+        _ signal: Int32,
+        _ time: Int64,
+        _ exit: Exit,
+        _ isViolation: Bool
+    ) throws {
+        let verdict = try self.judge(exit, 0...100) {
+            $0.sent = .init(signal: signal, time: time * Self.second)
+        }
+        #expect((verdict.status == .violated) == isViolation)
+    }
+
+    @Test func `a cause in the machine is inconclusive`() throws {
+        let verdict = try self.judge(.panic, 0...1) { $0.machineError = "out of memory" }
+        #expect(verdict.sentence.hasPrefix("Inconclusive: n1 exited with \"out of memory\"."))
     }
 
     @Test func `damage explains exits until the member is replaced`() throws {
@@ -60,26 +105,10 @@ import Verdicts
             )
         }
         records[0].probes = [
-            ProbeResult(phase: .during, name: "n1", passed: true, detail: ProbeResult.keepsDamage)
+            ProbeResult(phase: .during, name: "n1", passed: true)
         ]
+        records[0].probes[0].mark = .keepsDamage
         records[1].outcome = .effective
         #expect([5, 20, 40].map { records.haveDamaged("n1", at: $0) } == [false, true, false])
-    }
-
-    @Test func `a clean exit and a signal from outside are no crash`() throws {
-        let exits = ["exit status 0", "signal 9", "signal 15", "signal 11"]
-        #expect(
-            try exits.map { try self.event(0...1, exit: $0) != nil } == [false, false, false, true]
-        )
-    }
-
-    @Test func `the fatal line is found above the stacks`() throws {
-        let stacks = Array(repeating: "goroutine 1 [select]:", count: 1_000)
-        #expect(
-            try self.event(0...1, log: ["fatal error: runtime: out of memory"] + stacks)?.name
-                == "doubt"
-        )
-        let panic = try self.event(0...1, log: ["too many open files", "panic: planted"] + stacks)
-        #expect(panic?["detail"]?.hasPrefix("Its log says:\n    panic: planted") == true)
     }
 }

@@ -87,7 +87,7 @@ import Verdicts
     @Test func `a run that does not tell ends as its directory is judged`() throws {
         var result = Simulation.run(Self.options { _ in })
         #expect(result.status == .holds)
-        result.history.events.append(CheckOutcome.doubt("It rained.", at: result.time))
+        result.history.events.append(DoubtEvent(text: "It rained.").event(at: result.time))
         result.judgement = Judgement(of: result.history, held: result.expectations)
         #expect(result.status == .inconclusive)
         #expect(SimulationText.report(result).hasSuffix("\n  It rained."))

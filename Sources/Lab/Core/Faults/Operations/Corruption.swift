@@ -31,13 +31,6 @@ extension FaultKind {
     }
 }
 
-extension ProbeResult {
-    /// The detail of a `corrupt` that did not replace its member.
-    ///
-    /// Verdicts depend on it.
-    public static let keepsDamage = "started on the damaged file and caught up"
-}
-
 extension [FaultRecord] {
     /// Whether a member has files at this time that `corrupt` damaged.
     public func haveDamaged(_ member: String, at time: Int64) -> Bool {
@@ -50,6 +43,6 @@ extension [FaultRecord] {
             return false
         }
         return time <= last.end ?? time
-            || last.probes.contains { $0.detail == ProbeResult.keepsDamage }
+            || last.probes.contains { $0.mark == .keepsDamage }
     }
 }

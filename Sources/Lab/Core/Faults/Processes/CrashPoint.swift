@@ -78,17 +78,10 @@ extension CrashPoint: Codable {
     }
 }
 
-extension ProbeResult {
-    /// The start of the name of a crash point's probe.
-    public static let pointPrefix = "point "
-}
-
 extension FaultRecord {
     /// Whether it has a crash point at which no thread was held.
     public var missedItsPoint: Bool {
-        self.probes.contains {
-            $0.name.hasPrefix(ProbeResult.pointPrefix) && !($0.passed && $0.wasAsked)
-        }
+        self.probes.contains { $0.mark == .missedPoint }
     }
 }
 

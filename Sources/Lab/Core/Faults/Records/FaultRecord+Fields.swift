@@ -33,6 +33,7 @@ extension FaultRecord {
             let passed = probe.passed ? "passed" : "failed"
             let detail = probe.detail.isEmpty ? "" : ": \(probe.detail)"
             fields.append(("probe", "\(probe.phase.rawValue) \(passed) \(probe.name)\(detail)"))
+            if let mark = probe.mark { fields.append(("mark", mark.rawValue)) }
         }
         return fields
     }
@@ -46,6 +47,15 @@ extension FaultRecord {
             let text = value("fault"), let fault = try? Fault(parsing: text),
             let requested = Self.time(value("requested"))
         else { return nil }
+        var probes: [ProbeResult] = []
+        for field in fields {
+            if field.name == "probe", let probe = ProbeResult(field: field.value) {
+                probes.append(probe)
+            }
+            if field.name == "mark", let last = probes.indices.last {
+                probes[last].mark = .init(rawValue: field.value)
+            }
+        }
         self.init(
             id: id,
             fault: fault,
@@ -54,9 +64,7 @@ extension FaultRecord {
             requestedEnd: Self.time(value("requestedEnd")),
             effectiveStart: Self.time(value("effective")),
             effectiveEnd: Self.time(value("effectiveEnd")),
-            probes: fields.filter { $0.name == "probe" }.compactMap {
-                ProbeResult(field: $0.value)
-            },
+            probes: probes,
             outcome: value("outcome").flatMap { Outcome(rawValue: $0) } ?? .effective
         )
     }

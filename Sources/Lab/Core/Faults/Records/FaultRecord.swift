@@ -9,12 +9,21 @@ public struct ProbeResult: Codable, Hashable, Sendable {
         case after
     }
 
+    /// A result that verdicts depend on, besides `passed`.
+    public enum Mark: String, Codable, Hashable, Sendable {
+        /// The member runs on a file that `corrupt` damaged.
+        case keepsDamage
+        /// No thread was held at the fault's crash point.
+        case missedPoint
+    }
+
     public var phase: Phase
     /// What was looked at, such as `link n1>n2` or `process n1`.
     public var name: String
     /// Whether it was as it should be in that phase.
     public var passed: Bool
     public var detail: String
+    public var mark: Mark?
 
     /// The name of the failed probe of a fault that could not be undone.
     public static let undoName = "undoing"

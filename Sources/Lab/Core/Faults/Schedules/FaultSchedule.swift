@@ -18,9 +18,6 @@ public struct ScheduledFault: Codable, Hashable, Sendable {
         self.isOptional = isOptional
     }
 
-    /// Separates a fault from the reason in the `note` event of one that a run left out.
-    public static let skippedMark = ": skipped because "
-
     /// When it is healed; nil at the end of the run.
     public var end: Int64? { self.duration.map { self.at + min($0, Int64.max - self.at) } }
 }

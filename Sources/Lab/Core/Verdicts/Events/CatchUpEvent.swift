@@ -2,7 +2,7 @@ package import Histories
 
 /// The event `caughtUp`: a member that was down, unreachable or behind has applied the leader's
 /// commit index.
-package struct CatchUpEvent: Sendable, Hashable {
+package struct CatchUpEvent: RunEvent, Hashable {
     package static let eventName = "caughtUp"
 
     package var member: String

@@ -1,7 +1,7 @@
 package import Histories
 
 /// What every member's data hashes to at one revision, as the event `agreement` tells it.
-package struct MemberAgreement: Sendable, Hashable {
+package struct MemberAgreement: RunEvent, Hashable {
     package struct Entry: Sendable, Hashable {
         package var member: String
         /// The hash, in hexadecimal digits.
@@ -41,10 +41,12 @@ package struct MemberAgreement: Sendable, Hashable {
 
     /// The last comparison in a period of a history; nil without any.
     package init?(in history: History, after start: Int64 = .min, until end: Int64 = .max) {
-        let last = history.events.last {
-            $0.name == Self.eventName && $0.time > start && $0.time <= end
-        }
-        guard let event = last else { return nil }
+        let last = history.events(of: Self.self).last { $0.time > start && $0.time <= end }
+        guard let last else { return nil }
+        self = last.event
+    }
+
+    package init(_ event: LabEvent) {
         self.revision = event["revision"] ?? "?"
         self.entries = event.fields.filter { $0.name != "revision" }.map(Entry.init)
     }
@@ -75,6 +77,21 @@ package struct MemberAgreement: Sendable, Hashable {
 
     /// Whether all members hold the same; nil when that cannot be told.
     package var agrees: Bool? {
-        self.isComparable ? Set(self.entries.map(\.hash)).count <= 1 : nil
+        let groups = Dictionary(grouping: self.entries, by: \.compactRevision).values
+        if groups.contains(where: { Set($0.map(\.hash)).count > 1 }) { return false }
+        return self.isComparable ? true : nil
     }
+}
+
+/// The hashes of the members that answered just before an operation discarded data.
+package struct EarlyAgreement: RunEvent {
+    package static let eventName = "earlyAgreement"
+
+    let agreement: MemberAgreement
+
+    package init(of agreement: MemberAgreement) { self.agreement = agreement }
+
+    package init(_ event: LabEvent) { self.agreement = MemberAgreement(event) }
+
+    package var fields: [LabEvent.Field] { self.agreement.fields }
 }

@@ -1,7 +1,7 @@
 package import Histories
 
 /// The event `restore`: all members are stopped, and will start from a backup of the same run.
-package struct RestoreEvent: Sendable, Hashable {
+package struct RestoreEvent: RunEvent, Hashable {
     package static let eventName = "restore"
 
     /// The store revision of the backup.

@@ -3,7 +3,7 @@ package import Histories
 /// The event `roster`: the members of the cluster from this time on.
 ///
 ///     "n1":"voter tern 0.1.0","n4":"learner etcd 3.5.16"
-package struct RosterEvent: Sendable, Hashable {
+package struct RosterEvent: RunEvent, Hashable {
     package struct Entry: Sendable, Hashable {
         package var member: String
         package var isLearner: Bool

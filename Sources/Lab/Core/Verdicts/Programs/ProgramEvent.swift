@@ -1,7 +1,7 @@
 package import Histories
 
 /// A start or an exit of an instance of the user's program, or a `tern:` line that it printed.
-package struct ProgramEvent: Sendable, Hashable {
+package struct ProgramEvent: RunEvent, Hashable {
     package enum Kind: String, Sendable {
         case started
         /// The process ended by itself. `number` is its status, or 128 plus its signal.
@@ -17,7 +17,7 @@ package struct ProgramEvent: Sendable, Hashable {
         case malformed
     }
 
-    private static let eventName = "program"
+    package static let eventName = "program"
 
     /// When the lab observed it, in nanoseconds since the start of the run.
     package var time: Int64
@@ -59,7 +59,7 @@ package struct ProgramEvent: Sendable, Hashable {
         }
     }
 
-    init?(_ event: LabEvent) {
+    package init?(_ event: LabEvent) {
         guard event.name == Self.eventName, let instance = event["instance"],
             let kind = event["kind"].flatMap(Kind.init(rawValue:))
         else { return nil }
@@ -67,13 +67,13 @@ package struct ProgramEvent: Sendable, Hashable {
         self.init(kind, of: instance, at: event.time, text: event["text"] ?? "", number: number)
     }
 
-    package var event: LabEvent {
+    package var fields: [LabEvent.Field] {
         var fields: [LabEvent.Field] = [
             .init("instance", self.instance), .init("kind", self.kind.rawValue),
         ]
         if !self.text.isEmpty { fields.append(.init("text", self.text)) }
         if let number = self.number { fields.append(.init("number", "\(number)")) }
-        return LabEvent(time: self.time, name: Self.eventName, fields: fields)
+        return fields
     }
 
     package var endsProcess: Bool { [.exited, .stopped, .killed].contains(self.kind) }

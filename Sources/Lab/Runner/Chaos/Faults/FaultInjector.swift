@@ -101,9 +101,8 @@ package actor FaultInjector {
             seed: seed,
             patience: patience
         )
-        self.lastID += 1
         var record = FaultRecord(
-            id: self.lastID,
+            id: self.nextID(),
             fault: fault,
             resolved: action.resolved,
             requestedStart: since ?? requested
@@ -265,6 +264,12 @@ package actor FaultInjector {
     }
 
     // State, by number, because every wait may have changed it.
+
+    /// The only source of fault numbers, also for the faults that a run injects into its program.
+    package func nextID() -> Int {
+        self.lastID += 1
+        return self.lastID
+    }
 
     func fault(_ id: Int) -> ActiveFault? { self.active.first { $0.id == id } }
 

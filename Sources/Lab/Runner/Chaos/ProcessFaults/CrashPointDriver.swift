@@ -17,6 +17,7 @@ package actor CrashPointDriver: FaultDriver {
     private var candidates: [CrashPointFinder.Found] = []
     private var result = (passed: false, detail: "no thread was held")
     private var hasStruck = false
+    private var hasHeld = false
 
     /// `provoke` sends a member a request that changes no key and may lead to the points of a group.
     package init?(
@@ -115,6 +116,7 @@ package actor CrashPointDriver: FaultDriver {
         provoking.cancel()
         if case .failed(let error) = outcome { throw error }
         guard outcome != .holding else {
+            self.hasHeld = true
             self.result = (true, "a thread was held at \(point)")
             return true
         }
@@ -134,13 +136,14 @@ package actor CrashPointDriver: FaultDriver {
 
     package func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
         guard phase == .during else { return await self.process.probe(fault, phase) }
-        let name = ProbeResult.pointPrefix + fault.action.members[0]
-        let own = ProbeResult(
+        let name = "point \(fault.action.members[0])"
+        var own = ProbeResult(
             phase: phase,
             name: name,
             passed: self.result.passed,
             detail: self.result.detail
         )
+        if !self.hasHeld { own.mark = .missedPoint }
         return await [own] + (self.hasStruck ? self.process.probe(fault, phase) : [])
     }
 

@@ -1,3 +1,4 @@
+import LabPlatform
 package import Platform
 
 /// What a member's process is doing, as its launcher sees it.
@@ -55,6 +56,12 @@ package struct MemberEvent: Codable, Hashable, Sendable {
     package var detail: String?
     /// For `started`, the position in the member's log at which the process's output begins.
     package var logOffset: Int?
+    /// For `killed`, the signal that was sent; for `exited`, the one that ended the process.
+    package var signal: Int32?
+    /// For `exited` without a signal.
+    package var exitStatus: Int32?
+    /// For `exited`, whether systemd ended the process because its watchdog timed out.
+    package var isWatchdogTimeout: Bool?
 
     /// An event that happens now.
     package init(_ kind: Kind, member: String, pid: Int32?, detail: String? = nil) {
@@ -63,6 +70,28 @@ package struct MemberEvent: Codable, Hashable, Sendable {
         self.kind = kind
         self.pid = pid
         self.detail = detail
+    }
+
+    init(signal: Int32, to member: String, pid: Int32?) {
+        self.init(.killed, member: member, pid: pid, detail: Signals.name(of: signal))
+        self.signal = signal
+    }
+
+    /// An exit; nil stands for an unknown status.
+    init(exit: ProcessExit?, of member: String, pid: Int32?, isWatchdogTimeout: Bool = false) {
+        let cause = isWatchdogTimeout ? " after a watchdog timeout" : ""
+        self.init(
+            .exited,
+            member: member,
+            pid: pid,
+            detail: exit.map { "\($0)\(cause)" } ?? "an unknown status"
+        )
+        if isWatchdogTimeout { self.isWatchdogTimeout = true }
+        switch exit {
+        case .exited(let status): self.exitStatus = status
+        case .signaled(let number): self.signal = number
+        case nil: break
+        }
     }
 }
 

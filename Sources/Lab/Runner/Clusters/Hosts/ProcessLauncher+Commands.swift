@@ -57,7 +57,7 @@ extension ProcessLauncher {
             throw LaunchError.notRunning(name, "killed", managed.state)
         }
         self.members[name]?.isHeld = hold
-        self.tell(.killed, name, detail: Signals.name(of: number))
+        self.broadcast.send(MemberEvent(signal: number, to: name, pid: child.pid))
         if number == SIGKILL {
             child.signalGroup(SIGKILL)
             _ = await child.wait()

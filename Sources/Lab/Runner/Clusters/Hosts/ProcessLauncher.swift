@@ -43,7 +43,7 @@ package actor ProcessLauncher {
     package internal(set) var network: ClusterNetwork?
     /// The members' names, in order of installation.
     private var names: [String] = []
-    private nonisolated let broadcast = Broadcast<MemberEvent>()
+    nonisolated let broadcast = Broadcast<MemberEvent>()
     private let notifyDirectory: String
     /// A descriptor of that directory, which gives its sockets short paths.
     private var notifyDescriptor: Int32?
@@ -321,9 +321,7 @@ extension ProcessLauncher {
         guard let managed = self.members[name], managed.child === child else { return }
         self.members[name]?.lastExit = exit.description
         self.members[name]?.child = nil
-        self.broadcast.send(
-            MemberEvent(.exited, member: name, pid: child.pid, detail: exit.description)
-        )
+        self.broadcast.send(MemberEvent(exit: exit, of: name, pid: child.pid))
         if managed.state == .stopping {
             self.members[name]?.state = .stopped
         } else if managed.isHeld || self.isEnded || !managed.service.unit.restart.applies(to: exit)

@@ -64,7 +64,7 @@ extension SystemdHost: Host {
     package func kill(_ member: String, signal number: Int32, hold: Bool) async throws {
         let tracker = try await self.running(member, toBe: "killed")
         let (managed, site) = try self.place(of: member)
-        self.broadcast.send(tracker.event(.killed, Signals.name(of: number)))
+        self.broadcast.send(tracker.event(signal: number))
         try await site.manager.kill(managed.unit, signal: number, hold: hold)
     }
 

@@ -96,11 +96,15 @@ struct UnitTracker: Sendable {
         MemberEvent(kind, member: self.member, pid: self.process?.pid, detail: detail)
     }
 
+    func event(signal: Int32) -> MemberEvent {
+        MemberEvent(signal: signal, to: self.member, pid: self.process?.pid)
+    }
+
     private mutating func followProcess() -> [MemberEvent] {
         var events: [MemberEvent] = []
         let start = self.number("ExecMainStartTimestampMonotonic")
         if start != 0, start != self.lastStart {
-            if self.process != nil { events.append(self.exit("an unknown status")) }
+            if self.process != nil { events.append(self.exit(nil)) }
             self.lastStart = start
             self.starts += 1
             self.isAtStartLimit = false
@@ -116,17 +120,22 @@ struct UnitTracker: Sendable {
             let status = Int32(truncatingIfNeeded: self.number("ExecMainStatus"))
             let code = self.number("ExecMainCode")
             let exit: ProcessExit = code == Int64(CLD_EXITED) ? .exited(status) : .signaled(status)
-            let cause = self.text("Result") == "watchdog" ? " after a watchdog timeout" : ""
-            events.append(self.exit(code == 0 ? "an unknown status" : "\(exit)\(cause)"))
+            events.append(self.exit(code == 0 ? nil : exit))
         }
         return events
     }
 
-    private mutating func exit(_ detail: String) -> MemberEvent {
+    private mutating func exit(_ exit: ProcessExit?) -> MemberEvent {
         defer { self.process = nil }
-        self.lastExit = detail
+        let event = MemberEvent(
+            exit: exit,
+            of: self.member,
+            pid: self.process?.pid,
+            isWatchdogTimeout: self.text("Result") == "watchdog"
+        )
+        self.lastExit = event.detail
         self.isSuspended = false
-        return self.event(.exited, detail)
+        return event
     }
 
     private func nextState(isSettled: Bool) -> MemberState {

@@ -82,7 +82,7 @@ struct BoardRecording: Sendable {
     /// Runs and checks the load until `RunBoard.stopLoad`, a violation, a restore or its time limit.
     func work() async {
         let session = self.session
-        session.enter("load")
+        session.enter(.load)
         let load = LoadGenerator(
             session.experiment,
             target: self.roster,
@@ -98,7 +98,7 @@ struct BoardRecording: Sendable {
         }
         let start = session.recorder.clock.now
         await load.run(from: start, to: start + session.experiment.duration, board: session.board)
-        session.enter("idle")
+        session.enter(.idle)
         checking.cancel()
         await load.shutdown()
         var check = await checking.value

@@ -205,10 +205,7 @@ actor LiveBoard: BoardSource {
         }
         defer { run.endCommand() }
         let text = try await self.commands.run(words)
-        history.session.recorder.event(
-            "note",
-            [.init("text", "from the board: \(ShellWord.line(words))")]
-        )
+        history.session.recorder.note("from the board: \(ShellWord.line(words))")
         return text
     }
 

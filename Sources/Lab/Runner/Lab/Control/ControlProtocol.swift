@@ -23,6 +23,8 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case heal(id: Int?)
     /// Every fault so far; answered by `faults`.
     case faults
+    /// Reserve a number for a fault that the caller injects; answered by `faultID`.
+    case faultID
     /// How late the lab itself was so far; answered by `delays`.
     case delays
     /// Wait for the operation that an earlier supervisor left unfinished; answered by `done`.
@@ -44,6 +46,7 @@ package enum ControlResponse: Codable, Hashable, Sendable {
     case members([String])
     case fault(FaultRecord)
     case faults([FaultRecord])
+    case faultID(Int)
     /// The lab's own delays, their times on the monotonic clock.
     case delays([LabDelay])
     case event(SupervisorEvent)

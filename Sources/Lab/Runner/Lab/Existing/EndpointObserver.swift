@@ -1,3 +1,4 @@
+import Verdicts
 import EtcdAPI
 import EtcdClient
 import Faults
@@ -34,7 +35,7 @@ actor EndpointObserver {
         let entries = self.cluster.entries.filter { $0.version != nil }
         let observed = entries.map(self.cluster.name(of:))
         for name in self.cluster.names where !observed.contains(name) {
-            self.record(name, "unobserved")
+            self.record(name, .unobserved)
         }
         await withDiscardingTaskGroup { group in
             for entry in entries { group.addTask { await self.poll(entry) } }
@@ -50,14 +51,14 @@ actor EndpointObserver {
             isLast = self.isStopping
             do throws(EtcdClientError) {
                 let status = try await connection.status()
-                if self.unreachable.remove(name) != nil { self.record(name, "running") }
+                if self.unreachable.remove(name) != nil { self.record(name, .running) }
                 let sender = await self.name(of: status.header?.memberID ?? 0, connection)
                 let leader =
                     status.leader == 0 ? nil : await self.name(of: status.leader, connection)
                 self.take(.status(leader: leader, term: status.raftTerm), from: sender)
             } catch {
                 guard error.origin != .server else { continue }
-                if self.unreachable.insert(name).inserted { self.record(name, "unreachable") }
+                if self.unreachable.insert(name).inserted { self.record(name, .unreachable) }
                 // A lost connection does not prove that the member is down; the others will tell.
                 self.take(.silent, from: name)
             }
@@ -73,7 +74,7 @@ actor EndpointObserver {
         if self.names.values.contains(name) { name = String(id, radix: 16) }
         self.names[id] = name
         self.tracker.follow(self.names.values.sorted())
-        if !self.cluster.names.contains(name) { self.record(name, "unobserved") }
+        if !self.cluster.names.contains(name) { self.record(name, .unobserved) }
         return name
     }
 
@@ -83,13 +84,12 @@ actor EndpointObserver {
         guard leader != self.leader else { return }
         self.leader = leader
         self.session.board.leads(leader.member, term: Int64(clamping: leader.term))
-        self.session.recorder.event(
-            "leader",
-            [.init("member", leader.member), .init("term", "\(leader.term)")]
+        self.session.recorder.record(
+            LeaderEvent(member: leader.member, term: leader.term)
         )
     }
 
-    private func record(_ member: String, _ state: String) {
-        self.session.recorder.event("member", [.init("member", member), .init("state", state)])
+    private func record(_ member: String, _ state: MemberStateEvent.State) {
+        self.session.recorder.record(MemberStateEvent(state, of: member))
     }
 }

@@ -1,3 +1,4 @@
+import Verdicts
 package import Clusters
 import EtcdClient
 import Faults
@@ -97,7 +98,7 @@ package struct ExistingClusterRun: Sendable {
     /// Runs it to its verdict, and removes its keys and leases however it ends.
     package func run() async throws -> RunReport {
         try await self.session.record {
-            self.session.enter("setup")
+            self.session.enter(.setup)
             if let faults = self.faults {
                 try await faults.supervising(self.session) { try await self.load($0) }
             } else {
@@ -122,7 +123,7 @@ package struct ExistingClusterRun: Sendable {
         try await RunSession.doing {
             let start = self.session.recorder.clock.now
             try await self.session.work(load, nemesis)
-            self.session.enter("recovery")
+            self.session.enter(.recovery)
             await nemesis?.healAll()
             try await self.readEverything()
             self.session.recordDelays(since: start)
@@ -144,8 +145,8 @@ package struct ExistingClusterRun: Sendable {
             )
         }
         try await finale.awaitAnyMember()
-        self.session.enter("final")
-        let unread = await finale.readEverything(attempts: 2)
+        self.session.enter(.final)
+        let unread = await finale.finish(needsOnlyOne: self.faults == nil)
         try Task.checkCancellation()
         if unread.count == self.cluster.entries.count {
             self.session.recorder.doubt("No final read succeeded through any endpoint.")
@@ -166,7 +167,7 @@ package struct ExistingClusterRun: Sendable {
     }
 
     private func note(_ sentence: String) {
-        self.session.recorder.event("note", [.init("text", sentence)])
+        self.session.recorder.note(sentence)
         self.session.printer.say("note: \(sentence)")
     }
 }

@@ -1,3 +1,4 @@
+import Verdicts
 import Basics
 import Clusters
 import EtcdAPI
@@ -64,7 +65,7 @@ struct InstalledFaults: Sendable {
         let directory = ClusterDirectory(path: session.directory.path)
         try directory.write(self.cluster, to: directory.clusterPath)
         let supervisor = try await SupervisorProcess.start(in: directory, ownership: .owned)
-        try await RunSession.doing {
+        let events = try await RunSession.doing {
             let roster = RunRoster(try ClusterAccess(self.cluster), names: self.names)
             let events = RunEvents(recorder: session.recorder, board: session.board, roster: roster)
             await events.record(self.cluster, at: 0)
@@ -80,9 +81,11 @@ struct InstalledFaults: Sendable {
                     session: session
                 )
             )
+            return events
         } cleanUp: { _ in
             await supervisor.end(isOrderly: true)
         }
+        await events.recordLogs(in: directory.logsPath)
     }
 
     /// The leader was elected before the run, so no event may ever name it.
@@ -91,9 +94,8 @@ struct InstalledFaults: Sendable {
             let status = try await client.status()
             guard status.leader.isEmpty else {
                 session.board.leads(status.leader, term: Int64(clamping: status.term))
-                return session.recorder.event(
-                    "leader",
-                    [.init("member", status.leader), .init("term", "\(status.term)")]
+                return session.recorder.record(
+                    LeaderEvent(member: status.leader, term: status.term)
                 )
             }
             try await Task.sleep(for: .milliseconds(20))

@@ -228,10 +228,10 @@ extension Experiment {
                 users.problem("permissions can be checked only with the workload \"users\"")
             )
         }
+        self.expectations.watch = value?["watch"]?.boolean ?? self.workload.kind.hasWatches
+        self.expectations.lease = value?["lease"]?.boolean ?? self.workload.kind.hasLeases
         guard let value else { return }
         self.expectations.linearizable = value["linearizable"]?.boolean ?? true
-        self.expectations.watch = value["watch"]?.boolean ?? false
-        self.expectations.lease = value["lease"]?.boolean ?? false
         self.expectations.lostAcks = value["lostAcks"]?.integer ?? self.expectations.lostAcks
         self.expectations.exclusive = value["exclusive"]?.boolean ?? false
         self.expectations.exitStatus = value["exitStatus"]?.integer

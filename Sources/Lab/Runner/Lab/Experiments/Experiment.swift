@@ -66,6 +66,8 @@ package struct Experiment: Sendable, Hashable {
     /// acknowledged, or a hundred operations, whichever is less.
     package var held: Expectations {
         var expectations = self.expectations
+        // The board's workload has no final reads, and no end at which to prove anything.
+        expectations.progress = expectations.lostAcks != nil
         let asked = self.rate * Double(self.duration) / 1e9
         expectations.operationsMin = max(1, min(100, Int(asked / 10)))
         return expectations

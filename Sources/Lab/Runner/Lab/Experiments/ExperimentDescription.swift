@@ -296,13 +296,13 @@ package enum ExperimentDescription {
                 "watch",
                 .boolean,
                 "Whether watches must meet their guarantees: filter, ordered, unique, atomic, reliable,"
-                    + " resumable, bookmarkable, prev_kv. Default: false."
+                    + " resumable, bookmarkable, prev_kv. Default: true if the workload has watches."
             ),
             YAMLField(
                 "lease",
                 .boolean,
                 "Whether leases must meet their guarantees: no early expiry, no keys left afterwards."
-                    + " Default: false."
+                    + " Default: true if the workload has leases."
             ),
             YAMLField(
                 "users",

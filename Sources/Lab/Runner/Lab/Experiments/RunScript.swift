@@ -28,5 +28,5 @@ package struct RunScript: Hashable, Sendable {
     }
 
     /// Whether the history has a restore, which needs history format 3.
-    var hasRestore: Bool { self.schedule.steps.contains { $0.fault.kind == .restore } }
+
 }

@@ -50,7 +50,7 @@ struct LoadClient: Sendable {
     }
 
     /// Does what was recorded; nil for what is asked of a watch, which nobody waits for.
-    private func perform(_ begun: RunRecorder.Begun) async -> Outcome? {
+    func perform(_ begun: RunRecorder.Begun) async -> Outcome? {
         if let watch = begun.watch { self.watches.open(watch.order, watch.request, client: self) }
         if let slot = begun.progress { self.watches.askProgress(slot) }
         if let slot = begun.cancel { self.watches.cancel(slot) }
@@ -110,6 +110,9 @@ extension EtcdClientError {
     /// The error as a history's label: without addresses and numbers that differ each time, because
     /// a history keeps each label once.
     var label: String {
+        if self.message.contains("certificate"), self.message.contains("expired") {
+            return "certificate has expired"
+        }
         let message = self.origin == .server ? self.message : "\(self.code)"
         return message.isEmpty ? "\(self.code)" : message
     }

@@ -8,7 +8,7 @@ import WorkloadMessages
 /// A run's view of the supervisor's roster, which its clients and final reads follow.
 final class RunRoster: LoadTarget {
     /// All members that the run will ever have, in the order of its history.
-    private let names: [String]
+    let names: [String]
     private let namespace: Namespace?
     private let state: Mutex<ClusterAccess>
     private let changes = Atomic(0)

@@ -8,10 +8,6 @@ import Faults
 actor SnapshotIsolationDriver: FaultDriver {
     /// Entries beyond the threshold, for those that were in flight when the partition began.
     private static let margin: UInt64 = 1_000
-    /// The log lines of an installed snapshot: `ternd`, etcd 3.5 and later, and etcd 3.4.
-    private static let evidence = [
-        "installed snapshot", "applied snapshot", "finished applying incoming snapshot",
-    ]
     /// What etcd logs instead of compacting, from the sending of a snapshot until 30 s after its delivery.
     private static let skippedCompaction = "skip compaction since there is an inflight snapshot"
     /// Skipping that lasts longer is due to a snapshot that waits for the partition to heal.
@@ -123,7 +119,7 @@ actor SnapshotIsolationDriver: FaultDriver {
     }
 
     private func snapshotLines(of member: String) async -> Set<String> {
-        await self.logLines(of: [member], containing: Self.evidence)
+        await self.logLines(of: [member], containing: MemberOutput.snapshotMarks)
     }
 
     private func logLines(of members: [String], containing phrases: [String]) async -> Set<String> {

@@ -13,16 +13,15 @@ actor InstanceFaults {
     nonisolated let run: ProgramRun
     private let events: RunEvents
     private let sabotaged: Set<FaultKind>
-    private var lastID: Int
+    private let supervisor: ControlClient
     /// The instances under a process fault.
     private var busy: Set<String> = []
     private var hasMissedHolder = false
 
-    /// Its faults are numbered after the `clusterFaults` of the supervisor.
-    init(_ run: ProgramRun, events: RunEvents, clusterFaults: Int) throws {
+    init(_ run: ProgramRun, events: RunEvents, supervisor: ControlClient) throws {
         self.run = run
         self.events = events
-        self.lastID = clusterFaults
+        self.supervisor = supervisor
         self.sabotaged = try FaultInjector.sabotage(parsing: Environment.get("TERN_SABOTAGE"))
     }
 
@@ -42,12 +41,14 @@ actor InstanceFaults {
         }
         self.busy.formUnion(held)
         defer { self.busy.subtract(held) }
-        self.lastID += 1
+        guard case .faultID(let id) = try await self.supervisor.send(.faultID) else {
+            throw ControlError("the supervisor gave the fault no number")
+        }
         let links = instances.flatMap { instance in
             members.flatMap { ["\(instance.name)>\($0)", "\($0)>\(instance.name)"] }
         }
         var record = FaultRecord(
-            id: self.lastID,
+            id: id,
             fault: fault,
             resolved: held + links,
             requestedStart: MonotonicClock.now()
@@ -138,7 +139,7 @@ actor InstanceFaults {
             if holder == nil {
                 let sentence =
                     "no instance holds a claim, so @holder means \(self.run.instances[0].name)"
-                journal.session.recorder.event("note", [.init("text", sentence)])
+                journal.session.recorder.note(sentence)
                 journal.session.printer.say("note: \(sentence)")
             }
         }

@@ -64,8 +64,7 @@ final class ProgramJournal: Sendable {
             }
             if event.kind == .claim { state.claims.append(event) }
         }
-        let recorded = event.event
-        self.session.recorder.event(recorded.name, recorded.fields, at: recorded.time)
+        self.session.recorder.record(event, at: event.time)
         if event.violates(exitStatus: self.session.experiment.expectations.exitStatus ?? 0) {
             let sentence = "\(event.instance) failed."
             self.session.board.violated(

@@ -54,7 +54,8 @@ package struct ExperimentRun: Sendable {
                 + self.plan.forecast.sentences.map { "note: \($0)" }
         )
         let report = try await self.session.record {
-            try await self.withCluster { try await self.disturb($0.client) }
+            let events = try await self.withCluster { try await self.disturb($0.client) }
+            await events.recordLogs(in: ClusterDirectory(path: self.plan.directory.path).logsPath)
         }
         try self.tidyData(keeps: report.status != .holds || self.plan.options.keepsData)
         return report
@@ -80,9 +81,9 @@ package struct ExperimentRun: Sendable {
     }
 
     private func withCluster(
-        _ body: (SupervisorProcess) async throws -> Void
-    ) async throws {
-        self.session.enter("setup")
+        _ body: (SupervisorProcess) async throws -> RunEvents
+    ) async throws -> RunEvents {
+        self.session.enter(.setup)
         let directory = ClusterDirectory(path: self.plan.directory.path)
         try directory.prepare(self.plan.cluster, source: self.plan.experiment.clusterFile)
         let supervisor = try await SupervisorProcess.start(
@@ -95,7 +96,7 @@ package struct ExperimentRun: Sendable {
         let catalog = ClusterCatalog()
         try? catalog.announce(run: directory)
         defer { catalog.withdraw(run: directory) }
-        try await RunSession.doing {
+        return try await RunSession.doing {
             try await body(supervisor)
         } cleanUp: {
             await supervisor.end(isOrderly: $0)
@@ -103,7 +104,7 @@ package struct ExperimentRun: Sendable {
     }
 
     /// Everything that happens while the cluster runs.
-    private func disturb(_ client: ControlClient) async throws {
+    private func disturb(_ client: ControlClient) async throws -> RunEvents {
         let roster = RunRoster(
             try ClusterAccess(self.plan.cluster),
             names: self.plan.script.members,
@@ -134,9 +135,6 @@ package struct ExperimentRun: Sendable {
                 session: self.session,
                 instances: instances
             )
-            await events.watchCrashes(
-                logs: ClusterDirectory(path: self.plan.directory.path).logsPath
-            )
             let start = self.recorder.clock.now
             try await RunSession.doing {
                 try await instances?.run.start()
@@ -145,11 +143,11 @@ package struct ExperimentRun: Sendable {
             } cleanUp: { _ in
                 await instances?.run.stop()
             }
-            await events.recordCrashes()
             await self.recordDelays(client, since: start)
         } cleanUp: { _ in
             await load.shutdown()
         }
+        return events
     }
 
     private func prepareProgram(
@@ -166,11 +164,7 @@ package struct ExperimentRun: Sendable {
             access: roster.access,
             session: self.session
         )
-        return try InstanceFaults(
-            run,
-            events: events,
-            clusterFaults: self.plan.experiment.clusterFaults(of: schedule).steps.count
-        )
+        return try InstanceFaults(run, events: events, supervisor: client)
     }
 
     private func awaitReady(_ client: ControlClient) async throws {
@@ -185,7 +179,7 @@ package struct ExperimentRun: Sendable {
         _ roster: RunRoster,
         _ program: ProgramRun?
     ) async throws {
-        self.session.enter("recovery")
+        self.session.enter(.recovery)
         if self.board.snapshot.commands > 0 {
             // A fault from the board may be waiting for this heal, and must not land after the last one.
             await nemesis.healAll()
@@ -214,8 +208,8 @@ package struct ExperimentRun: Sendable {
             )
         }
         try await program?.finish()
-        self.session.enter("final")
-        let unread = await finale.readEverything()
+        self.session.enter(.final)
+        let unread = await finale.finish(needsOnlyOne: false)
         if !unread.isEmpty {
             self.recorder.doubt(
                 "No final read succeeded through \(unread.joined(separator: ", "))."

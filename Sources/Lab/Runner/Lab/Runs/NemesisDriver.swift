@@ -1,3 +1,4 @@
+import Verdicts
 import Clusters
 import Faults
 import Histories
@@ -100,10 +101,7 @@ final class NemesisDriver: Sendable {
         guard !self.board.endsEarly, !Task.isCancelled else { return false }
         let step = self.schedule.steps[index]
         guard !step.isOptional else {
-            self.recorder.event(
-                "note",
-                [.init("text", "\(step)\(ScheduledFault.skippedMark)the load ended first")]
-            )
+            self.skip(step, because: "the load ended first")
             return false
         }
         self.doubt(
@@ -134,9 +132,14 @@ final class NemesisDriver: Sendable {
         guard !self.board.endsEarly, !Task.isCancelled else { return false }
         let reason = isLed ? "other faults were active" : "there was no leader"
         let waited = min(limit, (self.recorder.clock.now - begin) / 1_000_000 * 1_000_000)
-        let sentence = "\(step)\(ScheduledFault.skippedMark)\(reason) for \(SpanText.print(waited))"
-        self.recorder.event("note", [.init("text", sentence)])
+        self.skip(step, because: "\(reason) for \(SpanText.print(waited))")
         return false
+    }
+
+    private func skip(_ step: ScheduledFault, because reason: String) {
+        self.recorder.record(
+            NoteEvent(text: "\(step): skipped because \(reason)", skipped: "\(step)")
+        )
     }
 
     /// Waits until the supervisor has undone a fault, at most to the end of the load.
@@ -154,9 +157,9 @@ final class NemesisDriver: Sendable {
     private func inject(_ index: Int) async -> FaultRecord? {
         let step = self.schedule.steps[index]
         self.queue.noteStart(of: index)
-        // A member that is still damaged is about to be replaced, which would hide a divergence.
-        if step.fault.kind == .corrupt,
-            await RunFinale.findDifference(in: self.roster, session: self.session)
+        // These discard a member's data, which would hide a divergence.
+        if [.corrupt, .remove, .replace, .restore].contains(step.fault.kind),
+            await HashComparison.findsDifference(in: self.roster, session: self.session)
         {
             return nil
         }

@@ -12,7 +12,7 @@ actor RunEvents {
     private var backupTimes: [String: Int64] = [:]
     /// The lost connections to hosts, which several members may share.
     private var losses: Set<String> = []
-    private var crashes: CrashLog?
+    private var lives = ProcessLives()
     private var recorded: [Int: FaultRecord] = [:]
 
     init(recorder: RunRecorder, board: RunBoard, roster: RunRoster) {
@@ -29,10 +29,7 @@ actor RunEvents {
             for try await event in client.events() { self.take(event) }
         } catch {
             guard !Task.isCancelled else { return }
-            self.recorder.event(
-                "note",
-                [.init("text", "the supervisor's event stream ended: \(error)")]
-            )
+            self.recorder.note("the supervisor's event stream ended: \(error)")
         }
         guard (try? await client.status()) == nil, !Task.isCancelled else { return }
         if !mayEnd { self.recorder.doubt("The cluster's supervisor ended during the run.") }
@@ -44,19 +41,14 @@ actor RunEvents {
         case .member(let event): self.take(event)
         case .leader(let change):
             self.board.leads(change.member, term: Int64(clamping: change.term))
-            self.recorder.event(
-                "leader",
-                [.init("member", change.member), .init("term", "\(change.term)")],
+            self.recorder.record(
+                LeaderEvent(member: change.member, term: change.term),
                 at: change.time - self.recorder.clock.origin
             )
         case .fault(let record): self.take(record)
         case .caughtUp(let catchUp):
             let time = catchUp.time - self.recorder.clock.origin
-            self.recorder.event(
-                CatchUpEvent.eventName,
-                CatchUpEvent(member: catchUp.member).fields,
-                at: time
-            )
+            self.recorder.record(CatchUpEvent(member: catchUp.member), at: time)
         case .roster(let cluster, let time):
             self.record(cluster, at: time - self.recorder.clock.origin)
             do { try self.roster.follow(cluster) } catch {
@@ -69,9 +61,8 @@ actor RunEvents {
                 compacted: restore.bump > 0,
                 backupTime: self.backupTimes[restore.file]
             )
-            self.recorder.event(
-                RestoreEvent.eventName,
-                event.fields,
+            self.recorder.record(
+                event,
                 at: restore.time - self.recorder.clock.origin
             )
         }
@@ -90,20 +81,15 @@ actor RunEvents {
                 )
             }
         )
-        self.recorder.event(RosterEvent.eventName, event.fields, at: time)
-        self.recorder.event(
-            "voters",
-            [.init("members", event.voters.joined(separator: ","))],
-            at: time
-        )
+        self.recorder.record(event, at: time)
+        self.recorder.record(VotersEvent(members: event.voters), at: time)
     }
 
     /// Records the state of a cluster that is older than the history.
     func record(_ status: ClusterStatus) {
         let origin = self.recorder.clock.origin
-        self.recorder.event(
-            "leader",
-            [.init("member", status.leader), .init("term", "\(status.term)")],
+        self.recorder.record(
+            LeaderEvent(member: status.leader, term: status.term),
             at: 0
         )
         for process in status.members.map(\.process)
@@ -118,30 +104,35 @@ actor RunEvents {
 
     private func take(_ event: MemberEvent) {
         // What a member says about itself is in its log; here it would drown the rest.
-        guard event.kind != .status else { return }
-        self.crashes?.take(event)
+        guard let state = MemberStateEvent.State(rawValue: event.kind.rawValue) else { return }
+        self.lives.take(event)
         if event.kind == .unreachable { self.board.lose(event.member) }
         if event.kind == .unreachable, let detail = event.detail,
             self.losses.insert(detail).inserted
         {
             self.recorder.doubt("The lab \(detail.hasSuffix(".") ? detail : detail + ".")")
         }
-        var fields: [LabEvent.Field] = [
-            .init("member", event.member), .init("state", event.kind.rawValue),
-        ]
-        if let pid = event.pid { fields.append(.init("pid", "\(pid)")) }
-        if let detail = event.detail { fields.append(.init("detail", detail)) }
-        self.recorder.event("member", fields, at: event.time - self.recorder.clock.origin)
+        var change = MemberStateEvent(state, of: event.member)
+        (change.pid, change.signal, change.detail) = (event.pid, event.signal, event.detail)
+        self.recorder.record(change, at: event.time - self.recorder.clock.origin)
     }
 
-    /// Collects the crashes of members from now on.
-    func watchCrashes(logs: String) { self.crashes = CrashLog(logs: logs) }
-
-    /// Records the crashes that no fault explains, which is known only when all faults are on record.
-    func recordCrashes() {
-        let faults = Array(self.recorded.values)
-        let events = self.crashes?.events(under: faults, origin: self.recorder.clock.origin)
-        for event in events ?? [] { self.recorder.event(event.name, event.fields, at: event.time) }
+    /// Records the members' crashes and symptoms; the logs are complete only when the supervisor has ended.
+    func recordLogs(in directory: String) {
+        let origin = self.recorder.clock.origin
+        let end = self.recorder.inspect { $0.events.last?.time ?? 0 }
+        for member in self.roster.names {
+            let log = MemberOutput(path: "\(directory)/\(member).log")
+            for (time, crash) in self.lives.crashes(of: member, log: log, origin: origin) {
+                self.recorder.record(crash, at: time ?? end)
+            }
+            for kind in SymptomEvent.Kind.allCases {
+                let count = log.count(of: kind)
+                if count > 0 {
+                    self.recorder.record(SymptomEvent(kind, of: member, count: count), at: end)
+                }
+            }
+        }
     }
 
     /// Records a fault's newest state unless it is recorded already.
@@ -149,16 +140,10 @@ actor RunEvents {
         guard self.recorded[record.id] != record else { return }
         self.recorded[record.id] = record
         self.board.fault(record)
-        let isOver = record.requestedEnd != nil
-        let phase: FaultPhase =
-            record.outcome != .effective ? .failed : isOver ? .healed : .bit
         let origin = self.recorder.clock.origin
         if case .backup(let file) = record.fault.operation, record.outcome == .effective {
             self.backupTimes[file] = record.start - origin
         }
-        self.recorder.event(
-            "fault",
-            record.fields(phase: phase, origin: origin).map { .init($0.name, $0.value) }
-        )
+        self.recorder.record(FaultStateEvent(record, origin: origin))
     }
 }

@@ -58,6 +58,12 @@ package final class RunRecorder: Sendable {
         var delays = DelayLog()
         var failure: WriteError?
         var isClosed = false
+
+        /// Tells the workload the result of a request, unless that was the lab's own.
+        mutating func completed(client: Int?, result: WorkloadResult) {
+            guard let client, client < History.firstFinalReadProcess else { return }
+            self.workload.completed(client: client, result: result)
+        }
     }
 
     package let clock: RunClock
@@ -66,16 +72,13 @@ package final class RunRecorder: Sendable {
     private let state: Mutex<State>
 
     /// Creates the history file, which must not exist, and writes its header.
-    ///
-    /// The file has format version `formatVersionMin`, or a later one if the workload needs it.
     package init(
         path: String,
         clock: RunClock,
         header: [LabEvent.Field],
         members: [String],
         workload: any Workload,
-        hasForeignWrites: Bool = false,
-        formatVersionMin: Int64 = HistoryWriter.formatVersion
+        hasForeignWrites: Bool = false
     ) throws(WriteError) {
         let descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0o644)
         guard descriptor >= 0 else {
@@ -92,9 +95,8 @@ package final class RunRecorder: Sendable {
         for member in members { _ = state.history.member(member) }
         state.writer.header(
             header,
-            hasUsers: workload is UsersWorkload,
             hasForeignWrites: hasForeignWrites,
-            versionMin: max(formatVersionMin, workload.formatVersionMin)
+            versionMin: HistoryWriter.formatVersionWithTypedEvents
         )
         self.state = Mutex(state)
         self.state.withLock { self.flush(&$0) }
@@ -149,7 +151,7 @@ package final class RunRecorder: Sendable {
             let answer = lease.answer(to: call.request, symbols: &state.history.symbols)
             state.history.complete(id, with: answer, at: time)
             state.counts.ok += 1
-            state.workload.completed(client: client, result: .leaseAnswered(answer))
+            state.completed(client: client, result: .leaseAnswered(answer))
             state.writer.completion(id, of: state.history, at: time)
             self.flush(&state)
         }
@@ -160,7 +162,7 @@ package final class RunRecorder: Sendable {
             let answer = lock.answer(symbols: &state.history.symbols)
             state.history.complete(id, with: answer, at: time)
             state.counts.ok += 1
-            state.workload.completed(client: client, result: .lockAnswered(answer))
+            state.completed(client: client, result: .lockAnswered(answer))
             state.writer.completion(id, of: state.history, at: time)
             self.flush(&state)
         }
@@ -182,9 +184,7 @@ package final class RunRecorder: Sendable {
             }
             state.history.complete(id, with: answer, at: time)
             state.counts.ok += 1
-            if let client {
-                state.workload.completed(client: client, result: .answered(answer))
-            }
+            state.completed(client: client, result: .answered(answer))
             state.writer.completion(id, of: state.history, at: time)
             self.flush(&state)
             return answer
@@ -205,19 +205,18 @@ package final class RunRecorder: Sendable {
     }
 
     /// Records something else that happened, now unless told when.
-    package func event(_ name: String, _ fields: [LabEvent.Field], at time: Int64? = nil) {
+    func record(_ event: some RunEvent, at time: Int64? = nil) {
         self.state.withLock { state in
-            let event = LabEvent(time: time ?? self.clock.now, name: name, fields: fields)
+            let event = event.event(at: time ?? self.clock.now)
             state.history.events.append(event)
             state.writer.event(event)
             self.flush(&state)
         }
     }
 
-    package func doubt(_ sentence: String) {
-        let event = CheckOutcome.doubt(sentence, at: self.clock.now)
-        self.event(event.name, event.fields, at: event.time)
-    }
+    func doubt(_ sentence: String) { self.record(DoubtEvent(text: sentence)) }
+
+    func note(_ sentence: String) { self.record(NoteEvent(text: sentence)) }
 
     /// Records one thing about a watch, and tells the workload if the watch still has its slot.
     func record(_ order: WatchOrder, _ body: (inout History) -> WatchNotice?) {
@@ -226,7 +225,9 @@ package final class RunRecorder: Sendable {
             let batch = state.history.watchBatches[state.history.watchBatches.count - 1]
             state.writer.watch(batch, of: state.history)
             self.flush(&state)
-            guard let notice, state.watches.isCurrent(order) else { return }
+            guard let notice, order.client < History.firstFinalReadProcess,
+                state.watches.isCurrent(order)
+            else { return }
             state.workload.watched(client: order.client, slot: order.slot, notice)
         }
     }
@@ -234,6 +235,13 @@ package final class RunRecorder: Sendable {
     /// Lets a checker look at the history as it stands; nothing is recorded meanwhile.
     package func inspect<Result>(_ body: (History) throws -> Result) rethrows -> Result {
         try self.state.withLock { try body($0.history) }
+    }
+
+    /// The watches that their clients have not closed.
+    var openWatches: [ProgressEvent.Watch] {
+        self.state.withLock { $0.watches.all }.map {
+            .init(process: Int32($0.client), number: $0.number)
+        }
     }
 
     package var counts: Counts { self.state.withLock { $0.counts } }
@@ -314,9 +322,7 @@ extension RunRecorder {
         case .fail: state.counts.fail += 1
         case .info: state.counts.info += 1
         }
-        if let client {
-            state.workload.completed(client: client, result: WorkloadResult(outcome, error: error))
-        }
+        state.completed(client: client, result: WorkloadResult(outcome, error: error))
         state.writer.completion(id, of: state.history, at: time)
         self.flush(&state)
     }

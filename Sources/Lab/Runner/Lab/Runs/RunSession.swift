@@ -78,8 +78,7 @@ struct RunSession: Sendable {
                 clients: experiment.clients,
                 seed: script.workloadSeed
             ),
-            hasForeignWrites: facts.prefix != nil,
-            formatVersionMin: script.hasRestore ? 3 : HistoryWriter.formatVersion
+            hasForeignWrites: facts.prefix != nil
         )
     }
 
@@ -118,22 +117,23 @@ struct RunSession: Sendable {
     }
 
     /// Runs `body` and then `cleanUp`, which neither an error nor a cancellation cuts short.
-    static func doing(
-        _ body: () async throws -> Void,
+    static func doing<Result>(
+        _ body: () async throws -> Result,
         cleanUp: @escaping @Sendable (_ succeeded: Bool) async -> Void
-    ) async throws {
+    ) async throws -> Result {
         do {
-            try await body()
+            let result = try await body()
+            await Task { await cleanUp(true) }.value
+            return result
         } catch {
             await Task { await cleanUp(false) }.value
             throw error
         }
-        await Task { await cleanUp(true) }.value
     }
 
     /// Runs the load, with the online check, the progress line and the faults, if there are any.
     func work(_ load: LoadGenerator, _ nemesis: NemesisDriver? = nil) async throws {
-        self.enter("load")
+        self.enter(.load)
         let start = self.recorder.clock.now
         let end = start + self.experiment.duration
         let watching = [
@@ -167,27 +167,26 @@ struct RunSession: Sendable {
             guard let violation else { return }
             self.board.violated(violation)
             let sentence = "the load stops because of a violation: \(violation.sentence)"
-            self.recorder.event("note", [.init("text", sentence)])
+            self.recorder.note(sentence)
             self.printer.say("load stopped at the first violation")
         } catch {
             guard !Task.isCancelled else { return }
             self.board.stopChecking("\(error)")
             let sentence = "the online check stopped: \(error)"
-            self.recorder.event("note", [.init("text", sentence)])
+            self.recorder.note(sentence)
         }
     }
 
     /// Records the harness delays since `start`: those of the clients, and `others`.
     func recordDelays(_ others: [LabDelay] = [], since start: Int64) {
         for delay in self.recorder.delays + others where delay.time >= start {
-            let event = delay.event
-            self.recorder.event(event.name, event.fields, at: event.time)
+            self.recorder.record(delay, at: delay.time)
         }
     }
 
-    func enter(_ phase: String) {
-        self.board.enter(phase)
-        self.recorder.event("phase", [.init("name", phase)])
+    func enter(_ phase: RunPhase) {
+        self.board.enter(phase.rawValue)
+        self.recorder.record(phase)
     }
 
     private func showProgress(from start: Int64) async {

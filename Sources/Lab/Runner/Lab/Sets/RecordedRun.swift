@@ -27,16 +27,14 @@ package struct RecordedRun: Sendable {
             )
         }
         let sample = try RunSample(files)
-        let notes = history.events.filter { $0.name == "note" }.compactMap { $0["text"] }
+        let skipped = Set(history.events(of: NoteEvent.self).compactMap(\.event.skipped))
         var experiment = try Experiment.load(file)
         experiment.name = String(sample.experiment.map { $0 == "/" ? "-" : $0 })
-        experiment.steps.removeAll { step in
-            notes.contains { $0.hasPrefix("\(step)\(ScheduledFault.skippedMark)") }
-        }
+        experiment.steps.removeAll { skipped.contains("\($0)") }
         self.experiment = experiment
-        let phases = history.events.filter { $0.name == "phase" }
-        if let start = phases.first(where: { $0["name"] == "load" })?.time,
-            let end = phases.first(where: { $0["name"] == "recovery" })?.time
+        let phases = history.events(of: RunPhase.self)
+        if let start = phases.first(where: { $0.event == .load })?.time,
+            let end = phases.first(where: { $0.event == .recovery })?.time
         {
             experiment.steps.removeAll { $0.at > end - start }
             experiment.duration = min(

@@ -224,6 +224,8 @@ extension Supervisor {
             return .faults(try await self.heal(id))
         case .faults:
             return .faults(await self.faults.records)
+        case .faultID:
+            return .faultID(await self.faults.nextID())
         case .delays:
             return .delays(await self.roster.fabric.delays.delays + self.observer.delays)
         case .awaitReady(let members, let limit, let advice):

@@ -45,7 +45,7 @@ import Verdicts
             try await shell.succeed("up", "ops.yaml", "--store", "tern")
             for _ in 0..<15 { try await shell.ternctl("put", "key", "first") }
             let done = try await shell.succeed("corrupt", "n2", "snapshot")
-            #expect(done.output.contains(ProbeResult.keepsDamage))
+            #expect(done.output.contains("started on the damaged file"))
             #expect(try await shell.tern("corrupt", "n3", "db").errors.contains("replace n2"))
             let members = try await shell.ternctl("member", "list")
             kill(try #require(shell.pid(of: "n2")), SIGKILL)

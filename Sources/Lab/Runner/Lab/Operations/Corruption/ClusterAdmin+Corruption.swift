@@ -76,7 +76,9 @@ extension ClusterAdmin {
             return [.result(member.name, failure.detail), replaced]
         }
         Task { await self.replaceAfterCrash(member.name, storage, events) }
-        return [.result(member.name, ProbeResult.keepsDamage)]
+        var result = ProbeResult.result(member.name, "started on the damaged file and caught up")
+        result.mark = .keepsDamage
+        return [result]
     }
 
     private func startOnce(_ member: ResolvedMember) async throws {

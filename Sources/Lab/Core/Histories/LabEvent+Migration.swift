@@ -1,0 +1,41 @@
+extension LabEvent {
+    /// Adds the fields for the facts that versions 1 to 4 gave only in text for people.
+    mutating func migrateFromVersion4() {
+        switch self.name {
+        case "member" where self["signal"] == nil:
+            if let signal = self.formerSignal { self.fields.append(Field("signal", "\(signal)")) }
+        case "note" where self["skipped"] == nil:
+            let text = self["text"] ?? ""
+            if let mark = text.firstRange(of: ": skipped because ")
+                ?? text.firstRange(of: ": left out, because")
+            {
+                self.fields.append(Field("skipped", String(text[..<mark.lowerBound])))
+            }
+        case "fault" where self["mark"] == nil:
+            self.fields = self.fields.flatMap { field in
+                Self.formerMark(of: field).map { [field, Field("mark", $0)] } ?? [field]
+            }
+        default: break
+        }
+    }
+
+    /// From `SIGKILL` or `signal 11`; 0 for a sent signal whose number makes no difference.
+    private var formerSignal: Int? {
+        guard let detail = self["detail"] else { return nil }
+        switch self["state"] {
+        case "killed": return detail.hasSuffix("KILL") ? 9 : 0
+        case "exited" where detail.hasPrefix("signal "): return Int(detail.dropFirst(7))
+        default: return nil
+        }
+    }
+
+    private static func formerMark(of field: Field) -> String? {
+        guard field.name == "probe" else { return nil }
+        if field.value.hasSuffix(": started on the damaged file and caught up") {
+            return "keepsDamage"
+        }
+        let words = field.value.split(separator: " ")
+        guard words.count > 2, words[2] == "point" else { return nil }
+        return words[1] == "failed" || field.value.contains("not probed: ") ? "missedPoint" : nil
+    }
+}

@@ -1,0 +1,77 @@
+import Checkers
+import Histories
+
+/// The check of one expectation.
+protocol Checker {
+    /// The key in an experiment file, such as `lostAcks`.
+    var name: String { get }
+    /// The expected value, as text.
+    var expected: String { get }
+    func check(_ course: RunCourse) -> CheckResult
+}
+
+enum CheckResult {
+    /// Nothing is wrong. The expectation is met only if no count that it needs is zero.
+    case met([Evidence], observed: String = "yes", note: String = "")
+    case violated(String, witness: String, observed: String = "no")
+    case undecided(String, detail: String = "", observed: String = "undecided")
+    /// The run has nothing to check, for this reason.
+    case notApplicable(String)
+
+    /// The result of a verdict that is not valid.
+    init?(_ verdict: Verdict) {
+        switch verdict {
+        case .valid: return nil
+        case .invalid(let violation):
+            self = .violated(violation.sentence, witness: violation.detail)
+        case .unknown(let undecided): self = .undecided(undecided.sentence)
+        }
+    }
+}
+
+/// The number of things of one kind that a check has examined.
+struct Evidence {
+    let count: Int
+    let text: String
+    /// The reason for an Inconclusive verdict if the count is zero; nil if it may be zero.
+    let ifNone: String?
+
+    init(_ count: Int, _ noun: String, plural: String? = nil, ifNone: String? = nil) {
+        self.count = count
+        self.text = "\(Figures.count(count)) \(count == 1 ? noun : plural ?? noun + "s")"
+        self.ifNone = ifNone
+    }
+}
+
+extension Checker {
+    var expected: String { "yes" }
+
+    /// The only way to a met expectation.
+    func result(of course: RunCourse) -> ExpectationResult {
+        var result = ExpectationResult(
+            name: self.name,
+            expected: self.expected,
+            observed: "",
+            status: .inconclusive
+        )
+        switch self.check(course) {
+        case .met(let evidence, let observed, let note):
+            result.evidence = evidence.map(\.text).joined(separator: ", ")
+            let lack = evidence.first { $0.count == 0 && $0.ifNone != nil }?.ifNone
+            if lack == nil, evidence.contains(where: { $0.count > 0 }) {
+                (result.status, result.observed, result.sentence) = (.holds, observed, note)
+            } else {
+                result.observed = "undecided"
+                result.sentence = lack ?? "The run has no evidence for \(self.name)."
+            }
+        case .violated(let sentence, let witness, let observed):
+            result.status = .violated
+            (result.observed, result.sentence, result.detail) = (observed, sentence, witness)
+        case .undecided(let sentence, let detail, let observed):
+            (result.observed, result.sentence, result.detail) = (observed, sentence, detail)
+        case .notApplicable(let reason):
+            (result.status, result.isApplicable, result.observed) = (.holds, false, reason)
+        }
+        return result
+    }
+}

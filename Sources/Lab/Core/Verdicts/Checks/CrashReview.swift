@@ -1,0 +1,118 @@
+import Faults
+import Histories
+
+/// Decides for each crash of a run whether it is a violation, and names the others.
+///
+/// An excuse covers one member, one interval and the kinds of exit that its cause can have.
+struct CrashReview {
+    /// How long after a disk fault's heal a member may still exit because of it, in nanoseconds.
+    private static let diskGrace: Int64 = 2_000_000_000
+    /// How long a process may take to end after a signal, in nanoseconds.
+    private static let signalGrace: Int64 = 30_000_000_000
+
+    private(set) var outcome = CheckOutcome()
+    /// The panics and fatal signals that are no violation.
+    private(set) var remarks: [String] = []
+
+    init(of course: RunCourse) {
+        let history = course.history
+        let load = history.events(of: RunPhase.self).first { $0.event == .load }?.time ?? .min
+        let crashes = history.events(of: MemberCrash.self)
+        for (time, crash) in crashes {
+            if let excuse = time < load
+                ? "the load had not begun" : Self.excuse(crash, at: time, course.faults)
+            {
+                self.name(crash, at: time, excuse: excuse)
+            } else if let error = crash.machineError {
+                self.outcome.doubt("\(crash.member) exited with \"\(error)\".")
+                self.name(crash, at: time, excuse: "the cause is in the machine")
+            } else {
+                self.outcome.findings.append(Self.finding(crash, at: time, course.faults))
+            }
+        }
+        // Older and interrupted runs have no crash events.
+        let judged = Set(crashes.map(\.time) + history.events(of: Finding.self).map(\.time))
+        for (time, event) in history.events(of: MemberStateEvent.self)
+        where event.state == .exited && !judged.contains(time) {
+            var crash = MemberCrash(member: event.member)
+            crash.signal = event.signal
+            self.name(crash, at: time, excuse: "the history lacks its circumstances")
+        }
+    }
+
+    private mutating func name(_ crash: MemberCrash, at time: Int64, excuse: String) {
+        guard let verb = crash.isPanic ? "panicked" : crash.fatalSignal.map({ "died of \($0)" })
+        else { return }
+        let moment = crash.exitStatus ?? crash.signal == nil ? "" : " at \(Figures.moment(time))"
+        self.remarks.append(
+            "\(crash.member) \(verb)\(moment). This is not counted as a violation, because \(excuse)."
+                + (crash.firstLine.map { " Its log says: \($0)" } ?? "")
+        )
+    }
+
+    private static func finding(
+        _ crash: MemberCrash,
+        at time: Int64,
+        _ faults: [FaultRecord]
+    ) -> Finding {
+        let last = faults.last { $0.resolved.contains(crash.member) && $0.start <= time }
+        let cause =
+            last?.fault.kind == .powerLoss
+            ? " after a power loss, which a store must survive" : ", and no fault explains it"
+        let exit = crash.signal.map { "signal \($0)" } ?? "exit status \(crash.exitStatus ?? 0)"
+        return Finding(
+            kind: "member-crash",
+            sentence: "\(crash.member) crashed with \(crash.hasFailed ? exit : "a panic")\(cause).",
+            detail: crash.log.isEmpty
+                ? "" : (["Its log says:"] + crash.log).joined(separator: "\n    "),
+            witness: []
+        )
+    }
+
+    /// Completes the sentence "This is no violation, because"; nil if nothing excuses the crash.
+    private static func excuse(
+        _ crash: MemberCrash,
+        at time: Int64,
+        _ faults: [FaultRecord]
+    ) -> String? {
+        if crash.exitStatus ?? crash.signal == nil {
+            return "the run saw no exit that belongs to it"
+        }
+        if let sent = crash.sent, sent.time >= time - Self.signalGrace,
+            crash.fatalSignal == nil || ![2, 15].contains(sent.signal)
+        {
+            return "it was ending after signal \(sent.signal)"
+        }
+        if faults.haveDamaged(crash.member, at: time) { return "the lab had damaged its files" }
+        return faults.first { Self.explains($0, crash, at: time) }.map {
+            "\"\($0.rowTitle)\" explains it"
+        }
+    }
+
+    private static func explains(_ fault: FaultRecord, _ crash: MemberCrash, at time: Int64) -> Bool
+    {
+        guard fault.resolved.contains(crash.member), fault.requestedStart <= time else {
+            return false
+        }
+        let (start, end) = (crash.startedAt ?? .min, fault.end ?? time)
+        if fault.isOperation {
+            guard time <= end, crash.fatalSignal == nil else { return false }
+            // A removed member stops by itself, and etcd panics if it gets a request meanwhile.
+            if [.remove, .replace].contains(fault.fault.kind), start < fault.requestedStart {
+                return true
+            }
+            // A member may refuse to join. If it never starts, the operation fails and says so.
+            return [.add, .remove, .replace, .upgrade, .restore].contains(fault.fault.kind)
+                && !crash.wasReady && (!crash.isPanic || fault.outcome != .effective)
+        }
+        switch fault.fault.disk?.effect {
+        // A process that was started after the heal has seen no error, and no error warrants SIGSEGV.
+        case .full, .failedSync:
+            return start < fault.requestedEnd ?? .max && time <= end + Self.diskGrace
+                && crash.signal != 11
+        // The lab failed to revert the unsynced changes, and may have corrupted the files.
+        case .powerLoss: return fault.isStuck
+        case .slow, nil: return false
+        }
+    }
+}

@@ -1,0 +1,121 @@
+import Checkers
+import Histories
+
+/// Linearizability, or the lock guarantees in a history with locks.
+struct OrderChecker: Checker {
+    let checks: CheckerResults
+    let load: LoadTally
+
+    var name: String { self.checks.reports["lock"] == nil ? "linearizable" : "lock" }
+
+    func check(_ course: RunCourse) -> CheckResult {
+        if let failure = CheckResult(self.checks.order) { return failure }
+        let (history, load) = (course.history, self.load)
+        let unread = load.reads.failure("read", in: history)
+        let unwritten = load.puts.failure("put", in: history)
+        if unread ?? unwritten == nil, let failure = load.failedAction(in: history) {
+            return .undecided(failure)
+        }
+        let lock = self.checks.reports["lock"]
+        return .met(
+            (lock.map { [Evidence($0.judged, "acquisition")] } ?? [])
+                + [
+                    Evidence(load.reads.served, "read", ifNone: unread),
+                    Evidence(load.writes, "write", ifNone: unwritten),
+                ],
+            note: lock?.note ?? ""
+        )
+    }
+}
+
+struct WatchChecker: Checker {
+    let name = "watch"
+    let report: GuaranteeReport?
+
+    func check(_ course: RunCourse) -> CheckResult {
+        guard let report = self.report else { return .notApplicable("no watch") }
+        let history = course.history
+        let batches = history.watchBatches.filter { $0.process < History.firstFinalReadProcess }
+        let reason = batches.last { $0.reason != 0 }.map {
+            "; the last error was \"\(history.labels[Int($0.reason)])\""
+        }
+        return CheckResult(report.verdict)
+            ?? .met([
+                Evidence(batches.count { $0.kind == .created }, "watch", plural: "watches"),
+                Evidence(
+                    batches.reduce(0) { $0 + $1.events.count },
+                    "event",
+                    ifNone: "No watch received an event\(reason ?? "")."
+                ),
+            ])
+    }
+}
+
+struct LeaseChecker: Checker {
+    let name = "lease"
+    let report: GuaranteeReport?
+    let load: LoadTally
+
+    func check(_ course: RunCourse) -> CheckResult {
+        guard let report = self.report else { return .notApplicable("no lease") }
+        let grants = self.load.grants
+        return CheckResult(report.verdict)
+            ?? .met([
+                Evidence(
+                    grants.served,
+                    "lease",
+                    ifNone: grants.failure("lease grant", in: course.history)
+                ),
+                Evidence(report.evidence, "response"),
+            ])
+    }
+}
+
+struct PermissionChecker: Checker {
+    let name = "users"
+    let report: GuaranteeReport?
+
+    func check(_ course: RunCourse) -> CheckResult {
+        guard let report = self.report else { return .notApplicable("no user") }
+        return CheckResult(report.verdict) ?? .met([Evidence(report.judged, "request")])
+    }
+}
+
+struct LostWriteChecker: Checker {
+    let name = "lostAcks"
+    let limit: Int
+    let lost: LostWrites?
+    let load: LoadTally
+
+    var expected: String { "\(self.limit)" }
+
+    func check(_ course: RunCourse) -> CheckResult {
+        guard let lost = self.lost?.operations else {
+            return .undecided(
+                "The run has no final read, so lost writes cannot be detected.",
+                observed: "unknown"
+            )
+        }
+        if lost.count > self.limit, let first = lost.first {
+            let revision = course.history.operations[first].revision
+            return .violated(
+                "Acknowledged writes are missing from the final reads.",
+                witness:
+                    "The first lost write is operation \(first), acknowledged at revision \(revision).",
+                observed: "\(lost.count)"
+            )
+        }
+        let puts = self.load.puts
+        guard puts.sent > 0 else { return .notApplicable("no put") }
+        return .met(
+            [
+                Evidence(
+                    puts.served,
+                    "acknowledged put",
+                    ifNone: puts.failure("put", in: course.history)
+                )
+            ],
+            observed: "\(lost.count)"
+        )
+    }
+}

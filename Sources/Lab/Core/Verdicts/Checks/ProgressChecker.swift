@@ -1,0 +1,64 @@
+import Histories
+
+/// Whether writes commit, watches deliver and leases expire after the last heal.
+///
+/// etcd promises none of these within a given time, so missing progress is never a violation.
+struct ProgressChecker: Checker {
+    let name = "progress"
+
+    func check(_ course: RunCourse) -> CheckResult {
+        let history = course.history
+        guard let progress = FinalProgress(of: history) else {
+            return .undecided("The run ended before it could prove progress.")
+        }
+        let plan = progress.plan
+        let error = progress.lastError.map { ": \($0)" } ?? ""
+        var missing: [String] = []
+        let stuck = plan.members.filter { !progress.writers.contains($0) }
+        if progress.writers.isEmpty || !plan.needsOnlyOne && !stuck.isEmpty {
+            missing.append("no write committed through \(stuck.joined(separator: ", "))\(error)")
+        } else if progress.survivors == nil {
+            missing.append("the last writes could not be read back\(error)")
+        }
+        let silent = progress.watches.filter(\.isBehind)
+        if !silent.isEmpty {
+            let members = Set(
+                silent.compactMap {
+                    history.members.dropFirst(max(0, Int($0.opening.member))).first
+                }
+            ).sorted()
+            missing.append(
+                "\(Evidence(silent.count, "open watch", plural: "open watches").text) through"
+                    + " \(members.joined(separator: ", ")) did not deliver the last write"
+            )
+        }
+        let alive = progress.leases.intersection(progress.survivors ?? [])
+        if !alive.isEmpty {
+            missing.append("\(Figures.quantity(alive.count, "abandoned lease")) did not expire")
+        }
+        guard missing.isEmpty else {
+            return .undecided("At the end of the run, \(missing.joined(separator: "; ")).")
+        }
+        var evidence = [Evidence(progress.writers.count, plan.needsOnlyOne ? "endpoint" : "voter")]
+        if !history.watches.isEmpty {
+            evidence.append(
+                Evidence(
+                    progress.watches.count { $0.due != nil },
+                    "watch",
+                    plural: "watches",
+                    ifNone: "At the end of the run, no watch stayed open."
+                )
+            )
+        }
+        if !history.leaseCalls.isEmpty {
+            evidence.append(
+                Evidence(
+                    progress.leases.count,
+                    "expired lease",
+                    ifNone: "At the end of the run, no key could be attached to a lease\(error)."
+                )
+            )
+        }
+        return .met(evidence)
+    }
+}

@@ -1,0 +1,105 @@
+package import Histories
+
+/// The observed leader changed.
+package struct LeaderEvent: RunEvent {
+    package static let eventName = "leader"
+
+    /// Empty if there is no leader.
+    package var member: String
+    package var term: Int64
+
+    package init(member: String, term: some BinaryInteger) {
+        self.member = member
+        self.term = Int64(clamping: term)
+    }
+
+    package init(_ event: LabEvent) {
+        self.member = event["member"] ?? ""
+        self.term = event.number("term") ?? 0
+    }
+
+    package var fields: [LabEvent.Field] { .present(["member": self.member, "term": self.term]) }
+}
+
+/// The voting members from this time on.
+package struct VotersEvent: RunEvent {
+    package static let eventName = "voters"
+
+    package var members: [String]
+
+    package init(members: [String]) { self.members = members }
+
+    package init(_ event: LabEvent) { self.members = event.list("members") }
+
+    package var fields: [LabEvent.Field] { [.init("members", self.members.joined(separator: ","))] }
+}
+
+/// A member's process changed state.
+package struct MemberStateEvent: RunEvent {
+    package enum State: String, Sendable {
+        case started, ready, killed, paused, running, stopping, exited, waiting, failed
+        case unreachable, unobserved
+    }
+
+    package static let eventName = "member"
+
+    package var member: String
+    package var state: State
+    package var pid: Int32?
+    /// The signal that the lab sent, or that ended the process.
+    package var signal: Int32?
+    /// Text for people.
+    package var detail: String?
+
+    package init(_ state: State, of member: String) {
+        self.member = member
+        self.state = state
+    }
+
+    package init?(_ event: LabEvent) {
+        guard let member = event["member"], !member.isEmpty,
+            let state = event["state"].flatMap(State.init)
+        else { return nil }
+        self.init(state, of: member)
+        self.pid = event.number("pid")
+        self.signal = event.number("signal")
+        self.detail = event["detail"]
+    }
+
+    package var fields: [LabEvent.Field] {
+        .present([
+            "member": self.member, "state": self.state.rawValue, "pid": self.pid,
+            "detail": self.detail, "signal": self.signal,
+        ])
+    }
+}
+
+/// Lines of a member's log that may explain a verdict, but never change it.
+package struct SymptomEvent: RunEvent {
+    package enum Kind: String, Sendable, CaseIterable {
+        case expiredCertificate, installedSnapshot
+    }
+
+    package static let eventName = "symptom"
+
+    var kind: Kind
+    var member: String
+    var count: Int
+
+    package init(_ kind: Kind, of member: String, count: Int) {
+        self.kind = kind
+        self.member = member
+        self.count = count
+    }
+
+    package init?(_ event: LabEvent) {
+        guard let kind = event["kind"].flatMap(Kind.init), let member = event["member"] else {
+            return nil
+        }
+        self.init(kind, of: member, count: event.number("count") ?? 1)
+    }
+
+    package var fields: [LabEvent.Field] {
+        .present(["member": self.member, "kind": self.kind.rawValue, "count": self.count])
+    }
+}

@@ -1,0 +1,65 @@
+package import Histories
+
+/// The part of a run that begins at the time of the event.
+package enum RunPhase: String, RunEvent {
+    case setup, load, recovery, final
+    /// The board's workload is switched off.
+    case idle
+
+    package static let eventName = "phase"
+
+    package init?(_ event: LabEvent) { self.init(rawValue: event["name"] ?? "") }
+
+    package var fields: [LabEvent.Field] { [.init("name", self.rawValue)] }
+}
+
+/// A comment for people.
+package struct NoteEvent: RunEvent {
+    package static let eventName = "note"
+
+    package var text: String
+    /// The step of the schedule that the run skipped, if that is the subject.
+    package var skipped: String?
+
+    package init(text: String, skipped: String? = nil) {
+        self.text = text
+        self.skipped = skipped
+    }
+
+    package init(_ event: LabEvent) {
+        self.init(text: event["text"] ?? "", skipped: event["skipped"])
+    }
+
+    package var fields: [LabEvent.Field] { .present(["text": self.text, "skipped": self.skipped]) }
+}
+
+/// A reason for an Inconclusive verdict that no operation shows.
+package struct DoubtEvent: RunEvent {
+    package static let eventName = "doubt"
+
+    package var text: String
+
+    package init(text: String) { self.text = text }
+
+    package init(_ event: LabEvent) { self.text = event["text"] ?? "" }
+
+    package var fields: [LabEvent.Field] { [.init("text", self.text)] }
+}
+
+/// A violation that no operation shows.
+extension Finding: RunEvent {
+    package static let eventName = "finding"
+
+    package init(_ event: LabEvent) {
+        self.init(
+            kind: event["kind"] ?? "",
+            sentence: event["text"] ?? "",
+            detail: event["detail"] ?? "",
+            witness: []
+        )
+    }
+
+    package var fields: [LabEvent.Field] {
+        .present(["kind": self.kind, "text": self.sentence, "detail": self.detail])
+    }
+}

@@ -1,0 +1,87 @@
+import Faults
+import Histories
+
+extension Judgement {
+    /// The likely causes of a verdict other than Holds, and the next step.
+    var advice: [String] {
+        guard self.status != .holds else { return [] }
+        let history = self.course.history
+        let causes = self.alarms + self.symptoms + self.busyMachine
+        // Other histories have no logs, and no experiment to repeat.
+        guard history.events(of: RunPhase.self).contains(where: { $0.event == .setup }) else {
+            return causes
+        }
+        if self.status == .violated {
+            let canShrink = self.course.faults.count > 1 && !history.isOfExistingCluster
+            return causes + [
+                "Next: open the report, which shows the violation beside the run's timeline."
+                    + (canShrink ? " tern shrink finds the faults that it needs." : "")
+            ]
+        }
+        guard causes.isEmpty else { return causes }
+        if self.course.faults.contains(where: { $0.outcome != .effective && !$0.isOperation }) {
+            return [
+                "Next: read the fault's probes in the report, and check this machine with tern doctor."
+            ]
+        }
+        return [
+            "Next: look for errors in the report and in the members' logs. If there are none, repeat"
+                + " the run with a longer --duration."
+        ]
+    }
+
+    private var alarms: [String] {
+        [
+            (
+                "database space exceeded",
+                "Cause: the store raised the alarm NOSPACE. Raise quota-backend-bytes, or compact,"
+                    + " defragment and disarm the alarm."
+            ),
+            (
+                "corrupt cluster",
+                "Cause: the store raised the alarm CORRUPT. Find the member with ternctl endpoint"
+                    + " hashkv --cluster, and replace it."
+            ),
+        ].filter { self.hasError($0.0) }.map(\.1)
+    }
+
+    private var symptoms: [String] {
+        let symptoms = self.course.history.events(of: SymptomEvent.self).map(\.event)
+        var causes: [String] = []
+        let witnesses =
+            symptoms.filter { $0.kind == .expiredCertificate }.map(\.member)
+            + (self.hasError("certificate has expired") ? ["the clients"] : [])
+        if !witnesses.isEmpty {
+            causes.append(
+                "Possible cause: \(witnesses.joined(separator: ", ")) reported an expired certificate."
+                    + " Check the dates with tern pki inspect, and the members' clocks."
+            )
+        }
+        for symptom in symptoms where symptom.kind == .installedSnapshot {
+            // Each fault may put the member behind once.
+            guard
+                symptom.count > 1
+                    + self.course.faults.count(where: { $0.hit.contains(symptom.member) })
+            else { continue }
+            causes.append(
+                "Possible cause: \(symptom.member) installed \(Figures.quantity(symptom.count, "snapshot")),"
+                    + " so it kept falling behind the leader's log. Raise snapshot-count, or lower the rate."
+            )
+        }
+        return causes
+    }
+
+    private var busyMachine: [String] {
+        guard self.status == .inconclusive, let delay = self.course.delay,
+            delay.length >= 100_000_000
+        else { return [] }
+        return [
+            "\(delay.complaint == nil ? "Possible cause" : "Cause"): this machine was busy, and the lab ran up to"
+                + " \(Figures.duration(delay.length)) late. Stop other work or lower the rate, and repeat the run."
+        ]
+    }
+
+    private func hasError(_ text: String) -> Bool {
+        self.course.history.labels.contains { $0.contains(text) }
+    }
+}

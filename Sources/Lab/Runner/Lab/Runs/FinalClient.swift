@@ -1,0 +1,71 @@
+import EtcdAPI
+import Histories
+import Synchronization
+import WorkloadMessages
+import Workloads
+
+/// The lab's own client of one member, for the requests after the load.
+final class FinalClient: Sendable {
+    let name: String
+    private let client: LoadClient
+    /// Each request has its own process, because an earlier one may still be in flight.
+    private let requests = Atomic(0)
+
+    /// A client for each route of the target, except for members on lost hosts.
+    static func all(of target: any LoadTarget, session: RunSession) -> [FinalClient] {
+        let lost = session.board.snapshot.lostMembers
+        let routes = target.routes.filter { !lost.contains($0.name) }
+        return routes.enumerated().map {
+            FinalClient($1, number: $0, of: routes.count, recorder: session.recorder)
+        }
+    }
+
+    private init(_ route: LoadRoute, number: Int, of count: Int, recorder: RunRecorder) {
+        self.name = route.name
+        self.client = LoadClient(
+            number: Int(History.firstFinalReadProcess) + number,
+            clients: count,
+            member: route.index,
+            store: route.connect(nil, nil),
+            users: [:],
+            recorder: recorder,
+            watches: LoadWatches()
+        )
+    }
+
+    /// For requests that the history does not record, and that must therefore change nothing.
+    var store: LoadConnection { self.client.store }
+
+    /// Records and sends an operation until it succeeds; false if no attempt did.
+    ///
+    /// `operation` gets the process number, with which each attempt can make its value unique.
+    @discardableResult
+    func perform(
+        attempts: Int,
+        _ operation: (inout SymbolTable, Int32) -> WorkloadOperation
+    ) async -> Bool {
+        for attempt in 0..<attempts where !Task.isCancelled {
+            if attempt > 0 { try? await Task.sleep(for: .milliseconds(300)) }
+            let count = self.requests.add(1, ordering: .relaxed).oldValue
+            let process = Int32(self.client.number + count * self.client.clients)
+            let begun = self.client.recorder.begin(process: process, member: self.client.member) {
+                operation(&$0, process)
+            }
+            if await self.client.perform(begun) ?? .ok == .ok { return true }
+        }
+        return false
+    }
+
+    /// Whether a linearizable read succeeds, after which the member has applied everything committed.
+    func catchesUp() async -> Bool {
+        var request = RangeRequest()
+        request.key = [0]
+        request.countOnly = true
+        return (try? await self.store.perform(.range(request))) != nil
+    }
+
+    func shutdown() async {
+        await self.client.watches.end()
+        await self.store.shutdown()
+    }
+}

@@ -1,0 +1,118 @@
+import EtcdAPI
+import EtcdClient
+import Verdicts
+
+/// Asks members for the hash of all their data up to one revision, and records the answers.
+struct HashComparison: Sendable {
+    /// How long a member may take to apply a revision that another one has shown, in nanoseconds.
+    private static let finalWaitMax: Int64 = 20_000_000_000
+    private static let earlyWaitMax: Int64 = 2_000_000_000
+
+    let readers: [FinalClient]
+    let recorder: RunRecorder
+
+    /// Records nothing unless every member answers.
+    ///
+    /// A compaction reaches the members one after the other, and hashes are not comparable until it has
+    /// reached all. They are asked again until nothing changes although each has caught up.
+    func recordFinal() async {
+        let deadline = self.recorder.clock.now + Self.finalWaitMax
+        var settled: MemberAgreement?
+        while true {
+            let agreement = await self.agreement(until: deadline)
+            guard agreement.entries.count == self.readers.count else { return }
+            if agreement.agrees == true || agreement == settled
+                || self.recorder.clock.now >= deadline || Task.isCancelled
+            {
+                return self.recorder.record(agreement)
+            }
+            settled = agreement
+            for reader in self.readers where await !reader.catchesUp() { settled = nil }
+            try? await Task.sleep(for: .milliseconds(100))
+        }
+    }
+
+    /// Compares the members that answer under load, and stops the run if they differ.
+    static func findsDifference(in target: any LoadTarget, session: RunSession) async -> Bool {
+        let recorder = session.recorder
+        let comparison = Self(
+            readers: FinalClient.all(of: target, session: session),
+            recorder: recorder
+        )
+        var agreement = await comparison.agreement(until: recorder.clock.now + Self.earlyWaitMax)
+        if agreement.agrees == nil {
+            agreement = await comparison.agreement(until: recorder.clock.now + Self.earlyWaitMax)
+        }
+        for reader in comparison.readers { await reader.shutdown() }
+        if agreement.entries.count > 1 { recorder.record(EarlyAgreement(of: agreement)) }
+        guard agreement.agrees == false else { return false }
+        session.board.violated(agreement.difference)
+        return true
+    }
+
+    /// The hashes of the members that answer in time, at the newest revision that any of them has.
+    private func agreement(until deadline: Int64) async -> MemberAgreement {
+        let revisions = await Self.ask(self.readers) {
+            try? await $0.store.status().header?.revision
+        }
+        let revision = revisions.map(\.answer).max() ?? 0
+        let entries = await Self.ask(revisions.map(\.reader)) {
+            await self.hash(of: $0, at: revision, until: deadline)
+        }
+        return MemberAgreement(revision: "\(revision)", entries: entries.map(\.answer))
+    }
+
+    /// Asks all at once, so that a member that hangs does not use up the others' time.
+    private static func ask<Answer: Sendable>(
+        _ readers: [FinalClient],
+        _ question: @escaping @Sendable (FinalClient) async -> Answer?
+    ) async -> [(reader: FinalClient, answer: Answer)] {
+        await withTaskGroup(of: (Int, Answer?).self) { group in
+            for (index, reader) in readers.enumerated() {
+                group.addTask { (index, await question(reader)) }
+            }
+            var answers = [Answer?](repeating: nil, count: readers.count)
+            for await (index, answer) in group { answers[index] = answer }
+            return zip(readers, answers).compactMap { reader, answer in answer.map { (reader, $0) }
+            }
+        }
+    }
+
+    /// A member's hash at a revision; nil if it does not reach the revision even by catching up.
+    ///
+    /// The revision is named only to a member that has passed it. For the revision of a compaction a
+    /// member answers with a stored hash, which a restarted member lacks.
+    private func hash(
+        of reader: FinalClient,
+        at revision: Int64,
+        until deadline: Int64
+    ) async -> MemberAgreement.Entry? {
+        var request = HashKVRequest()
+        var hasCaughtUp = false
+        while self.recorder.clock.now < deadline, !Task.isCancelled {
+            if let response = try? await reader.store.hashKV(request),
+                let current = response.header?.revision
+            {
+                guard current >= revision else {
+                    if hasCaughtUp { return nil }
+                    hasCaughtUp = await reader.catchesUp()
+                    try? await Task.sleep(for: .milliseconds(50))
+                    continue
+                }
+                if current > revision, request.revision == 0 {
+                    request.revision = revision
+                    continue
+                }
+                let digits = String(response.hash, radix: 16)
+                return MemberAgreement.Entry(
+                    member: reader.name,
+                    hash: String(repeating: "0", count: 8 - digits.count) + digits,
+                    // Before any compaction etcd says -1.
+                    compactRevision: max(0, response.compactRevision)
+                )
+            }
+            try? await Task.sleep(for: .milliseconds(50))
+        }
+        return nil
+    }
+}
