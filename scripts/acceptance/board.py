@@ -52,7 +52,7 @@ def kill_leader(lab: Lab, page: Chromium, use: Callable[[str], None]) -> str:
         row = rf"^#{kill['id']} kill {old}new leader: "
         if "term" in page.read("#faults li", rf"{row}(unaffected|none before|\d)"):
             # etcd waits for its election timeout; ternd notices a dead leader sooner.
-            outage = r"([5-9]\d\d ms|[\d.]+ s)" if lab.store == "etcd" else r"[\d.]+ m?s"
+            outage = r"([5-9]\d\d ms|[\d.]+ s)" if lab.store == "etcd" else r"([\d.]+ m?s|none)"
             page.read("#faults li", rf"{row}[\d.]+ m?s \(n\d, term \d+\)write outage: {outage}$")
             return old
         lab.tern("heal --all")

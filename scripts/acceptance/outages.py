@@ -16,7 +16,10 @@ def main() -> int:
     parser.add_argument("--faults", type=int, default=1, help="fail if fewer faults hit the leader")
     options = parser.parse_args()
     faults = [fault for fault in json.loads(options.verdict.read_text())["faults"] if fault[options.kind]]
-    lengths = sorted(fault[options.kind]["length"] / 1e6 for fault in faults if fault["leadership"]["leaderHit"])
+    # A failover within an ordinary pause is no outage, so its time to the first response stands in.
+    first = "timeToFirstWrite" if options.kind == "writeOutage" else "timeToFirstRead"
+    lengths = sorted((fault[options.kind]["length"] or fault["leadership"].get(first) or 0) / 1e6
+                     for fault in faults if fault["leadership"]["leaderHit"])
     if len(lengths) < max(1, options.faults):
         print(f"outages: only {len(lengths)} faults hit the leader", file=sys.stderr)
         return 1

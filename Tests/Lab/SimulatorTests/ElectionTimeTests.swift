@@ -63,6 +63,11 @@ import Verdicts
             let run = PolledRun(Self.options(seed), tail: 8_000 * Self.millisecond)
             let leaders = Self.leaders(in: run.truth)
             let course = RunCourse(of: run.polled)
+            for election in course.elections {
+                guard let new = leaders.first(where: { $0.term == election.term }) else { continue }
+                let delay = election.time.upperBound - new.time.lowerBound
+                #expect(new.member == election.newLeader && delay >= 0, "seed \(seed): \(election)")
+            }
             for outage in course.outages {
                 let fault = course.faults[outage.fault]
                 let note: Comment = """
@@ -93,13 +98,23 @@ import Verdicts
         guard let old = leaders.last(where: { $0.time.lowerBound < start }),
             start <= old.time.upperBound, fault.hit.contains(old.member)
         else {
-            #expect(outage.leadership == .notHit, note)
+            // A fault on other members can depose a leader too.
+            let isDeposed = outage.vacancy.map { $0.upperBound >= fault.requestedStart }
+            #expect(isDeposed ?? (outage.leadership == .notHit), note)
             return false
         }
         let nextFault = course.faults[(outage.fault + 1)...].first?.start ?? .max
         switch outage.leadership {
         case .notHit: Issue.record(note)
-        case .kept: #expect(old.time.upperBound >= nextFault - Self.tolerance, note)
+        case .kept:
+            let hasOtherCause =
+                fault.fault.kind != .kill
+                && course.elections.contains {
+                    $0.oldLeader == old.member
+                        && $0.time.lowerBound - Self.tolerance <= old.time.upperBound
+                        && $0.time.upperBound >= start
+                }
+            #expect(old.time.upperBound >= nextFault - Self.tolerance || hasOtherCause, note)
         case .lost:
             let visible = leaders.filter { $0.time.lowerBound < course.duration - Self.tolerance }
             #expect(visible.last?.term == old.term, note)
@@ -136,7 +151,8 @@ import Verdicts
     private func compareLoss(_ loss: Int64, of old: Leader, to fault: FaultRecord, _ note: Comment)
     {
         let stepDown = old.time.upperBound
-        let isObserved = abs(loss - stepDown) <= Self.tolerance
+        // A leader may stop serving before it steps down.
+        let isObserved = loss - stepDown <= Self.tolerance
         switch fault.fault.kind {
         case .kill, .restart: #expect(loss <= fault.start, note)
         case .pause, .isolate:

@@ -19,6 +19,7 @@ extension Expectations {
         }
         if let limit = self.writeOutage { words.append("writeOutage=\(SpanText.print(limit))") }
         words += self.percentiles.map { "\($0.name)=\(SpanText.print($0.limit))" }
+        if let limit = self.failedRequests { words.append("failedRequests=\(limit)") }
         if let status = self.exitStatus { words.append("exitStatus=\(status)") }
         if self.exclusive { words.append("exclusive") }
         if self.serializableReadsMayBeStale { words.append("staleReads") }
@@ -80,6 +81,9 @@ extension Expectations {
         case "writeOutage":
             guard let limit = try? SpanText.parse(value) else { return false }
             self.writeOutage = limit
+        case "failedRequests":
+            guard let limit = FailureLimit(value) else { return false }
+            self.failedRequests = limit
         case "clockDrift":
             guard let share = Double(value), (0..<1).contains(share) else { return false }
             self.clockDriftMax = share

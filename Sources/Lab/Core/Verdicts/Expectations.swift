@@ -12,13 +12,14 @@ package struct Expectations: Sendable, Hashable {
     package var users = false
     /// The most acknowledged writes that the final reads may miss; nil for no promise.
     package var lostAcks: Int? = 0
-    /// The longest time from the loss of a leader to a fault until a leader of a higher term, in
+    /// The longest time from the loss of a leader until a leader of a higher term, in
     /// nanoseconds; nil for no promise.
     package var newLeaderWithin: Int64?
-    /// The longest time without an acknowledged write around a fault, in nanoseconds; nil for no
+    /// The longest time without an acknowledged write during the load, in nanoseconds; nil for no
     /// promise.
     package var writeOutage: Int64?
     package var percentiles: [PercentileLimit] = []
+    package var failedRequests: FailureLimit?
     /// The status with which the user's program must exit; nil in a run without one.
     package var exitStatus: Int?
     /// Whether it is a violation if a holder in the user's program acts after a later one.

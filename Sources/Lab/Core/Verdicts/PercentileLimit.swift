@@ -1,5 +1,3 @@
-import Faults
-
 /// A limit on a percentile of the election times or write outages of a run, or of a set of runs.
 package struct PercentileLimit: Sendable, Hashable, Codable {
     package enum Subject: String, Sendable, Codable, CaseIterable {
@@ -7,8 +5,8 @@ package struct PercentileLimit: Sendable, Hashable, Codable {
     }
 
     /// An election or an outage, in nanoseconds.
-    package struct Wait: Sendable {
-        var length: Int64
+    package struct Wait: Sendable, Codable {
+        package var length: Int64
         /// Whether its end was observed; otherwise the length is a lower bound.
         var isOver: Bool
         /// The part of it in which the lab itself was late.
@@ -42,21 +40,18 @@ package struct PercentileLimit: Sendable, Hashable, Codable {
     package var name: String { "\(self.subject.rawValue).p\(self.percent)" }
 
     /// The result is inconclusive if it depends on harness delays, or on the real lengths of unfinished waits.
-    package func result(of waits: [Wait]) -> ExpectationResult {
-        var result = ExpectationResult(
-            name: self.name,
-            expected: "at most \(SpanText.print(self.limit))",
-            observed: "no samples",
-            status: .inconclusive
-        )
-        guard !waits.isEmpty else { return result }
+    package func result(of samples: TimeSamples) -> ExpectationResult {
+        var result = samples.result(named: self.name, self.subject, limit: self.limit)
+        let waits = samples[self.subject]
+        guard !waits.isEmpty, result.status == .holds else { return result }
+        result.status = .inconclusive
         func percentile(_ length: (Wait) -> Int64) -> Int64 {
             waits.map(length).sorted().percentile(self.percent)
         }
         let observed = percentile(\.length)
         let most = percentile { $0.isOver ? $0.length : .max }
         result.observed =
-            "\(observed == most ? "" : "at least ")\(Figures.duration(observed)) in \(Figures.quantity(waits.count, "sample"))"
+            "\(observed == most ? "" : "at least ")\(Figures.duration(observed))"
         if most <= self.limit {
             result.status = .holds
         } else if percentile({ $0.length &- $0.harnessDelay }) > self.limit {
@@ -67,33 +62,6 @@ package struct PercentileLimit: Sendable, Hashable, Codable {
         return result
     }
 
-    func result(of course: RunCourse) -> ExpectationResult {
-        let outages = course.outages.filter { course.faults[$0.fault].outcome == .effective }
-        return self.result(of: outages.compactMap { course.wait(self.subject, in: $0) })
-    }
-}
-
-extension RunCourse {
-    /// The election or the write outage of a fault; nil if it has none that can be measured.
-    package func wait(
-        _ subject: PercentileLimit.Subject,
-        in outage: FaultOutage
-    ) -> PercentileLimit.Wait? {
-        func wait(_ length: Int64, _ isOver: Bool, _ time: Range<Int64>) -> PercentileLimit.Wait {
-            let share = self.lateness.share(of: self.majority.pieces(of: time))
-            return .init(length, isOver: isOver, harnessDelay: share?.length ?? 0)
-        }
-        if subject == .writeOutage {
-            return outage.areOutagesCutShort
-                ? nil : outage.writeOutage.map { wait($0.length, $0.isClosed, $0.time) }
-        }
-        guard !outage.isElectionCutShort, let vacancy = outage.vacancy else { return nil }
-        switch outage.leadership {
-        case .changed(let length, _, _): return wait(length, true, vacancy)
-        case .lost(let length): return wait(length, false, vacancy)
-        case .kept, .notHit: return nil
-        }
-    }
 }
 
 extension [Int64] {

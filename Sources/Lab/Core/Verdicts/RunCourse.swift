@@ -15,14 +15,17 @@ package struct RunCourse: Sendable {
     /// When linearizable reads were answered.
     package let reads: Acknowledgements
     /// What each fault cost, in the order of `faults`.
-    package let outages: [FaultOutage]
-    /// Elections and outages in a cluster that the lab does not run; nil otherwise.
-    package let availability: ObservedAvailability?
+    package private(set) var outages: [FaultOutage] = []
+    /// Ascending.
+    package let elections: [Election]
+    /// Those of the whole load.
+    package let failedRequests: FailedRequests
     /// The final comparison of the members; nil when there was none after the last restore.
     package let agreement: MemberAgreement?
     package let lateness: LabLateness
     package let program: ProgramCourse
     let epochs: Epochs
+    private let search: OutageSearch
 
     /// Works it out; the faults are those of the history's events unless others are given.
     package init(of history: History, faults: [FaultRecord]? = nil) {
@@ -45,54 +48,48 @@ package struct RunCourse: Sendable {
             excluding: planned.restores,
             until: duration
         )
-        let seen = [OperationClass.write, .read].map {
-            Acknowledgements(of: $0, in: history, before: timeline.loadEnd, while: majority)
-        }
+        let requests = LoadRequests(of: history, timeline, until: duration)
+        let program = ProgramCourse(
+            of: history,
+            faults: faults,
+            timeline,
+            lastRequest: requests.end
+        )
+        let leaderships = Leaderships(
+            history: history,
+            timeline: timeline,
+            faults: faults,
+            end: duration
+        )
+        let losses = leaderships.elections(under: majority)
+        let causes = Attribution(to: faults, timeline, instances: program.instances, end: duration)
+        let index = RequestIndex(requests, in: history)
         self.history = history
         self.faults = faults
         self.duration = duration
         self.majority = majority
-        self.writes = seen[0]
-        self.reads = seen[1]
-        self.outages = OutageTable(
-            history: history,
-            timeline: timeline,
-            faults: faults,
-            majority: majority,
-            writes: seen[0],
-            reads: seen[1],
-            end: duration
-        ).rows()
-        self.availability = ObservedAvailability(
-            of: history,
-            timeline,
-            writes: seen[0],
-            reads: seen[1],
-            end: duration
-        )
+        self.search = OutageSearch(history, requests, elections: losses, majority: majority)
+        self.elections = causes.attributed(losses, majority)
+        self.writes = causes.attributed(self.search.acknowledgements(of: .write), self.elections)
+        self.reads = causes.attributed(self.search.acknowledgements(of: .read), self.elections)
+        self.failedRequests = index.failures(calledIn: Int64.min..<Int64.max)
         var observed = timeline
-        observed.leaders = LeaderSpan.ending(
-            timeline.leaders,
-            at: self.availability?.elections ?? []
-        )
+        if history.isOfExistingCluster, faults.isEmpty {
+            observed.leaders = LeaderSpan.ending(timeline.leaders, at: losses)
+        }
         self.timeline = observed
         self.epochs = Epochs(of: history, faults: faults)
         self.agreement = MemberAgreement(in: history, after: timeline.restores.last ?? .min)
-        self.program = ProgramCourse(of: history, faults: faults)
+        self.program = program
         self.lateness = LabLateness(in: history)
+        if !faults.isEmpty { self.outages = OutageTable(of: self, leaderships, index).rows() }
     }
 
     package func acknowledgements(of operations: OperationClass) -> Acknowledgements {
         switch operations {
         case .write: self.writes
         case .read: self.reads
-        case .serializableRead, .other:
-            Acknowledgements(
-                of: operations,
-                in: self.history,
-                before: self.timeline.loadEnd,
-                while: self.majority
-            )
+        case .serializableRead, .other: self.search.acknowledgements(of: operations)
         }
     }
 

@@ -16,6 +16,7 @@ extension Judgement {
         if self.status != .holds, !self.restores.isEmpty {
             lines.append("  \(self.restores.summary)")
         }
+        lines += self.remarks.map { "  \($0)" }
         return lines.map(LoadClock(self.course).rebased) + self.furtherViolations
             + self.results.flatMap { result in
                 let hasNote = result.status == .holds && !result.sentence.isEmpty
@@ -62,7 +63,7 @@ package struct CheckText: Sendable {
             findings.map { "invalid (\($0.kind)): \($0.sentence)\n  \($0.detail)" }
             + doubts.map { "unknown: \($0)" }
         let restores = [self.judgement.restores.summary].filter { !$0.isEmpty }
-        return ([text] + others + restores).joined(separator: "\n")
+        return ([text] + others + restores + self.judgement.remarks).joined(separator: "\n")
     }
 
     /// One object with the same content.
@@ -70,6 +71,7 @@ package struct CheckText: Sendable {
         var more = [
             ("status", JSONText.string(self.judgement.status.rawValue)),
             ("summary", .string(self.judgement.sentence)),
+            ("remarks", .strings(self.judgement.remarks)),
         ]
         if self.isHeld {
             more.append(

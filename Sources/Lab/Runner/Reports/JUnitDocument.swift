@@ -4,6 +4,8 @@ import Verdicts
 struct JUnitDocument {
     enum Result {
         case passed
+        /// Passed, with the counts that the result rests on.
+        case met(evidence: String)
         case failure(String)
         case error(String)
         case skipped(String)
@@ -13,6 +15,8 @@ struct JUnitDocument {
     /// In nanoseconds.
     var duration: Int64
     var suites: [(String, [(String, Result)])]
+    /// The output of the first suite.
+    var remarks: [String] = []
     /// Changes each message before it is written.
     var reworded: (String) -> String = { $0 }
 
@@ -35,17 +39,24 @@ struct JUnitDocument {
                 "    <testcase classname=\"\(className)\" name=\"\(Self.escape(title))\" time=\"0\""
             switch result {
             case .passed: return "\(head)/>"
+            case .met(let text): return "\(head)>\n      \(self.output(text))\n    </testcase>"
             case .failure(let text): return self.element(head, "failure", text)
             case .error(let text): return self.element(head, "error", text)
             case .skipped(let text): return self.element(head, "skipped", text)
             }
         }
+        let hasRemarks = !self.remarks.isEmpty && name == self.suites.first?.0
+        let remarks = hasRemarks ? ["    " + self.output(self.remarks.joined(separator: "\n"))] : []
         let lines =
             [
                 "  <testsuite name=\"\(Self.escape(name))\" \(Self.tally(cases)) skipped=\"\(Self.skipped(cases))\" time=\"\(seconds)\">"
             ]
-            + bodies + ["  </testsuite>"]
+            + bodies + remarks + ["  </testsuite>"]
         return lines.joined(separator: "\n")
+    }
+
+    private func output(_ text: String) -> String {
+        "<system-out>\(Self.escape(self.reworded(text)))</system-out>"
     }
 
     private func element(_ head: String, _ kind: String, _ text: String) -> String {
@@ -62,7 +73,7 @@ struct JUnitDocument {
         var errors = 0
         for (_, result) in cases {
             switch result {
-            case .passed, .skipped: continue
+            case .passed, .met, .skipped: continue
             case .failure: failures += 1
             case .error: errors += 1
             }
@@ -71,4 +82,19 @@ struct JUnitDocument {
     }
 
     private static func escape(_ text: String) -> String { Markup.escape(text) }
+}
+
+extension JUnitDocument.Result {
+    /// The result of an expectation; `failure` is the message of a violation.
+    init(_ expectation: ExpectationResult, failure: String) {
+        self =
+            switch expectation.status {
+            case .holds where !expectation.isApplicable:
+                .skipped("Not applicable: \(expectation.observed).")
+            case .holds:
+                expectation.evidence.isEmpty ? .passed : .met(evidence: expectation.evidence)
+            case .violated: .failure(failure)
+            case .inconclusive: .error(expectation.statement)
+            }
+    }
 }

@@ -17,27 +17,24 @@ struct JUnitXML {
             experiment: report.details.experiment,
             duration: report.duration,
             suites: [("expectations", junit.expectations()), ("faults", junit.probes())],
+            remarks: report.judgement.remarks,
             reworded: report.clock.rebased
         ).text
     }
 
-    /// The expectations; a finding that no expectation covers, or a doubt of the checkers when nothing
-    /// was expected, gets a case of its own, so that a bad run never looks like a good one.
+    /// The expectations; a finding or a doubt that no expectation covers
+    /// gets a case of its own, so that a bad run never looks like a good one.
     private func expectations() -> [(String, Result)] {
         var cases = self.report.expectations.map { expectation -> (String, Result) in
             let title = "\(expectation.name) \(expectation.expected)"
-            switch expectation.status {
-            case .holds: return (title, .passed)
-            case .violated: return (title, .failure(self.explanation(of: expectation)))
-            case .inconclusive: return (title, .error(expectation.statement))
-            }
+            return (title, Result(expectation, failure: self.explanation(of: expectation)))
         }
-        let statuses = self.report.expectations.map(\.status)
+        let stated = self.report.expectations.filter { $0.status == .inconclusive }.map(\.statement)
         let covered = self.report.expectations.filter { $0.status == .violated }.map(\.explanation)
         for finding in self.report.outcome.findings where !covered.contains(finding.explanation) {
             cases.append((finding.kind, .failure(finding.explanation)))
         }
-        if !statuses.contains(.inconclusive), let doubt = self.report.outcome.undecided.first {
+        if let doubt = self.report.outcome.undecided.first(where: { !stated.contains($0) }) {
             cases.append(("decided", .error(doubt)))
         }
         return cases

@@ -1,13 +1,17 @@
 package import Faults
 import Histories
-import Verdicts
+package import Verdicts
 
 /// The cells of the outage table in words, the same in every form of the report.
-struct OutageWords {
+package struct OutageWords {
     /// Follows the length of an outage that outlasted the load.
     static let openMark = ", did not end"
+    /// Stands for an election or an outage that overlaps a fault and is not attributed to it.
+    private static let otherCause = "other cause"
 
     let report: RunReport
+
+    package init(report: RunReport) { self.report = report }
 
     /// A fault with its targets and, unless it took effect and was healed, its outcome.
     static func title(_ fault: FaultRecord) -> String {
@@ -15,7 +19,7 @@ struct OutageWords {
     }
 
     /// Nil if the fault took effect and was healed.
-    static func problem(_ fault: FaultRecord) -> String? {
+    package static func problem(_ fault: FaultRecord) -> String? {
         switch fault.outcome {
         case .effective: fault.missedItsPoint ? "missed its point" : nil
         case _ where fault.isOperation: "failed"
@@ -25,11 +29,13 @@ struct OutageWords {
     }
 
     /// The time to a new leader.
-    func newLeader(_ outage: FaultOutage) -> String {
+    package func newLeader(_ outage: FaultOutage) -> String {
         switch outage.leadership {
         case _ where outage.isElectionCutShort: FaultOutage.notMeasurable
         case .notHit: self.report.leaderText(sparedBy: self.report.faults[outage.fault])
-        case .kept(let member): "still \(member)"
+        case .kept(let member):
+            self.report.judgement.course.elections.overlapping(outage.window).isEmpty
+                ? "still \(member)" : Self.otherCause
         case .lost(after: 0): "no quorum"
         case .lost: "none elected"
         case .changed(let after, let member, let term):
@@ -50,16 +56,24 @@ struct OutageWords {
         return self.report.clock.window(start, fault.effectiveEnd)
     }
 
-    /// An outage; for a restore, its downtime and the outage after it.
-    func gap(_ gap: Silence?, downtime: Silence?, of outage: FaultOutage) -> [String] {
-        if outage.areOutagesCutShort { return [FaultOutage.notMeasurable] }
-        guard let downtime else { return [Self.gap(gap)] }
-        return [Self.gap(downtime)] + (gap == nil ? [] : ["\(Self.gap(gap)) after it"])
+    /// The gap that clients saw, and then its part without a quorum or the outage after a restore.
+    package func gap(in kind: OperationClass, of row: FaultOutage) -> [String] {
+        if row.areOutagesCutShort { return [FaultOutage.notMeasurable] }
+        let (outage, downtime) = row.figures(of: kind)
+        if let downtime {
+            return [Self.parts(of: downtime)[0], "\(Self.parts(of: outage)[0]) after it"]
+        }
+        let all = self.report.judgement.course.acknowledgements(of: kind).outages
+        if outage?.gap == 0, !all.overlapping(row.window).isEmpty { return [Self.otherCause] }
+        return Self.parts(of: outage)
     }
 
-    static func gap(_ gap: Silence?) -> String {
-        guard let gap else { return "not measured" }
-        return Figures.duration(gap.length) + (gap.isClosed ? "" : Self.openMark)
+    static func parts(of outage: Outage?) -> [String] {
+        guard let outage else { return ["not measured"] }
+        guard outage.gap > 0 else { return ["none"] }
+        return [Figures.duration(outage.gap) + (outage.isClosed ? "" : Self.openMark)]
+            + (outage.withoutQuorum > 0
+                ? ["\(Figures.duration(outage.withoutQuorum)) without a quorum"] : [])
     }
 
     func recovery(_ outage: FaultOutage) -> String { Self.time(outage.recovery) }
@@ -84,7 +98,7 @@ struct OutageWords {
 
 extension RunReport {
     /// The column "new leader" for a fault that hit no leader.
-    package func leaderText(sparedBy fault: FaultRecord) -> String {
+    func leaderText(sparedBy fault: FaultRecord) -> String {
         if fault.isRestore { return "new cluster" }
         let leader = self.timeline.leaders.last { $0.time.lowerBound <= fault.requestedStart }
         return leader?.member.isEmpty == true ? "none before" : "unaffected"
@@ -106,14 +120,17 @@ extension RunReport {
     /// Explains the figures of the outage table that a restore or a program affects.
     package var outageNotes: [String] {
         var notes: [String] = []
-        if self.history.program != nil {
+        if self.history.program != nil, !self.faults.isEmpty {
             notes.append(
                 "These figures describe the cluster and the built-in workload, not your program."
             )
         }
         if let gap = self.judgement.course.program.longestGap {
+            let length = Figures.duration(gap.length)
             notes.append(
-                "The longest time between two actions of your program was \(Figures.duration(gap))."
+                gap.isLast
+                    ? "Your program did not act in the last \(length) of the load."
+                    : "The longest time without an action of your program was \(length)."
             )
         }
         if self.faults.contains(where: \.isRestore) {
@@ -125,5 +142,22 @@ extension RunReport {
             notes.append("A figure is \(FaultOutage.notMeasurable) if a restore overlaps it.")
         }
         return notes
+    }
+}
+
+extension FaultOutage {
+    /// The outage of writes or of reads, and for a restore its downtime.
+    package func figures(of kind: OperationClass) -> (outage: Outage?, downtime: Outage?) {
+        kind == .write
+            ? (self.writeOutage, self.writeDowntime) : (self.readOutage, self.readDowntime)
+    }
+}
+
+extension FaultRecord {
+    /// The title with only the last component of each path, because a path cannot be wrapped.
+    package var shortTitle: String {
+        self.rowTitle.split(separator: " ")
+            .map { $0.first == "/" ? "…/\($0.split(separator: "/").last ?? "")" : String($0) }
+            .joined(separator: " ")
     }
 }

@@ -113,4 +113,11 @@ extension RunReport {
     /// The verdict without its word.
     package var reason: String { self.judgement.reason }
     package var doubts: [String] { self.judgement.doubts }
+    /// The sentences that follow the verdict, with times since the start of the load.
+    var remarks: [String] { self.judgement.remarks.map(self.clock.rebased) }
+}
+
+extension ExpectationResult {
+    /// The result in a table.
+    var word: String { self.isApplicable ? self.status.rawValue : "not applicable" }
 }

@@ -19,9 +19,10 @@ struct SummaryMarkdown {
     static func text(_ report: RunReport) -> String {
         let summary = SummaryMarkdown(report)
         let parts = [
-            summary.verdict(), summary.violation(), summary.furtherViolations(), summary.doubts(),
+            summary.verdict(), summary.remarks(), summary.violation(), summary.furtherViolations(),
+            summary.doubts(),
             summary.expectations(),
-            summary.outages(), summary.elections(), summary.restores(), summary.probes(),
+            summary.outages(), summary.figureTables(), summary.restores(), summary.probes(),
             summary.errors(),
             summary.facts(),
         ]
@@ -43,6 +44,10 @@ struct SummaryMarkdown {
             text += "\n\n    " + lines.joined(separator: "\n    ")
         }
         return text
+    }
+
+    private func remarks() -> String {
+        self.report.remarks.map(Self.paragraph).joined(separator: "\n\n")
     }
 
     private func violation() -> String {
@@ -84,11 +89,11 @@ struct SummaryMarkdown {
 
     private func expectations() -> String {
         let rows = self.report.expectations.map {
-            [$0.name, $0.expected, $0.observed, $0.status.rawValue]
+            [$0.name, $0.expected, $0.observed, $0.word, $0.evidence]
         }
         if rows.isEmpty { return "" }
         return "### Expectations\n\n"
-            + Self.table(["expectation", "expected", "observed", "result"], rows)
+            + Self.table(["expectation", "expected", "observed", "result", "evidence"], rows)
     }
 
     private func outages() -> String {
@@ -100,9 +105,9 @@ struct SummaryMarkdown {
                 self.report.clock.window(fault.requestedStart, fault.requestedEnd),
                 self.words.effective(fault),
                 self.words.newLeader(outage),
-                self.words.gap(outage.writeOutage, downtime: outage.writeDowntime, of: outage)
+                self.words.gap(in: .write, of: outage)
                     .joined(separator: "; "),
-                self.words.gap(outage.readOutage, downtime: outage.readDowntime, of: outage)
+                self.words.gap(in: .read, of: outage)
                     .joined(separator: "; "),
                 self.words.recovery(outage), "\(outage.termsBurnt)",
                 self.words.errors(outage).joined(separator: "; "),
@@ -110,7 +115,7 @@ struct SummaryMarkdown {
             if hasCatchUps { row.insert(self.words.catchUp(outage), at: 5) }
             return row
         }
-        if rows.isEmpty { return "" }
+        if rows.isEmpty { return self.report.outageNotes.joined(separator: "\n\n") }
         var heads = [
             "#", self.report.outageSubject.lowercased(), "requested", "effective", "new leader",
             "write outage", "read outage", "recovery", "new terms", "errors",
@@ -120,10 +125,11 @@ struct SummaryMarkdown {
         return (parts + self.report.outageNotes).joined(separator: "\n\n")
     }
 
-    private func elections() -> String {
-        let rows = ElectionWords.rows(of: self.report)
-        if rows.isEmpty { return "" }
-        return "### Elections\n\n" + Self.table(ElectionWords.heads.map { $0.lowercased() }, rows)
+    private func figureTables() -> String {
+        self.report.figureTables.map {
+            "### \($0.title)\n\n"
+                + Self.table($0.heads.map { $0.lowercased() } + $0.members, $0.rows)
+        }.joined(separator: "\n\n")
     }
 
     private func restores() -> String {

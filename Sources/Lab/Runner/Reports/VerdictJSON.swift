@@ -17,6 +17,7 @@ enum VerdictJSON {
             ("verdict", .string(report.status.rawValue)),
             ("exitCode", .integer(Int64(report.status.exitCode))),
             ("sentence", .string(report.sentence)),
+            ("remarks", .strings(report.judgement.remarks)),
             ("reproduce", .string(report.details.rerunCommand)),
             ("run", Self.run(report)),
             ("operations", Self.operations(report.counts)),
@@ -40,11 +41,9 @@ enum VerdictJSON {
             ("errors", .array(report.errors.map(Self.error))),
             ("agreement", report.agreement.map(Self.agreement) ?? .null),
         ]
-        let availability = report.judgement.course.availability.map(Self.availability)
         return JSONText.object(
-            fields + (availability.map { [("availability", $0)] } ?? []) + Self.program(report)
-        )
-        .indented()
+            fields + Self.figures(of: report.judgement.course) + Self.program(report)
+        ).indented()
     }
 
     private static func program(_ report: RunReport) -> [(String, JSONText)] {
@@ -61,28 +60,12 @@ enum VerdictJSON {
             ("command", .string(command)),
             ("instances", .strings(report.judgement.course.program.instances)),
             ("witness", .array(witness)),
+            (
+                "longestTimeWithoutAction",
+                .optional(report.judgement.course.program.longestGap?.length)
+            ),
         ])
         return [("program", program)]
-    }
-
-    private static func availability(_ availability: ObservedAvailability) -> JSONText {
-        .object([
-            ("writeOutage", Self.gap(availability.writeOutage)),
-            ("readOutage", Self.gap(availability.readOutage)),
-            ("elections", availability.elections.map { .array($0.map(Self.election)) } ?? .null),
-        ])
-    }
-
-    private static func election(_ election: Election) -> JSONText {
-        .object([
-            ("from", .integer(election.time.lowerBound)),
-            ("to", .integer(election.time.upperBound)),
-            ("oldLeader", .string(election.oldLeader)),
-            ("newLeader", election.newLeader.map { .string($0) } ?? .null),
-            ("term", .optional(election.term)),
-            ("writeOutage", Self.gap(election.writeOutage)),
-            ("readOutage", Self.gap(election.readOutage)),
-        ])
     }
 
     private static func run(_ report: RunReport) -> JSONText {
@@ -134,6 +117,8 @@ enum VerdictJSON {
             ("status", .string(expectation.status.rawValue)),
             ("sentence", .string(expectation.sentence)),
             ("detail", .string(expectation.detail)),
+            ("evidence", .string(expectation.evidence)),
+            ("isApplicable", .boolean(expectation.isApplicable)),
         ])
     }
 
@@ -190,11 +175,16 @@ enum VerdictJSON {
             ("catchUp", .optional(outage.catchUp)),
             ("termsBurnt", .integer(outage.termsBurnt)),
             ("errors", .array(outage.errors.map(Self.error))),
+            ("failedRequests", Self.failures(outage.failedRequests)),
             ("probes", .array(fault.probes.map(Self.probe))),
         ]
-        let delays = PercentileLimit.Subject.allCases.compactMap { subject -> (String, JSONText)? in
-            let delay = report.judgement.course.wait(subject, in: outage)?.harnessDelay ?? 0
-            return delay > 0 ? (FaultMeasure(subject).rawValue, .integer(delay)) : nil
+        let times = [
+            (FaultMeasure.newLeader, outage.isElectionCutShort ? nil : outage.vacancy),
+            (.writeOutage, isCutShort ? nil : outage.writeOutage?.time),
+        ]
+        let delays = times.compactMap { measure, time -> (String, JSONText)? in
+            let delay = time.map(report.judgement.course.harnessDelay) ?? 0
+            return delay > 0 ? (measure.rawValue, .integer(delay)) : nil
         }
         if !delays.isEmpty { fields.append(("harnessDelays", .object(delays))) }
         return .object(
@@ -238,14 +228,6 @@ enum VerdictJSON {
 
     private static func span(_ start: Int64?, _ end: Int64?) -> JSONText {
         .object([("from", .optional(start)), ("to", .optional(end))])
-    }
-
-    private static func gap(_ gap: Silence?) -> JSONText {
-        guard let gap else { return .null }
-        return .object([
-            ("from", .integer(gap.time.lowerBound)), ("to", .integer(gap.time.upperBound)),
-            ("length", .integer(gap.length)), ("ended", .boolean(gap.isClosed)),
-        ])
     }
 
     private static func leadership(_ outage: FaultOutage, _ course: RunCourse) -> JSONText {

@@ -229,7 +229,7 @@ private struct Sketch {
         #expect(sketch.verdict().status == .holds)
     }
 
-    @Test func `a user that is denied has been answered, and suffers no outage`() {
+    @Test func `a user that is denied has been answered`() {
         var history = History()
         let key = history.symbols.intern("k")
         let put = Transaction(success: [.put(key: key, value: key, lease: 0, wantsPrevious: false)])
@@ -246,7 +246,7 @@ private struct Sketch {
             )
             history.complete(id, outcome: .fail, error: history.label(error), at: time + 1)
         }
-        #expect(Judgement(of: history, held: .unspoken).course.writes.moments == [11])
+        #expect(RunCourse(of: history).failedRequests.total.failed == 1)
     }
 
     @Test func `a history says what its run is held to`() throws {
@@ -255,6 +255,7 @@ private struct Sketch {
         expectations.lostAcks = 3
         expectations.newLeaderWithin = 1_500_000_000
         expectations.writeOutage = 10_000_000_001
+        expectations.failedRequests = FailureLimit("2.5%")
         expectations.clockDriftMax = 0.05
         expectations.operationsMin = 100
         var history = History()
@@ -429,7 +430,7 @@ private struct Sketch {
         )
         for name in ["n4", "n5"] { _ = sketch.history.member(name) }
         sketch.event("fault", record.fields(phase: .healed), at: 30 * Self.second)
-        let vacancy = try #require(sketch.verdict().course.outages.first?.vacancy)
+        let vacancy = try #require(sketch.verdict().course.elections.first?.time)
         #expect(vacancy.lowerBound >= Self.second)
     }
 
@@ -442,7 +443,7 @@ private struct Sketch {
         let verdict = late.verdict(expectations)
         #expect(verdict.status == .inconclusive)
         #expect(verdict.doubts.first?.hasPrefix("The test harness delayed ") == true)
-        #expect(verdict.doubts.last?.hasPrefix("The election after a fault") == true)
+        #expect(verdict.doubts.last?.hasPrefix("An election exceeded") == true)
     }
 
     /// The successor is seen 650 ms after the kill.

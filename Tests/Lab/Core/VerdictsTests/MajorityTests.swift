@@ -133,9 +133,9 @@ private struct Kills {
         }
         #expect(
             judgement.sentence
-                == "Violated: No new leader was observed after a fault affected the leader."
+                == "Violated: No new leader was observed after the leader was lost."
         )
-        #expect(judgement.evidence == "The fault was kill @leader → n2.")
+        #expect(judgement.evidence.hasSuffix("The fault was kill @leader → n2."))
     }
 
     /// Each of the first two kills costs 300 ms without a write.

@@ -61,7 +61,7 @@ import Workloads
                 schedule:
                   - {at: 2s, fault: "isolate @leader", for: 1.5s}
                   - {at: 1s, fault: ring}
-                expectations: {linearizable: false, lostAcks: 2, newLeaderWithin: 3s, writeOutage: 4s}
+                expectations: {linearizable: false, lostAcks: 2, newLeaderWithin: 3s, writeOutage: 4s, failedRequests: 2.5%}
                 """
         let experiment = try Self.withExperiment(text) { try Experiment.load($0) }
         #expect(experiment.workload.kind == .kubernetes && experiment.workload.keys == 40)
@@ -76,6 +76,7 @@ import Workloads
         #expect(!experiment.expectations.linearizable && experiment.expectations.lostAcks == 2)
         #expect(experiment.expectations.newLeaderWithin == 3_000_000_000)
         #expect(experiment.expectations.writeOutage == 4_000_000_000)
+        #expect(experiment.expectations.failedRequests?.description == "2.5%")
     }
 
     @Test func `a nemesis is read with its ranges`() throws {

@@ -83,7 +83,7 @@ import Verdicts
     }
 
     /// The read is called 3 ms before a multiple of 100 ms, and is the first of its class.
-    @Test(arguments: [(80, []), (499, []), (640, ["640 ms"])] as [(Int64, [String])])
+    @Test(arguments: [(80, []), (499, ["499 ms"]), (640, ["640 ms"])] as [(Int64, [String])])
     func `without a fault only a long wait is drawn as an outage`(_ wait: Int64, _ drawn: [String])
     {
         var history = StaleReadRun.history(isStale: false)
@@ -96,7 +96,7 @@ import Verdicts
         #expect(titles.map { String($0.1) } == drawn)
     }
 
-    @Test func `a fault's outage is drawn however short it is`() {
+    @Test func `an ordinary pause is not drawn, even at a fault`() {
         var history = SmallRun.history()
         // Every step of 100 ms has an acknowledged write.
         let write = history.operations[0]
@@ -111,7 +111,7 @@ import Verdicts
             faults: SmallRun.report().faults,
             details: RunDetails()
         ).text(as: .html)
-        #expect(page.matches(of: /no writes for ([^<]*)/).map { String($0.1) } == ["65.0 ms"])
+        #expect(page.matches(of: /no writes for ([^<]*)/).map { String($0.1) } == [])
     }
 
     @Test func `serializable reads have a lane when there are any`() throws {

@@ -53,7 +53,7 @@ import Verdicts
             history.complete(id, outcome: .info, error: 0, at: 0)
         }
         let outage = try #require(Self.report(history).outages.first)
-        #expect(outage.writeOutage?.time == Self.span(1.905, 5.9))
+        #expect(outage.writeOutage?.time == Self.span(1.905, 6.2))
         #expect(outage.writeOutage?.isClosed == false)
         #expect(outage.recovery == nil)
     }

@@ -66,10 +66,29 @@ import Verdicts
         #expect(report.variants.flatMap(\.expectations).map(\.status) == [.holds, .violated])
         #expect(report.status == .violated)
         #expect(try report.text(as: .junit).contains("tests=\"15\" failures=\"1\" errors=\"1\""))
-        #expect(limit.result(of: [.init(1), .init(1, isOver: false)]).status == .inconclusive)
-        #expect(limit.result(of: []).status == .inconclusive)
-        #expect(limit.result(of: [.init(limit.limit + 5, harnessDelay: 5)]).status == .inconclusive)
-        #expect(limit.result(of: [.init(limit.limit + 5, harnessDelay: 4)]).status == .violated)
+        func result(_ waits: PercentileLimit.Wait...) -> ExpectationResult {
+            limit.result(of: TimeSamples(elections: waits))
+        }
+        #expect(result(.init(1), .init(1, isOver: false)).status == .inconclusive)
+        #expect(!result().isApplicable)
+        #expect(result(.init(limit.limit + 5, harnessDelay: 5)).status == .inconclusive)
+        #expect(result(.init(limit.limit + 5, harnessDelay: 4)).status == .violated)
+    }
+
+    @Test func `a set pools the outages of its runs, with or without a fault`() throws {
+        var set = self.set([1, 1])
+        set.limits = ["writeOutage.p90", "newLeaderWithin.p90"].compactMap {
+            PercentileLimit(name: $0, limit: 10)
+        }
+        for index in 0..<2 { set.runs[index].samples = TimeSamples(writes: 5) }
+        #expect(SetReport(set).status == .holds)
+        #expect(try SetReport(set).text(as: .junit).contains("<skipped message=\"Not applicable"))
+        #expect(try SetReport(set).text(as: .html).contains(">not applicable<"))
+        set.runs[1].samples?.writeOutages = [.init(11)]
+        #expect(SetReport(set).status == .violated)
+        #expect(SetReport(set).variants[0].expectations[0].evidence == "10 writes, 1 outage")
+        for index in 0..<2 { set.runs[index].verdict = .inconclusive }
+        #expect(SetReport(set).variants[0].expectations.allSatisfy { $0.status == .inconclusive })
     }
 
     @Test func `a variant with missing samples is not called faster`() {

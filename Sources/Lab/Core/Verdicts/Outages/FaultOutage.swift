@@ -6,7 +6,7 @@ package struct FaultOutage: Sendable, Hashable {
     package enum Leadership: Sendable, Hashable {
         /// The fault did not affect the leader, or it is a restore, which replaces the whole cluster.
         case notHit
-        /// It hit the leader, who stayed.
+        /// It hit the leader, and caused no election.
         case kept(member: String)
         /// A leader with a higher term was seen, this long after the loss of the old one; it may be the
         /// same member. Time without a majority does not count.
@@ -40,19 +40,16 @@ package struct FaultOutage: Sendable, Hashable {
     /// When it was that nobody led because of it, `leadership` tells for how long; nil where the leader
     /// stayed.
     package var vacancy: Range<Int64>?
-    /// The longest time without an acknowledged write that is laid to the fault (`Blame`).
-    ///
-    /// It counts whole, also what lies before and after the window, but only while a majority ran and
-    /// heard each other. Nil when no write was asked for around it.
-    package var writeOutage: Silence?
+    /// The longest write outage that is attributed to it; empty if there is none, and nil without load.
+    package var writeOutage: Outage?
     /// The same for linearizable reads.
-    package var readOutage: Silence?
+    package var readOutage: Outage?
     /// For a restore, the longest time without an acknowledged write that overlaps it.
     ///
     /// It counts against no limit. The `writeOutage` of a restore is that after its completion.
-    package var writeDowntime: Silence?
+    package var writeDowntime: Outage?
     /// The same for linearizable reads.
-    package var readDowntime: Silence?
+    package var readDowntime: Outage?
     /// Whether a restore overlaps the election, so that `leadership` gives only a part of its time.
     package var isElectionCutShort = false
     /// Whether a restore overlaps the fault or its outages, so that those are only lower bounds.
@@ -78,4 +75,6 @@ package struct FaultOutage: Sendable, Hashable {
     /// The errors of operations called from one second, the lab's request timeout, before the window
     /// to its end, most frequent first.
     package var errors: [ErrorCount]
+    /// The requests that were sent between its request and its end.
+    package var failedRequests: FailedRequests
 }

@@ -29,8 +29,7 @@ struct Leaderships {
         /// From its loss to the first evidence of its successor, or to the end of the run; nil when
         /// it leads to the end.
         var vacancy: Range<Int64>?
-        /// The number of the `move-leader` operation that ended it; nil if it ended otherwise.
-        var transfer: Int?
+
     }
 
     /// How long a leader has to outlast a fault for a later election not to be due to that fault, in
@@ -45,10 +44,8 @@ struct Leaderships {
     private let history: History
     private let timeline: RunTimeline
     private let end: Int64
-    /// The instances of the user's program, whose faults affect no leader.
-    private let instances: Set<String>
-    /// When the faults were requested, ascending.
-    private let requests: [Int64]
+    /// The times of the faults on the links of clients.
+    private let clientFaults: [Range<Int64>]
     /// For each member, when the faults that hit it were requested, ascending.
     private var hits: [String: [Int64]] = [:]
     /// For each member, the times in which the faults kept it from a majority, ascending.
@@ -60,9 +57,11 @@ struct Leaderships {
         self.history = history
         self.timeline = timeline
         self.end = end
-        self.instances = Set(history.events.compactMap { ProgramEvent($0)?.instance })
-        self.requests = faults.map(\.requestedStart).sorted()
-        guard !faults.isEmpty || history.hasForeignWrites else { return }
+        let members = timeline.members.map(\.name)
+        self.clientFaults = faults.filter {
+            $0.fault.link != nil && !$0.ends.allSatisfy(members.contains)
+        }
+        .map { $0.window(until: end) }
         for fault in faults.sorted(by: { $0.requestedStart < $1.requestedStart }) {
             for member in fault.hit { self.hits[member, default: []].append(fault.requestedStart) }
         }
@@ -82,30 +81,28 @@ struct Leaderships {
         for fault in faults where fault.isLeaderTransfer { self.noteTransfer(fault) }
     }
 
-    /// The positions of the leaderships that a fault hit, ascending.
-    ///
-    /// Every leader between the request and the effect counts: a graceful stop hands leadership over
-    /// before it takes effect, and a fault that is aimed at the leader waits for one. Of these only
-    /// the first is hit, but a cluster operation can hit one leader after the other.
-    func indices(hitBy fault: FaultRecord) -> [Int] {
-        let ends = fault.resolved.flatMap { $0.split(separator: ">") }
-        if ends.contains(where: { self.instances.contains(String($0)) }) { return [] }
-        let first = self.all.countInFront { $0.seen.upperBound < fault.requestedStart }
-        let last = fault.isOperation ? fault.window(until: self.end).upperBound : fault.start
-        let candidates = self.all[first...].prefix { $0.seen.lowerBound <= last }.indices
-        if fault.isLeaderTransfer,
-            let index = candidates.first(where: { self.all[$0].transfer == fault.id })
-        {
-            return [index]
+    /// Every loss of a leader, ascending.
+    func elections(under majority: MajorityTime) -> [Election] {
+        self.all.enumerated().compactMap { index, leader in
+            guard let time = leader.vacancy else { return nil }
+            let successor = self.all[(index + 1)...].first
+            return Election(
+                oldLeader: leader.member,
+                newLeader: successor?.member,
+                term: successor?.term.number,
+                time: time,
+                counted: majority.pieces(of: time),
+                isCutShort: majority.touchesRestore(time)
+            )
         }
-        let hit = fault.hit
-        let indices = candidates.filter { hit.contains(self.all[$0].member) }
-        return fault.isOperation ? indices : Array(indices.prefix(1))
     }
 
-    /// The first request for a fault at or after a time.
-    func nextRequest(from time: Int64) -> Int64? {
-        self.requests[self.requests.countInFront { $0 < time }...].first
+    /// The first leader among a fault's targets, between its request and its effect.
+    func leader(hitBy fault: FaultRecord) -> String? {
+        let first = self.all.countInFront { $0.seen.upperBound < fault.requestedStart }
+        let last = fault.isOperation ? fault.window(until: self.end).upperBound : fault.start
+        return self.all[first...].prefix { $0.seen.lowerBound <= last }.map(\.member)
+            .first(where: fault.hit.contains)
     }
 
     private mutating func noteDisabled(under faults: [FaultRecord]) {
@@ -143,7 +140,7 @@ struct Leaderships {
                 vacancy.lowerBound <= window.upperBound, self.fatalFault(of: leader) == nil,
                 !self.timeline.dies(leader.member, at: leader.seen.upperBound)
             else { continue }
-            self.all[index].transfer = fault.id
+
             self.all[index].vacancy =
                 max(vacancy.lowerBound, window.lowerBound)..<vacancy.upperBound
             return
@@ -188,7 +185,7 @@ struct Leaderships {
         return last == self.end || hasServed && hasOutlasted ? nil : start
     }
 
-    /// When a leader stepped down or its process ended.
+    /// When a leader stopped serving, stepped down or lost its process.
     private func observedLoss(of leader: Leadership, next: Int64?) -> Int64 {
         let last = leader.seen.upperBound
         // In a cluster that the lab does not run, only the last response dates the failure.
@@ -197,10 +194,47 @@ struct Leaderships {
         {
             return min(last, max(served, leader.seen.lowerBound))
         }
-        guard last == next, !self.timeline.dies(leader.member, at: last) else { return last }
+        guard last < self.end, !self.timeline.dies(leader.member, at: last) else { return last }
+        if let stall = self.firstUnserved(by: leader) { return stall }
+        guard last == next else { return last }
         // The whole election fell between two polls.
         let served = self.lastServed[leader.term] ?? .min
         return min(last, max(last - LeaderTracker.pollInterval, served, leader.seen.lowerBound))
+    }
+
+    /// The call of the first request that waited in vain after a leader's last response.
+    ///
+    /// A stalled leader keeps its title until the followers' election timeout has passed.
+    private func firstUnserved(by leader: Leadership) -> Int64? {
+        guard let served = self.lastServed[leader.term] else { return nil }
+        let last = leader.seen.upperBound
+        // A request that may not have reached the leader says nothing about it.
+        let start = self.clientFaults.lazy.filter { $0.lowerBound < last }.map(\.upperBound)
+            .reduce(max(served, leader.seen.lowerBound), max)
+        let operations = self.history.operations
+        let waits = operations[operations.countInFront { $0.call <= start }...]
+            .prefix { $0.call < last - LoadRequests.waitMin }
+            .filter {
+                LoadRequests.time(of: $0).count >= LoadRequests.waitMin && self.reachesQuorum($0)
+            }
+        // Without requests near its end, the leader may have recovered meanwhile.
+        guard
+            waits.contains(where: { last - LoadRequests.time(of: $0).upperBound < Self.survivalMin }
+            )
+        else { return nil }
+        return waits.first?.call
+    }
+
+    /// Whether a request needs the leader, and went to a member that the faults left with a majority.
+    private func reachesQuorum(_ operation: Operation) -> Bool {
+        guard operation.member >= 0,
+            operation.kind == .lease
+                || [.write, .read].contains(self.history.operationClass(operation))
+        else { return false }
+        let times = self.disabled[self.history.members[Int(operation.member)]] ?? []
+        return times[times.countInFront { $0.upperBound <= operation.call }...].first?.contains(
+            operation.call
+        ) != true
     }
 
     /// The first response of a quorum in a higher term to a request of that time, or the time's end.

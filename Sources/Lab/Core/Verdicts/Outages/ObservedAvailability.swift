@@ -1,73 +1,10 @@
-import Histories
-
-/// A loss of the leader in a cluster that the lab does not run, and its cost.
-///
-/// No fault is recorded there, so time without a quorum is part of every figure.
-package struct Election: Sendable, Hashable {
-    package var oldLeader: String
-    /// Nil if no leader was observed until the end of the run.
-    package var newLeader: String?
-    /// The new leader's term.
-    package var term: Int64?
-    /// From the last request that the old leader served to the first evidence of the new one.
-    package var time: Range<Int64>
-    /// The longest time without an acknowledged write that overlaps `time`.
-    package var writeOutage: Silence?
-    package var readOutage: Silence?
-
-    static func all(
-        in history: History,
-        _ timeline: RunTimeline,
-        writes: Acknowledgements,
-        reads: Acknowledgements,
-        end: Int64
-    ) -> [Election] {
-        let leaders = Leaderships(history: history, timeline: timeline, faults: [], end: end).all
-        return leaders.enumerated().compactMap { index, leader in
-            guard let time = leader.vacancy else { return nil }
-            let successor = leaders[(index + 1)...].first
-            return Election(
-                oldLeader: leader.member,
-                newLeader: successor?.member,
-                term: successor?.term.number,
-                time: time,
-                writeOutage: writes.longestSilence(during: time),
-                readOutage: reads.longestSilence(during: time)
-            )
-        }
-    }
-}
-
-/// The availability of a cluster that the lab does not run.
+/// The availability of a cluster that the lab neither runs nor injects faults into.
 package struct ObservedAvailability: Sendable, Hashable {
     /// Nil if no leader was ever observed.
     package var elections: [Election]?
     /// The longest outages of the whole run, with or without an election.
-    package var writeOutage: Silence?
-    package var readOutage: Silence?
-
-    /// Nil for a history of a cluster that the lab ran, or injected faults into.
-    init?(
-        of history: History,
-        _ timeline: RunTimeline,
-        writes: Acknowledgements,
-        reads: Acknowledgements,
-        end: Int64
-    ) {
-        guard history.isOfExistingCluster, !history.events.contains(where: { $0.name == "fault" })
-        else { return nil }
-        if timeline.leaders.contains(where: { !$0.member.isEmpty }) {
-            self.elections = Election.all(
-                in: history,
-                timeline,
-                writes: writes,
-                reads: reads,
-                end: end
-            )
-        }
-        self.writeOutage = writes.longestSilence(during: writes.load)
-        self.readOutage = reads.longestSilence(during: reads.load)
-    }
+    package var writeOutage: Outage?
+    package var readOutage: Outage?
 
     /// The number of elections and the longest write outage, in sentences.
     package var summary: String {
@@ -79,7 +16,22 @@ package struct ObservedAvailability: Sendable, Hashable {
             case let count?: "The leader was lost \(Figures.count(count)) times."
             }
         guard let outage = self.writeOutage else { return leader }
+        if outage.gap == 0 { return "\(leader) There was no write outage." }
         let length = (outage.isClosed ? "" : "over ") + Figures.duration(outage.length)
         return "\(leader) The longest time without an acknowledged write was \(length)."
     }
+}
+
+extension RunCourse {
+    /// Nil for a cluster that the lab ran, or injected faults into.
+    package var availability: ObservedAvailability? {
+        guard self.history.isOfExistingCluster, self.faults.isEmpty else { return nil }
+        return ObservedAvailability(
+            elections: self.hasObservedLeader ? self.elections : nil,
+            writeOutage: self.writes.longestOutage(during: 0..<self.duration),
+            readOutage: self.reads.longestOutage(during: 0..<self.duration)
+        )
+    }
+
+    package var hasObservedLeader: Bool { self.timeline.leaders.contains { !$0.member.isEmpty } }
 }

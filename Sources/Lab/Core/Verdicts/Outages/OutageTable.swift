@@ -2,109 +2,91 @@ import Checkers
 import Faults
 import Histories
 
+/// Lists the figures of a run by fault.
 struct OutageTable {
-    private let history: History
-    private let timeline: RunTimeline
+    private let course: RunCourse
     private let leaderships: Leaderships
+    private let requests: RequestIndex
     private let catchUps: CatchUps
-    private let faults: [FaultRecord]
     /// When the faults took effect, ascending.
     private let starts: [Int64]
     /// The operations that were not acknowledged, in order of their calls.
     private let unacknowledged: [Operation]
-    private let end: Int64
-    private let majority: MajorityTime
-    private let writes: Acknowledgements
-    private let reads: Acknowledgements
+    /// The times of the responses to writes and linearizable reads, ascending.
+    private let responses: [Int64]
     /// Operations a second when no fault is active; nil when there was no such time.
-    private let usualRate: Double?
+    private var usualRate: Double?
 
-    init(
-        history: History,
-        timeline: RunTimeline,
-        faults: [FaultRecord],
-        majority: MajorityTime,
-        writes: Acknowledgements,
-        reads: Acknowledgements,
-        end: Int64
-    ) {
-        self.majority = majority
-        self.history = history
-        self.timeline = timeline
-        self.leaderships = Leaderships(
-            history: history,
-            timeline: timeline,
-            faults: faults,
-            end: end
-        )
-        self.faults = faults
-        self.catchUps = CatchUps(history: history, timeline: timeline, faults: faults)
-        self.starts = faults.map { $0.window(until: end).lowerBound }.sorted()
-        self.unacknowledged = faults.isEmpty ? [] : history.operations.filter { $0.outcome != .ok }
-        self.end = end
-        self.writes = writes
-        self.reads = reads
-        self.usualRate = Self.usualRate(faults, writes, reads, end)
+    private var history: History { self.course.history }
+    private var timeline: RunTimeline { self.course.timeline }
+    private var end: Int64 { self.course.duration }
+
+    init(of course: RunCourse, _ leaderships: Leaderships, _ requests: RequestIndex) {
+        let (history, loadEnd) = (course.history, course.timeline.loadEnd)
+        self.course = course
+        self.leaderships = leaderships
+        self.requests = requests
+        self.catchUps = CatchUps(history: history, timeline: course.timeline, faults: course.faults)
+        self.starts = course.faults.map { $0.window(until: course.duration).lowerBound }.sorted()
+        self.unacknowledged = history.operations.filter { $0.outcome != .ok }
+        self.responses = history.operations.lazy.filter {
+            let kind = history.operationClass($0)
+            return $0.call < loadEnd && (kind == .write || kind == .read)
+                && ($0.outcome == .ok || history.isDenied($0))
+        }.map(\.ret).sorted()
+        self.usualRate = self.medianRate()
     }
 
     /// One row for each fault, in their order.
     func rows() -> [FaultOutage] {
-        guard !self.faults.isEmpty else { return [] }
-        var rows = self.faults.indices.map(self.row(of:))
-        // A heal can cost as much as the fault: a member that comes back with a higher term deposes
-        // the leader. What happens until everything is as usual belongs to the fault.
-        let felt = rows.map { row in
-            let end =
-                row.recovery.map { row.window.upperBound + $0 } ?? self.reachEnd(of: row.window)
-            return row.window.lowerBound..<max(row.window.lowerBound + 1, end)
-        }
-        // The outages of a restore are those after its completion.
-        let windows = zip(self.faults, rows.map(\.window)).map { fault, window in
-            fault.isRestore ? window.upperBound..<window.upperBound : window
-        }
-        let blame = Blame(windows: windows, felt: felt)
-        let (writes, reads) = (
-            blame.longest(of: self.writes.silences), blame.longest(of: self.reads.silences)
-        )
-        for index in rows.indices {
-            if self.writes.wereAwaited(around: felt[index]) {
-                rows[index].writeOutage = writes[index]
+        let course = self.course
+        let elections = Dictionary(grouping: course.elections, by: \.fault)
+        let writes = Dictionary(grouping: course.writes.outages, by: \.fault)
+        let reads = Dictionary(grouping: course.reads.outages, by: \.fault)
+        return course.faults.enumerated().map { index, fault in
+            var row = self.row(of: index, elections: elections[index] ?? [])
+            let window = row.window
+            func longest(_ own: [Outage]?, _ answers: Acknowledgements) -> Outage? {
+                let start = fault.isRestore ? window.upperBound : .min
+                return own?.map { $0.suffix(from: start) }.longest
+                    ?? answers.noOutage(during: window)
             }
-            if self.reads.wereAwaited(around: felt[index]) { rows[index].readOutage = reads[index] }
+            row.writeOutage = longest(writes[index], course.writes)
+            row.readOutage = longest(reads[index], course.reads)
+            let overlapping = [course.writes, course.reads].map { $0.outages.overlapping(window) }
+            if fault.isRestore {
+                let downtimes = overlapping.map { $0.max { $0.gap < $1.gap } }
+                (row.writeDowntime, row.readDowntime) = (downtimes[0], downtimes[1])
+            } else {
+                // No history shows how long the cluster would have taken without the restore.
+                row.areOutagesCutShort = ([window] + overlapping.compactMap(\.last?.time))
+                    .contains(where: course.majority.touchesRestore)
+            }
+            return row
         }
-        for index in rows.indices where !self.faults[index].isRestore {
-            self.markCutShort(&rows[index])
-        }
-        return rows
     }
 
-    /// Marks the figures that lack a restore's downtime.
-    ///
-    /// No history shows how long the cluster would have taken without the restore.
-    private func markCutShort(_ row: inout FaultOutage) {
-        row.isElectionCutShort = row.vacancy.map(self.majority.touchesRestore) ?? false
-        row.areOutagesCutShort = [row.window, row.writeOutage?.time, row.readOutage?.time]
-            .compactMap(\.self).contains(where: self.majority.touchesRestore)
-    }
-
-    /// A row without its outages, which depend on the other faults too.
-    private func row(of index: Int) -> FaultOutage {
-        let fault = self.faults[index]
+    /// A row without its outages.
+    private func row(of index: Int, elections: [Election]) -> FaultOutage {
+        let fault = self.course.faults[index]
         let window = fault.window(until: self.end)
         let reach = window.lowerBound..<self.reachEnd(of: window)
-        let (leadership, vacancy) = self.leadership(of: fault, window: window)
+        let worst =
+            elections.first { $0.newLeader == nil } ?? elections.max { $0.length < $1.length }
         return FaultOutage(
             fault: index,
             window: window,
-            leadership: leadership,
-            vacancy: vacancy,
-            writeDowntime: fault.isRestore ? self.writes.longestGap(during: window) : nil,
-            readDowntime: fault.isRestore ? self.reads.longestGap(during: window) : nil,
+            leadership: self.leadership(under: fault, worst),
+            vacancy: worst?.time,
+            isElectionCutShort: worst?.isCutShort ?? false,
             recovery: self.recovery(of: fault, window: window, reach: reach),
             catchUp: self.catchUps.time(after: fault, reach: reach.upperBound),
             needsCatchUp: self.catchUps.isNeeded(after: fault, window: window),
             termsBurnt: self.termsBurnt(within: reach),
-            errors: self.errors(within: window)
+            errors: self.errors(within: window),
+            failedRequests: self.requests.failures(
+                calledIn: min(fault.requestedStart, window.lowerBound)..<window.upperBound
+            )
         )
     }
 
@@ -117,33 +99,17 @@ struct OutageTable {
     }
 
     private func leadership(
-        of fault: FaultRecord,
-        window: Range<Int64>
-    ) -> (FaultOutage.Leadership, vacancy: Range<Int64>?) {
-        if fault.isRestore { return (.notHit, nil) }
-        let hit = self.leaderships.indices(hitBy: fault)
-        guard let first = hit.first else { return (.notHit, nil) }
-        // A loss from the request for the next fault on is that fault's.
-        let next = self.leaderships.nextRequest(from: max(window.upperBound, window.lowerBound + 1))
-        // An operation returns when its result is true, so a later loss is not due to it.
-        let limit = fault.isOperation ? window.upperBound + LeaderTracker.pollInterval : .max
-        let losses = hit.compactMap { index -> (index: Int, time: Range<Int64>, length: Int64)? in
-            let leader = self.leaderships.all[index]
-            guard let vacancy = leader.vacancy, vacancy.lowerBound < min(next ?? .max, limit),
-                leader.transfer ?? fault.id == fault.id
-            else { return nil }
-            return (index, vacancy, self.majority.length(within: vacancy))
+        under fault: FaultRecord,
+        _ election: Election?
+    ) -> FaultOutage.Leadership {
+        if let election {
+            guard let member = election.newLeader, let term = election.term else {
+                return .lost(after: election.length)
+            }
+            return .changed(after: election.length, member: member, term: term)
         }
-        // The last loss has no successor if any has none.
-        if let last = losses.last, last.index == self.leaderships.all.count - 1 {
-            return (.lost(after: last.length), last.time)
-        }
-        guard let worst = losses.max(by: { $0.length < $1.length }) else {
-            return (.kept(member: self.leaderships.all[first].member), nil)
-        }
-        let successor = self.leaderships.all[worst.index + 1]
-        let term = successor.term.number
-        return (.changed(after: worst.length, member: successor.member, term: term), worst.time)
+        if fault.isRestore || fault.touches(self.course.program.instances) { return .notHit }
+        return self.leaderships.leader(hitBy: fault).map { .kept(member: $0) } ?? .notHit
     }
 
     private func termsBurnt(within reach: Range<Int64>) -> Int64 {
@@ -185,19 +151,21 @@ struct OutageTable {
     private func firstUsualMoment(from start: Int64, until end: Int64, _ rate: Double) -> Int64? {
         let second: Int64 = 1_000_000_000
         let step: Int64 = 10_000_000
-        let loadEnd = max(self.writes.load.upperBound, self.reads.load.upperBound)
+        let loadEnd = max(self.course.writes.load.upperBound, self.course.reads.load.upperBound)
         var moment = start
         while moment < end {
             let stop = min(moment + second, loadEnd)
             // Less than 200 ms of load says nothing about a rate.
             guard stop - moment >= 200_000_000 else { return nil }
             let span = moment..<stop
-            let seen = self.writes.count(in: span) + self.reads.count(in: span)
+            let seen = self.responses.count(in: span)
             if Double(seen) * 1e9 >= rate / 2 * Double(stop - moment) { return moment }
             moment += step
             guard seen == 0 else { continue }
             // It stays so until an answer comes into the second that is looked at.
-            guard let next = [self.writes, self.reads].compactMap({ $0.next(from: stop) }).min()
+            guard
+                let next = self.responses[self.responses.countInFront(where: { $0 < stop })...]
+                    .first
             else { return nil }
             moment += (next - stop) / step * step
         }
@@ -225,20 +193,17 @@ struct OutageTable {
 
     /// The median, over the seconds that no fault touches (nor the second after one), of the
     /// operations acknowledged in them.
-    private static func usualRate(
-        _ faults: [FaultRecord],
-        _ writes: Acknowledgements,
-        _ reads: Acknowledgements,
-        _ end: Int64
-    ) -> Double? {
+    private func medianRate() -> Double? {
         let second: Int64 = 1_000_000_000
-        let loads = [writes.load, reads.load].filter { !$0.isEmpty }
+        let loads = [self.course.writes.load, self.course.reads.load].filter { !$0.isEmpty }
         guard var moment = loads.map(\.lowerBound).min(),
             let loadEnd = loads.map(\.upperBound).max()
         else { return nil }
         // What was usual for more than a day is usual.
         let stop = min(loadEnd, moment + 100_000 * second)
-        let windows = faults.map { $0.window(until: end) }.sorted { $0.lowerBound < $1.lowerBound }
+        let windows = self.course.faults.map { $0.window(until: self.end) }.sorted {
+            $0.lowerBound < $1.lowerBound
+        }
         // How many of them began before the second that is looked at ends, and until when they matter.
         var begun = 0
         var quiet = moment
@@ -249,7 +214,7 @@ struct OutageTable {
                 quiet = max(quiet, windows[begun].upperBound + second)
                 begun += 1
             }
-            if quiet <= moment { rates.append(writes.count(in: span) + reads.count(in: span)) }
+            if quiet <= moment { rates.append(self.responses.count(in: span)) }
             moment += second
         }
         guard !rates.isEmpty else { return nil }

@@ -16,9 +16,9 @@ extension RunCourse {
         var first = Int64.max
         for operation in operations[oldest...] {
             guard operation.call < min(first, loadEnd) else { break }
-            if operation.outcome == .ok, operation.ret >= loss,
+            if operation.ret >= loss,
                 operation.call > loss || operation.term >= term,
-                self.history.operationClass(operation) == wanted
+                self.history.acknowledges(operation, as: wanted)
             {
                 first = min(first, operation.ret)
             }

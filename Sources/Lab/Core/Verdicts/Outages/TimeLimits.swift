@@ -2,15 +2,20 @@ import Faults
 import Histories
 
 extension Expectations {
-    /// The results of the limits on elections and outages.
+    /// The results of the limits on elections, outages and failed requests.
     func limitResults(of course: RunCourse) -> [ExpectationResult] {
+        let samples = TimeSamples(of: course)
         var timed: [ExpectationResult] = []
-        if let limit = self.newLeaderWithin { timed.append(Self.newLeader(limit, course)) }
-        if let limit = self.writeOutage { timed.append(Self.outage(limit, course)) }
-        timed += self.percentiles.map { $0.result(of: course) }
-        let hasLostHost = course.timeline.members.contains {
-            $0.spans.contains { $0.state == .unreachable }
-        }
+        if let limit = self.newLeaderWithin { timed.append(Self.newLeader(limit, course, samples)) }
+        if let limit = self.writeOutage { timed.append(Self.outage(limit, course, samples)) }
+        timed += self.percentiles.map { $0.result(of: samples) }
+        if let limit = self.failedRequests { timed.append(limit.result(of: course.failedRequests)) }
+        // Through endpoints, an unreachable member is a finding and not a failure of the lab.
+        let hasLostHost =
+            course.availability == nil
+            && course.timeline.members.contains {
+                $0.spans.contains { $0.state == .unreachable }
+            }
         if course.delay?.complaint != nil || hasLostHost {
             // The store cannot be held to times that were not its own.
             for index in timed.indices where timed[index].status == .violated {
@@ -20,89 +25,94 @@ extension Expectations {
         return timed
     }
 
-    /// Judges the elections after faults that hit the leader.
-    ///
-    /// A leader that stays needs no successor. A vacancy that the end of the run cut short counts only
-    /// if it was too long already.
-    private static func newLeader(_ limit: Int64, _ course: RunCourse) -> ExpectationResult {
-        let waits = course.outages.compactMap { outage -> Wait? in
-            guard let vacancy = outage.vacancy else { return nil }
-            let times = course.majority.pieces(of: vacancy)
-            let fault = course.faults[outage.fault]
-            switch outage.leadership {
-            case .changed(let length, _, _) where length <= limit && outage.isElectionCutShort:
-                return nil
-            case .changed(let length, _, _): return Wait(length: length, times: times, fault: fault)
-            case .lost(let length) where length > limit:
-                return Wait(length: length, times: times, fault: fault, isOver: false)
-            case .lost, .kept, .notHit: return nil
-            }
+    /// An election that a restore or the end of the run cut short counts only if it was too long already.
+    private static func newLeader(
+        _ limit: Int64,
+        _ course: RunCourse,
+        _ samples: TimeSamples
+    ) -> ExpectationResult {
+        var result = samples.result(named: "newLeaderWithin", .newLeaderWithin, limit: limit)
+        guard !course.elections.isEmpty else { return result }
+        let waits = course.elections.filter {
+            $0.length > limit || $0.newLeader != nil && !$0.isCutShort
         }
-        let expected = "at most \(SpanText.print(limit))"
+        .map {
+            Wait(
+                length: $0.length,
+                times: $0.counted,
+                whole: $0.time,
+                fault: $0.fault,
+                isOver: $0.newLeader != nil
+            )
+        }
+        result.evidence = Figures.quantity(waits.count, "election")
+        result.isApplicable = !waits.isEmpty
         guard let (worst, excuse) = Self.worst(of: waits, limit, course.lateness) else {
-            let isCutShort = course.outages.contains(where: \.isElectionCutShort)
-            let observed = isCutShort ? FaultOutage.notMeasurable : "no leader change"
-            return Self.result("newLeaderWithin", expected, observed, .holds)
+            result.observed = "no election could be timed"
+            return result
         }
-        guard worst.isOver else {
-            return Self.result(
-                "newLeaderWithin",
-                expected,
-                "never",
-                .violated,
-                "No new leader was observed after a fault affected the leader.",
-                "The fault was \(worst.fault.title)."
-            ).excused(by: excuse)
-        }
-        let observed = Self.rounded(worst.length)
-        guard worst.length > limit else {
-            return Self.result("newLeaderWithin", expected, observed, .holds)
-        }
-        return Self.result(
-            "newLeaderWithin",
-            expected,
-            observed,
-            .violated,
-            "The election after a fault exceeded its time limit.",
-            "The election after \(worst.fault.title) took \(observed). The limit is"
-                + " \(SpanText.print(limit))."
-        ).excused(by: excuse)
+        result.observed = worst.isOver ? Self.rounded(worst.length) : "never"
+        guard worst.length > limit else { return result }
+        result.status = .violated
+        result.sentence =
+            worst.isOver
+            ? "An election exceeded its time limit."
+            : "No new leader was observed after the leader was lost."
+        result.detail = Self.detail(of: worst, "election", limit, course)
+        return result.excused(by: excuse)
     }
 
-    /// The longest time between two acknowledged writes that touches a fault's window, however
-    /// little of it lies inside.
-    private static func outage(_ limit: Int64, _ course: RunCourse) -> ExpectationResult {
-        let waits = course.outages.compactMap { outage in
-            outage.writeOutage.map {
-                Wait(length: $0.length, times: [$0.time], fault: course.faults[outage.fault])
-            }
+    private static func outage(
+        _ limit: Int64,
+        _ course: RunCourse,
+        _ samples: TimeSamples
+    ) -> ExpectationResult {
+        var result = samples.result(named: "writeOutage", .writeOutage, limit: limit)
+        let waits = course.writes.outages.map {
+            Wait(length: $0.length, times: $0.counted, whole: $0.time, fault: $0.fault)
         }
-        let expected = "at most \(SpanText.print(limit))"
-        guard let (worst, excuse) = Self.worst(of: waits, limit, course.lateness) else {
-            return Self.result("writeOutage", expected, "none", .holds)
-        }
-        let observed = Self.rounded(worst.length)
+        guard result.status == .holds,
+            let (worst, excuse) = Self.worst(of: waits, limit, course.lateness)
+        else { return result }
+        result.observed = Self.rounded(worst.length)
         guard worst.length > limit else {
-            return Self.result("writeOutage", expected, observed, .holds)
+            if let widest = course.writes.outages.max(by: { $0.gap < $1.gap }),
+                widest.withoutQuorum > 0
+            {
+                result.sentence =
+                    "Clients saw a gap of \(Figures.duration(widest.gap)), including \(Figures.duration(widest.withoutQuorum)) without a quorum."
+            }
+            return result
         }
-        return Self.result(
-            "writeOutage",
-            expected,
-            observed,
-            .violated,
-            "The write outage caused by a fault exceeded its time limit.",
-            "The outage caused by \(worst.fault.title) lasted \(observed). The limit is"
-                + " \(SpanText.print(limit))."
-        ).excused(by: excuse)
+        result.status = .violated
+        result.sentence = "A write outage exceeded its time limit."
+        result.detail = Self.detail(of: worst, "outage", limit, course)
+        return result.excused(by: excuse)
     }
 
-    /// How long clients waited for something because of a fault.
+    private static func detail(
+        of wait: Wait,
+        _ noun: String,
+        _ limit: Int64,
+        _ course: RunCourse
+    ) -> String {
+        let whole = Int64(wait.whole.count)
+        let excluded =
+            whole == wait.length
+            ? "" : ", of which \(Self.rounded(whole - wait.length)) without a quorum does not count"
+        let cause = wait.fault.map { "The fault was \(course.faults[$0].title)." }
+        return
+            "The \(noun) at \(Figures.moment(wait.whole.lowerBound)) lasted \(wait.isOver ? "" : "over ")"
+            + "\(Self.rounded(whole))\(excluded). The limit is \(SpanText.print(limit)). \(cause ?? "No fault explains it.")"
+    }
+
+    /// An election or an outage.
     private struct Wait {
         var length: Int64
-        /// When it was: what of it had a majority, since the rest does not count.
+        /// The parts of `whole` with a quorum.
         var times: [Range<Int64>]
-        var fault: FaultRecord
-        /// Whether what was waited for came.
+        var whole: Range<Int64>
+        var fault: Int?
         var isOver = true
     }
 
@@ -138,23 +148,6 @@ extension Expectations {
         SpanText.print((nanoseconds + 500_000) / 1_000_000 * 1_000_000)
     }
 
-    private static func result(
-        _ name: String,
-        _ expected: String,
-        _ observed: String,
-        _ status: RunStatus,
-        _ sentence: String = "",
-        _ detail: String = ""
-    ) -> ExpectationResult {
-        ExpectationResult(
-            name: name,
-            expected: expected,
-            observed: observed,
-            status: status,
-            sentence: sentence,
-            detail: detail
-        )
-    }
 }
 
 extension ExpectationResult {

@@ -74,10 +74,9 @@ package struct ExclusivityCheck: Sendable {
             (result.sentence, result.detail) = (finding.sentence, finding.detail)
         } else if let doubt = self.doubts.first {
             (result.status, result.observed, result.sentence) = (.inconclusive, "undecided", doubt)
-        } else {
-            result.observed += ", in \(Figures.quantity(self.counts.actions, "action"))"
-            result.observed += " under \(Figures.quantity(self.counts.claims, "claim"))"
         }
+        result.evidence =
+            "\(Figures.quantity(self.counts.actions, "action")), \(Figures.quantity(self.counts.claims, "claim"))"
         return result
     }
 

@@ -7,15 +7,24 @@ package struct ProgramCourse: Sendable {
     /// In the order of their first events.
     package let instances: [String]
     package let exclusivity: ExclusivityCheck
+    /// The longest time without an action of any instance, from the start of the load to its end.
+    ///
+    /// Nil if there is no action. `isLast` is true if no action followed.
+    package private(set) var longestGap: (length: Int64, isLast: Bool)?
     private let lastFaultStart: Int64?
 
-    init(of history: History, faults: [FaultRecord]) {
+    init(of history: History, faults: [FaultRecord], _ timeline: RunTimeline, lastRequest: Int64) {
         let events = history.events.compactMap { ProgramEvent($0) }
         var seen: Set<String> = []
         self.events = events
         self.instances = events.map(\.instance).filter { seen.insert($0).inserted }
         self.exclusivity = ExclusivityCheck(events, faults: faults)
         self.lastFaultStart = faults.map(\.start).max()
+        let times = events.filter { $0.kind == .act }.map(\.time).sorted()
+        guard let first = times.first, let last = times.last else { return }
+        let end = timeline.phases.first { $0.name == "recovery" }?.time ?? lastRequest
+        let closed = zip(times, [timeline.loadStart ?? first] + times).map(-).reduce(0, max)
+        self.longestGap = (max(closed, end - last), end - last > closed)
     }
 
     func result(exitStatus expected: Int) -> ExpectationResult {
@@ -26,6 +35,8 @@ package struct ProgramCourse: Sendable {
             status: .holds
         )
         let ends = self.events.filter(\.endsProcess)
+        result.evidence =
+            "\(Figures.quantity(self.instances.count, "instance")), \(Figures.quantity(ends.count, "exit"))"
         if let failure = self.events.first(where: { $0.violates(exitStatus: expected) }) {
             result.status = .violated
             result.observed = failure.number.map { "\($0)" } ?? "no exit"
@@ -46,13 +57,5 @@ package struct ProgramCourse: Sendable {
                 "The program exited at \(Figures.moment(end.time)), before the last fault."
         }
         return result
-    }
-}
-
-extension ProgramCourse {
-    /// The longest time between two consecutive actions of any instances; nil without two.
-    package var longestGap: Int64? {
-        let times = self.events.filter { $0.kind == .act }.map(\.time).sorted()
-        return zip(times.dropFirst(), times).map(-).max()
     }
 }

@@ -1,7 +1,7 @@
 // The board's entry point: it receives the server's events, and hands them to the parts of the page.
 //
 //   state    the members, the active faults and the tiles, four times a second (LiveBoard.swift)
-//   picture  the report's timeline and witness, and the figures of each fault (RunReport+Live.swift)
+//   picture  the report's timeline, witness and tables, and the figures of each fault (RunReport+Live.swift)
 //   log      new lines (BoardLog.swift)
 //   end      a last sentence
 import { commandLine, post, run, showActions, wordsOf } from "./actions.js";
@@ -118,6 +118,7 @@ const showPicture = (next) => {
     restyleLines();
   }
   showFaults(next.faults);
+  if (next.results !== picture.results) byId("results").replaceChildren(markup(next.results));
   picture = next;
 };
 

@@ -1,9 +1,12 @@
 import Faults
 package import Histories
-import Reports
+
 package import Verdicts
 
 extension BoardTile {
+    /// The shortest wait after which writes are said to fail, in nanoseconds.
+    private static let waitMin: Int64 = 500_000_000
+
     /// Whether the workload's writes are acknowledged; nil if it has sent none lately.
     package static func writes(in history: History, now: Int64) -> BoardTile? {
         var acknowledged: Int64?
@@ -12,14 +15,14 @@ extension BoardTile {
             // Older requests had timed out by then.
             if let acknowledged, operation.call < acknowledged - 2_000_000_000 { break }
             guard history.operationClass(operation) == .write else { continue }
-            if operation.outcome == .ok {
+            if history.acknowledges(operation, as: .write) {
                 acknowledged = max(acknowledged ?? 0, operation.ret)
-            } else {
+            } else if operation.outcome != .ok {
                 unanswered.append(operation.call)
             }
         }
         if let first = unanswered.last(where: { $0 > acknowledged ?? .min }),
-            now - first >= RunReport.outageMin
+            now - first >= Self.waitMin
         {
             let length = acknowledged.map { " for \(Figures.duration(now - $0))" } ?? ""
             return BoardTile(.violated, "Writes fail", "none acknowledged\(length)")
@@ -55,7 +58,7 @@ extension BoardTile {
         let count = Figures.quantity(checked, "operation")
         guard let expectations,
             (expectations.writeOutage ?? expectations.newLeaderWithin) != nil
-                || !expectations.percentiles.isEmpty
+                || !expectations.percentiles.isEmpty || expectations.failedRequests != nil
         else { return BoardTile(.holds, "No violation so far", count) }
         return BoardTile(nil, "No violation so far", "\(count); limits are checked at the end")
     }

@@ -237,6 +237,9 @@ extension Experiment {
         self.expectations.exitStatus = value["exitStatus"]?.integer
         self.expectations.newLeaderWithin = self.readLimits(.newLeaderWithin, value)
         self.expectations.writeOutage = self.readLimits(.writeOutage, value)
+        self.expectations.failedRequests = value["failedRequests"]?.string.flatMap(
+            FailureLimit.init
+        )
     }
 
     /// Reads the limits on percentiles, and returns the limit on the maximum.

@@ -88,6 +88,7 @@ extension Experiment {
             "exclusive": expected.exclusive ? .boolean(true) : nil,
             "newLeaderWithin": self.limits(.newLeaderWithin, max: expected.newLeaderWithin),
             "writeOutage": self.limits(.writeOutage, max: expected.writeOutage),
+            "failedRequests": expected.failedRequests.map { .string($0.description) },
         ])
     }
 

@@ -333,7 +333,18 @@ package enum ExperimentDescription {
             YAMLField(
                 "writeOutage",
                 Self.limits,
-                "The maximum time without an acknowledged write around a fault, or limits by percentile."
+                "The maximum time without an acknowledged write during the load, or limits by percentile."
+            ),
+            YAMLField(
+                "failedRequests",
+                .text(
+                    YAMLText(
+                        "a percentage",
+                        pattern: "(100|[0-9]{1,2}([.][0-9]{1,4})?)%",
+                        rule: "from 0% to 100%, such as 2.5%"
+                    )
+                ),
+                "The maximum share of the load's requests that fail or time out."
             ),
         ]
     )

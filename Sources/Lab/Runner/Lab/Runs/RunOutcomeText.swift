@@ -14,17 +14,12 @@ package enum RunOutcomeText {
             let head = [subject, "NEW LEADER", "WRITE OUTAGE", "READ OUTAGE", "RECOVERY"]
             let width = TextWrap.standardWidth - 2
             let table = TextTable.lines([head] + rows, wrapping: 0, to: width)
-            lines += [""] + (table + report.outageNotes).map { "  " + $0 }
-        }
-        let elections = ElectionWords.rows(of: report)
-        if !elections.isEmpty {
-            let head = ElectionWords.heads.map { $0.uppercased() }
-            let table = TextTable.lines(
-                [head] + elections,
-                wrapping: 1,
-                to: TextWrap.standardWidth - 2
-            )
             lines += [""] + table.map { "  " + $0 }
+        }
+        lines += report.outageNotes.map { "  " + $0 }
+        for table in report.figureTables {
+            let head = table.heads.map { $0.uppercased() } + table.members
+            lines += [""] + TextTable.lines([head] + table.rows).map { "  " + $0 }
         }
         let security = report.details.security
         lines += [""] + (security.isEmpty ? [] : ["security: \(security)"])
@@ -34,46 +29,31 @@ package enum RunOutcomeText {
         return lines.joined(separator: "\n")
     }
 
-    /// One row, and for a restore a second one with the outages after its completion.
-    private static func rows(_ outage: FaultOutage, _ report: RunReport) -> [[String]] {
-        let fault = report.faults[outage.fault]
-        let leader =
-            switch outage.leadership {
-            case _ where outage.isElectionCutShort: FaultOutage.notMeasurable
-            case .notHit: report.leaderText(sparedBy: fault)
-            case .kept(let member): "still \(member)"
-            case .lost(after: 0): "no quorum"
-            case .lost: "none elected"
-            case .changed(let after, let member, let term):
-                "\(Self.span(after)) (\(member), term \(term))"
-            }
-        let outages = [outage.writeOutage, outage.readOutage].map {
-            outage.areOutagesCutShort ? FaultOutage.notMeasurable : Self.gap($0)
+    /// One row, and a second with the time without a quorum or the outages after a restore.
+    private static func rows(_ row: FaultOutage, _ report: RunReport) -> [[String]] {
+        let (fault, words) = (report.faults[row.fault], OutageWords(report: report))
+        let title = fault.shortTitle + (OutageWords.problem(fault).map { " (\($0))" } ?? "")
+        let gaps = [OperationClass.write, .read].map { kind in
+            let (outage, downtime) = row.figures(of: kind)
+            let isWord = row.areOutagesCutShort || (downtime ?? outage)?.gap == 0
+            return isWord ? words.gap(in: kind, of: row)[0] : Self.gap(downtime ?? outage)
         }
-        let (start, end) = ([Self.title(fault), leader], [outage.recovery.map(Self.span) ?? "-"])
-        guard fault.isRestore else { return [start + outages + end] }
-        let downtimes = [outage.writeDowntime, outage.readDowntime].map(Self.gap)
-        return [start + downtimes + end, ["after the restore", ""] + outages + [""]]
+        let first = [title, words.newLeader(row)] + gaps + [row.recovery.map(Self.span) ?? "-"]
+        let outages = [row.writeOutage, row.readOutage]
+        if fault.isRestore {
+            return [first, ["after the restore", ""] + outages.map(Self.gap) + [""]]
+        }
+        let parts = outages.map { $0?.withoutQuorum ?? 0 }
+        guard !row.areOutagesCutShort, parts != [0, 0] else { return [first] }
+        return [
+            first,
+            ["without a quorum", ""] + parts.map { $0 == 0 ? "none" : Self.span($0) } + [""],
+        ]
     }
 
-    /// The fault with its resolved targets, and its outcome if it failed.
-    ///
-    /// A path cannot be wrapped, so only its last component is shown.
-    private static func title(_ fault: FaultRecord) -> String {
-        let title = fault.rowTitle.split(separator: " ")
-            .map { $0.first == "/" ? "…/\($0.split(separator: "/").last ?? "")" : String($0) }
-            .joined(separator: " ")
-        return switch fault.outcome {
-        case .effective: fault.missedItsPoint ? "\(title) (missed its point)" : title
-        case _ where fault.isOperation: "\(title) (failed)"
-        case .ineffective: "\(title) (did not take effect)"
-        case .notHealed: "\(title) (did not heal)"
-        }
-    }
-
-    private static func gap(_ gap: Silence?) -> String {
-        guard let gap else { return "-" }
-        return gap.isClosed ? Self.span(gap.length) : "over \(Self.span(gap.length))"
+    private static func gap(_ outage: Outage?) -> String {
+        guard let outage else { return "-" }
+        return outage.gap == 0 ? "none" : (outage.isClosed ? "" : "over ") + Self.span(outage.gap)
     }
 
     private static func span(_ nanoseconds: Int64) -> String {

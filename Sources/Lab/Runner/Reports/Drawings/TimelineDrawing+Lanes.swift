@@ -279,20 +279,33 @@ extension TimelineDrawing {
             self.canvas.box(self.span(time), y: top + 4, height: 8, style: "up", minWidth: 2)
         }
         var labels: [(time: Range<Int64>, style: String)] = []
-        for time in lane.excused.prefix(Self.spanLimit) {
-            let isRestore = self.report.timeline.restores.contains(where: time.contains)
-            let title = "no \(name): \(isRestore ? "restore" : "no quorum")"
-            self.canvas.box(self.span(time), y: top + 4, height: 8, style: "starting", title: title)
-            if isRestore { labels.append((time, "halo")) }
-        }
-        for time in lane.outages.prefix(Self.spanLimit) {
-            let title = "no \(name) for \(Figures.duration(Int64(time.count)))"
-            self.canvas.box(self.span(time), y: top + 1, height: 14, style: "none", title: title)
-            labels.append((time, "gapped halo"))
+        for outage in lane.outages.prefix(Self.spanLimit) {
+            let isRestore = self.report.timeline.restores.contains(where: outage.time.contains)
+            var title = "no \(name) for \(Figures.duration(outage.gap))"
+            if outage.withoutQuorum > 0 {
+                title +=
+                    ", \(Figures.duration(outage.withoutQuorum)) of it \(isRestore ? "in a restore" : "without a quorum")"
+                self.canvas.box(
+                    self.span(outage.time),
+                    y: top + 4,
+                    height: 8,
+                    style: "starting",
+                    title: title
+                )
+            }
+            for time in outage.counted {
+                self.canvas.box(
+                    self.span(time),
+                    y: top + 1,
+                    height: 14,
+                    style: "none",
+                    title: title
+                )
+            }
+            labels.append((outage.time, isRestore ? "halo" : "gapped halo"))
         }
         self.lengths(labels, y: top - 2)
-        let count = max(lane.outages.count, lane.excused.count)
-        self.noteOmission(count, Self.spanLimit, "gaps in \(name)", "history.jsonl")
+        self.noteOmission(lane.outages.count, Self.spanLimit, "gaps in \(name)", "history.jsonl")
         self.canvas.y += 30
     }
 

@@ -29,9 +29,7 @@ extension HTMLReport {
             """
         let hasOperations = self.report.faults.contains(where: \.isOperation)
         return "<div class=\"key\">\(Self.legend)\(hasOperations ? operations : "")</div>"
-            + "<p class=\"note\">A gap in writes or reads is marked if requests were waiting, and "
-            + "it is a fault's outage or the wait lasted "
-            + "\(Figures.duration(AvailabilityLane.waitMin)) or more.</p>"
+            + "<p class=\"note\">Outages of writes and reads are marked, and ordinary pauses between requests are not.</p>"
     }
 
     private static let legend = """

@@ -8,16 +8,18 @@ extension HTMLReport {
             let sentence =
                 expectation.status == .holds ? expectation.sentence : expectation.explanation
             return """
-                <tr><td>\(Self.badge(expectation.status, expectation.status.rawValue))</td>\
+                <tr><td>\(Self.badge(of: expectation))</td>\
                 <th scope="row" class="nw">\(Self.text(expectation.name))</th>\
                 <td class="nw">\(Self.text(expectation.expected))</td>\
                 <td>\(Self.text(expectation.observed))</td>\
+                <td>\(Self.text(expectation.evidence))</td>\
                 <td class="long soft">\(self.sentence(sentence))</td></tr>
                 """
         }
         if rows.isEmpty { return "" }
         let heads = [
-            ("Result", ""), ("Expectation", ""), ("Expected", ""), ("Observed", ""), ("Reason", ""),
+            ("Result", ""), ("Expectation", ""), ("Expected", ""), ("Observed", ""),
+            ("Evidence", ""), ("Reason", ""),
         ]
         return Self.section(
             "expectations",
@@ -27,15 +29,28 @@ extension HTMLReport {
         )
     }
 
+    func remarks() -> String {
+        // Without faults, there is no outage table for its notes.
+        let remarks =
+            self.report.remarks + (self.report.faults.isEmpty ? self.report.outageNotes : [])
+        if remarks.isEmpty { return "" }
+        return Self.section("remarks", "Remarks", lead: "", Self.paragraphs(remarks))
+    }
+
+    private static func paragraphs(_ texts: [String]) -> String {
+        let items = texts.prefix(Self.rowLimit).map { "<p>\(Self.text($0))</p>" }.joined()
+        return "<div class=\"panel story\" style=\"padding-bottom:14px\">\(items)</div>"
+    }
+
     func doubts() -> String {
         let doubts = self.report.doubts
         if doubts.isEmpty { return "" }
-        let items = doubts.prefix(Self.rowLimit).map { "<p>\(self.sentence($0))</p>" }.joined()
+
         return Self.section(
             "doubts",
             "Inconclusive results",
             lead: "These problems limit the conclusions that this run supports.",
-            "<div class=\"panel story\" style=\"padding-bottom:14px\">\(items)</div>"
+            Self.paragraphs(doubts.map(self.report.clock.rebased))
         )
     }
 
@@ -45,7 +60,7 @@ extension HTMLReport {
             self.report.outages
             .flatMap {
                 [$0.writeOutage, $0.readOutage, $0.writeDowntime, $0.readDowntime].map {
-                    $0?.length
+                    $0?.gap
                 }
                     + [$0.recovery]
             }
@@ -70,27 +85,28 @@ extension HTMLReport {
             "outages",
             self.report.outageTitle,
             lead:
-                "An outage is the longest interval without an acknowledged write, or a successful "
-                + "linearizable read, that overlaps the fault or its recovery. Only time with a "
-                + "running, connected quorum counts. Recovery is the time from the end of the fault "
+                "An outage is a period in which clients waited and no write, or no linearizable read, was "
+                + "acknowledged. Each outage and election belongs to one fault at most, and a row shows its longest. "
+                + "Time without a quorum counts against no limit. Recovery is the time from the end of the fault "
                 + "until throughput is at least half of normal and every targeted member responds."
                 + catchUp + notes,
             Self.table("Outage table", heads, rows, of: self.report.outages.count)
         )
     }
 
-    func elections() -> String {
-        let rows = ElectionWords.rows(of: self.report).map { cells in
-            "<tr>\(cells.map { "<td class=\"nw\">\(Self.text($0))</td>" }.joined())</tr>"
-        }
-        if rows.isEmpty { return "" }
-        return Self.section(
-            "elections",
-            "Elections",
-            lead: "An election is timed from the last request that the old leader served. "
-                + "Time without a quorum counts, because the lab does not know the faults.",
-            Self.table("Elections", ElectionWords.heads.map { ($0, "") }, rows)
-        )
+    func figureTables() -> String {
+        self.report.figureTables.map { table in
+            let rows = table.rows.map { cells in
+                "<tr>\(cells.map { "<td>\(Self.text($0))</td>" }.joined())</tr>"
+            }
+            let heads = (table.heads + table.members).map { ($0, "") }
+            return Self.section(
+                table.id,
+                table.title,
+                lead: table.lead,
+                Self.table(table.title, heads, rows)
+            )
+        }.joined(separator: "\n")
     }
 
     private func outage(_ outage: FaultOutage, longest: Int64) -> String {
@@ -106,8 +122,8 @@ extension HTMLReport {
         let effective = self.words.effective(fault)
         let requested = self.report.clock.window(fault.requestedStart, fault.requestedEnd)
         let gaps =
-            self.gap(outage.writeOutage, outage.writeDowntime, of: outage, longest)
-            + self.gap(outage.readOutage, outage.readDowntime, of: outage, longest)
+            self.gap(in: .write, of: outage, longest)
+            + self.gap(in: .read, of: outage, longest)
         let errors = self.words.errors(outage).map { "<div class=\"error\">\(Self.text($0))</div>" }
         return """
             <tr><td class="num">\(fault.id)</td>\
@@ -133,19 +149,19 @@ extension HTMLReport {
 
     /// A length with a bar that compares it with the longest one of the table.
     private func gap(
-        _ gap: Silence?,
-        _ downtime: Silence?,
+        in kind: OperationClass,
         of outage: FaultOutage,
         _ longest: Int64
     ) -> String {
-        let lines = self.words.gap(gap, downtime: downtime, of: outage)
+        let (gap, downtime) = outage.figures(of: kind)
+        let lines = self.words.gap(in: kind, of: outage)
         let (text, after) = (lines[0], lines.dropFirst().map { "<small>\($0)</small>" }.joined())
-        guard let gap = downtime ?? gap, !outage.areOutagesCutShort else {
+        guard let gap = downtime ?? gap, gap.gap > 0, !outage.areOutagesCutShort else {
             return "<td class=\"nw soft\">\(text)</td>"
         }
-        let share = Figures.fixed(Double(gap.length) / Double(longest) * 100, 1)
+        let share = Figures.fixed(Double(gap.gap) / Double(longest) * 100, 1)
         // Below a tenth of a second nobody but a benchmark notices.
-        let isFelt = gap.length >= 100_000_000
+        let isFelt = gap.gap >= 100_000_000
         let meter = isFelt ? "<span class=\"meter\" style=\"width:\(share)%\"></span>" : ""
         return "<td class=\"nw\">\(text)\(meter)\(after)</td>"
     }

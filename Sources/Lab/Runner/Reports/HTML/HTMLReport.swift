@@ -38,8 +38,9 @@ struct HTMLReport {
 
     private func document() -> String {
         let sections = [
-            self.header(), self.expectations(), self.violation(), self.doubts(), self.outages(),
-            self.elections(), self.restores(),
+            self.header(), self.remarks(), self.expectations(), self.violation(), self.doubts(),
+            self.outages(),
+            self.figureTables(), self.restores(),
             self.timeline(), self.program(), self.messages(), self.coverage(), self.probes(),
             self.errors(),
             self.members(),
@@ -170,7 +171,7 @@ struct HTMLReport {
         if !self.report.outcome.findings.isEmpty { links.append(("violation", "Violation")) }
         if !self.report.doubts.isEmpty { links.append(("doubts", "Inconclusive results")) }
         if !self.report.faults.isEmpty { links.append(("outages", "Outages")) }
-        if !ElectionWords.rows(of: self.report).isEmpty { links.append(("elections", "Elections")) }
+        links += self.report.figureTables.map { ($0.id, $0.title) }
         if !self.report.restores.isEmpty { links.append(("restore-1", "Restores")) }
         links.append(("timeline", "Timeline"))
         if self.report.history.program != nil { links.append(("program", "Program")) }
@@ -206,6 +207,12 @@ struct HTMLReport {
     /// A coloured word with its sign, so that colour is never all there is.
     static func badge(_ status: RunStatus, _ word: String) -> String {
         "<span class=\"badge \(status.rawValue)\">\(Self.sign(status))\(word)</span>"
+    }
+
+    static func badge(of result: ExpectationResult) -> String {
+        result.isApplicable
+            ? Self.badge(result.status, result.word)
+            : "<span class=\"soft nw\">\(result.word)</span>"
     }
 
     /// The sign of a status: a tick, a cross, a question mark.
@@ -262,9 +269,16 @@ struct HTMLReport {
         source: String = "verdict.json and history.jsonl"
     ) -> String {
         let cells = heads.map { name, style in
-            "<th scope=\"col\"\(style.isEmpty ? "" : " class=\"\(style)\"")>\(name)</th>"
+            "<th scope=\"col\"\(style.isEmpty ? "" : " class=\"\(style)\"")>\(Self.text(name))</th>"
         }.joined()
-        let names = heads.enumerated().map { "--h\($0 + 1):'\($1.0)'" }.joined(separator: ";")
+        let names = heads.enumerated().map { index, head in
+            // A member's name must not end the CSS string.
+            let name = head.0.unicodeScalars.map {
+                $0.properties.isAlphabetic || " #-0123456789".unicodeScalars.contains($0)
+                    ? String($0) : "\\\(String($0.value, radix: 16)) "
+            }
+            return "--h\(index + 1):'\(name.joined())'"
+        }.joined(separator: ";")
         let omitted = (count ?? rows.count) - Self.rowLimit
         let note =
             omitted > 0

@@ -4,8 +4,6 @@ package import Histories
 package import Verdicts
 
 extension RunReport {
-    /// The shortest wait that the timeline shows as an outage, in nanoseconds.
-    package static let outageMin = AvailabilityLane.waitMin
 
     /// A report on a history that is still growing, up to the time `now`; it runs no checker.
     ///
@@ -24,7 +22,7 @@ extension RunReport {
 
     /// The parts of the page that the board shows, as one line of JSON.
     ///
-    /// `timeline` and `witness` are markup, in which all outside text is escaped. The rest is text.
+    /// `timeline`, `witness` and `results` are markup, in which all outside text is escaped. The rest is text.
     package var boardJSON: String {
         let page = HTMLReport(self)
         let isLoading = self.timeline.phases.last?.name == "load"
@@ -36,16 +34,15 @@ extension RunReport {
             let isLoaded = fault.requestedStart >= self.judgement.course.writes.load.lowerBound
             let hasWrites =
                 isWhole && isLoaded && (outage.writeOutage ?? outage.writeDowntime) != nil
-            let writes = page.words.gap(
-                outage.writeOutage,
-                downtime: outage.writeDowntime,
-                of: outage
-            ).map { isLoading ? $0.replacing(OutageWords.openMark, with: " so far") : $0 }
+            let writes = page.words.gap(in: .write, of: outage).map {
+                isLoading ? $0.replacing(OutageWords.openMark, with: " so far") : $0
+            }
             return .object([
                 ("id", .integer(fault.id)),
                 ("title", .string(OutageWords.title(fault))),
                 ("newLeader", .string(isWhole ? page.words.newLeader(outage) : "")),
                 ("writeOutage", .string(hasWrites ? writes.joined(separator: ", ") : "")),
+
             ])
         }
         return JSONText.object([
@@ -54,6 +51,7 @@ extension RunReport {
             ("witness", .string(page.violation())),
             ("members", .strings(self.timeline.members.map(\.name))),
             ("faults", .array(faults)),
+            ("results", .string(page.remarks() + page.expectations() + page.figureTables())),
         ]).compact(.plain)
     }
 }

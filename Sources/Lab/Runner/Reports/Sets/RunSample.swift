@@ -34,6 +34,7 @@ package struct FaultSample: Sendable, Codable {
     var harnessDelays: [String: Int64]?
     /// Whether it hit the leader, and was healed before another was elected.
     var healedFirst = false
+    var failedRequests: RequestCount?
 
     package init(fault: String, times: [String: Int64]) {
         self.fault = fault
@@ -70,6 +71,19 @@ package struct RunSample: Sendable, Codable {
     /// The kinds of its violations, and then the names of its violated expectations.
     package var violations: [String] = []
     package var faults: [FaultSample] = []
+    /// Nil in the files of older versions, which have times only by fault.
+    package var samples: TimeSamples?
+    var failedRequests: RequestCount?
+    var remarks: [String]?
+
+    /// The samples for the limits on percentiles.
+    var timeSamples: TimeSamples {
+        self.samples
+            ?? TimeSamples(
+                elections: self.faults.compactMap { $0.wait(.newLeaderWithin) },
+                writeOutages: self.faults.compactMap { $0.wait(.writeOutage) }
+            )
+    }
 
     package var storeName: String {
         StoreName.text(self.store, release: self.lab ?? "", short: true)
@@ -100,6 +114,16 @@ package struct RunSample: Sendable, Codable {
             + file.expectations.filter { $0.status == .violated }.map(\.kind)
         self.violations = names.distinct
         self.faults = file.faults.filter { $0.outcome == "effective" }.map(\.sample)
+        self.failedRequests = file.failedRequests
+        self.remarks = file.remarks
+        self.samples = file.writeOutages.map {
+            TimeSamples(
+                elections: file.elections?.compactMap(\.wait) ?? [],
+                writeOutages: $0.compactMap(\.wait),
+                writes: file.acknowledgedWrites,
+                hasObservedLeader: file.elections != nil
+            )
+        }
     }
 }
 
@@ -139,6 +163,13 @@ private struct VerdictFile: Decodable {
         var to: Int64?
         var length: Int64?
         var ended: Bool?
+        var harnessDelay: Int64?
+
+        var wait: PercentileLimit.Wait? {
+            self.length.map {
+                .init($0, isOver: self.ended == true, harnessDelay: self.harnessDelay ?? 0)
+            }
+        }
     }
 
     struct Fault: Decodable {
@@ -148,21 +179,24 @@ private struct VerdictFile: Decodable {
         var leadership: Leadership
         var writeOutage: Span?
         var catchUp: Int64?
+        var failedRequests: RequestCount?
         var harnessDelays: [String: Int64]?
 
         var sample: FaultSample {
             var sample = FaultSample(fault: self.fault, times: [:])
             sample.harnessDelays = self.harnessDelays
+            sample.failedRequests = self.failedRequests
             let leadership = self.leadership
             sample.times[FaultMeasure.newLeader.rawValue] = leadership.timeToNewLeader
             sample.unfinished[FaultMeasure.newLeader.rawValue] = leadership.timeWithoutLeader
             sample.times[FaultMeasure.firstWrite.rawValue] = leadership.timeToFirstWrite
             sample.times[FaultMeasure.firstRead.rawValue] = leadership.timeToFirstRead
             sample.times[FaultMeasure.catchUp.rawValue] = self.catchUp
+            let length = self.writeOutage?.length == 0 ? nil : self.writeOutage?.length
             if self.writeOutage?.ended == true {
-                sample.times[FaultMeasure.writeOutage.rawValue] = self.writeOutage?.length
+                sample.times[FaultMeasure.writeOutage.rawValue] = length
             } else {
-                sample.unfinished[FaultMeasure.writeOutage.rawValue] = self.writeOutage?.length
+                sample.unfinished[FaultMeasure.writeOutage.rawValue] = length
             }
             sample.healedFirst = leadership.changed == false
             if let loss = leadership.lostAt, let time = leadership.timeToNewLeader,
@@ -181,6 +215,11 @@ private struct VerdictFile: Decodable {
     var violations: [Violation]
     var expectations: [Expectation]
     var faults: [Fault]
+    var remarks: [String]?
+    var elections: [Span]?
+    var writeOutages: [Span]?
+    var acknowledgedWrites: Int?
+    var failedRequests: RequestCount?
 }
 
 extension Array where Element: Hashable {

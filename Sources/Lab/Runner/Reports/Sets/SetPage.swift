@@ -48,11 +48,13 @@ struct SetPage {
     private func expectations() -> String {
         let rows = self.report.variants.flatMap { variant in
             variant.expectations.map {
-                "<tr>\(Self.badge($0.status))\(Self.cells([variant.name, $0.name, $0.expected, $0.observed]))</tr>"
+                "<tr><td>\(HTMLReport.badge(of: $0))</td>\(Self.cells([variant.name, $0.name, $0.expected, $0.observed, $0.evidence]))</tr>"
             }
         }
         guard !rows.isEmpty else { return "" }
-        let heads = ["Result", "Variant", "Expectation", "Expected", "Observed"].map { ($0, "") }
+        let heads = ["Result", "Variant", "Expectation", "Expected", "Observed", "Evidence"].map {
+            ($0, "")
+        }
         return HTMLReport.section(
             "expectations",
             "Expectations",
@@ -70,7 +72,9 @@ struct SetPage {
                     return nil
                 }
                 let figures =
-                    ["\(row.count)", variant.electionBound?.text ?? "-"] + row.cells(" / ")
+                    ["\(row.count)", variant.electionBound?.text ?? "-"] + row.cells(" / ") + [
+                        row.failedRequests.text
+                    ]
                 return
                     "<tr><th scope=\"row\">\(HTMLReport.text(fault))</th>\(Self.cells([variant.name]))"
                     + "\(Self.cells(figures, style: "nw"))</tr>"
@@ -79,7 +83,7 @@ struct SetPage {
         guard !rows.isEmpty else { return "" }
         let heads =
             ["Fault", "Variant", "Samples", "Bound"]
-            + FaultMeasure.tabulated.map { Self.capitalized($0.title) }
+            + FaultMeasure.tabulated.map { Self.capitalized($0.title) } + ["Failed requests"]
         let lead =
             "\(SetReport.caption) Catch-up counts from the heal, and the other times from the loss of the leader."
             + " The bound is the time in which the heartbeat and election settings let an election start."
@@ -145,9 +149,10 @@ struct SetPage {
                 "<a href=\"./\(Markup.escape($0))/report.html\">run \(number)</a>"
             }
             let reason = String(run.sentence.trimmingPrefix("\(HTMLReport.word(run.verdict)): "))
+            let summary = ([reason] + (run.remarks ?? [])).joined(separator: " ")
             let variant = run.variant.isEmpty ? run.storeName : run.variant.joined(separator: " ")
             return
-                "<tr><td class=\"nw\">\(link ?? "run \(number)")</td>\(Self.badge(run.verdict))\(Self.cells([variant, reason]))</tr>"
+                "<tr><td class=\"nw\">\(link ?? "run \(number)")</td>\(Self.badge(run.verdict))\(Self.cells([variant, summary]))</tr>"
         }
         let heads = ["Run", "Verdict", "Variant", "Summary"].map { ($0, "") }
         return HTMLReport.section(

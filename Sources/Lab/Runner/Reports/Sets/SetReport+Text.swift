@@ -51,6 +51,14 @@ extension SetReport {
     package var remarks: [String] {
         var blocks = [(self.table.isEmpty ? [] : [Self.caption]) + self.tableNotes]
         blocks.append(
+            self.variants.flatMap { variant in
+                let lines = variant.shownRows.filter { $0.failedRequests.failed > 0 }.map {
+                    "  \($0.failedRequests.text) during \($0.fault)"
+                }
+                return lines.isEmpty ? [] : ["Failed requests with \(variant.name):"] + lines
+            }
+        )
+        blocks.append(
             self.differences.flatMap { [$0.title] + $0.lines.map { "  \($0)" } }
                 + [self.comparisonSummary].compactMap(\.self)
         )
@@ -60,8 +68,10 @@ extension SetReport {
             }
         )
         blocks.append(
-            self.runsByVerdict.filter { $0.run.verdict != .holds }.prefix(Self.linesMax).map {
-                "run \($0.number): \($0.run.sentence)"
+            self.runsByVerdict.filter {
+                $0.run.verdict != .holds || $0.run.remarks?.isEmpty == false
+            }.prefix(Self.linesMax).flatMap {
+                ["run \($0.number): \($0.run.sentence)"] + ($0.run.remarks ?? []).map { "  \($0)" }
             }
         )
         return Array(blocks.filter { !$0.isEmpty }.joined(separator: [""]))
@@ -135,7 +145,7 @@ extension SetReport {
                 ("run \($0 + 1)", result($1.verdict, "\($1.sentence)\nReproduce: \($1.reproduce)"))
             }
             let limits = variant.expectations.map {
-                ("\($0.name) \($0.expected)", result($0.status, $0.statement))
+                ("\($0.name) \($0.expected)", JUnitDocument.Result($0, failure: $0.statement))
             }
             return (variant.name, runs + limits)
         }

@@ -29,6 +29,7 @@ package struct SetReport: Sendable {
         /// How often the fault took effect.
         package let count: Int
         package let measures: [String: Distribution]
+        let failedRequests: RequestCount
     }
 
     package struct Variant: Sendable, Encodable {
@@ -89,10 +90,20 @@ package struct SetReport: Sendable {
             for name in FaultMeasure.allCases.map(\.rawValue) {
                 measures[name] = Distribution(own.compactMap { $0.times[name] })
             }
-            return Row(fault: fault, count: own.count, measures: measures)
+            return Row(
+                fault: fault,
+                count: own.count,
+                measures: measures,
+                failedRequests: own.compactMap(\.failedRequests).sum
+            )
         }
+        let pooled = TimeSamples(pooling: measured.map(\.timeSamples))
         let results = self.set.limits.map { limit in
-            limit.result(of: all.compactMap { $0.wait(limit.subject) })
+            let result = limit.result(of: pooled)
+            return measured.isEmpty
+                ? result.undecided(
+                    "\(limit.name) has no samples, because every run was inconclusive."
+                ) : result
         }
         let store = runs.map(\.storeName).filter { !$0.isEmpty }.distinct.joined(separator: "; ")
         let bounds = measured.map(\.electionBound).distinct
@@ -205,6 +216,10 @@ package struct SetReport: Sendable {
                 faults.count(
                     where: \.healedFirst
                 ),
+            "Elections that count only for percentiles (without a fault, or not its longest)":
+                self.set.runs.filter { $0.verdict != .inconclusive }.flatMap(
+                    \.timeSamples.elections
+                ).count - faults.count { $0.wait(.newLeaderWithin) != nil },
             "Elections that never finished, and are left out": faults.count {
                 $0.unfinished[FaultMeasure.newLeader.rawValue] != nil
             },

@@ -1,0 +1,158 @@
+import Checkers
+import Faults
+
+/// Gives each election and each outage to one fault, or to none.
+struct Attribution {
+    /// The time after its end in which a fault can still be a cause, in nanoseconds.
+    ///
+    /// A member that returns with a higher term deposes the leader.
+    private static let aftermath: Int64 = 3_000_000_000
+    /// The time within which an effect follows its cause directly.
+    private static let promptness: Int64 = 250_000_000
+
+    private struct Candidate {
+        var position: Int
+        var record: FaultRecord
+        /// From its request to its end.
+        var time: ClosedRange<Int64>
+
+        /// Whether it only slows traffic or shifts a clock.
+        var isMild: Bool { [.slow, .throttle, .lossy, .clock].contains(self.record.fault.kind) }
+    }
+
+    /// The grounds for an attribution, the weakest first.
+    private enum Ground: Comparable {
+        case isNear, impairsLeader, hasJustEnded, hasJustBegun, operatesOnLeader, stopsLeader
+    }
+
+    /// In order of their requests.
+    private let candidates: [Candidate]
+    private let timeline: RunTimeline
+
+    /// Faults on `instances`, the processes of the user's program, cause nothing in the cluster.
+    init(to faults: [FaultRecord], _ timeline: RunTimeline, instances: [String], end: Int64) {
+        self.timeline = timeline
+        self.candidates = faults.enumerated().filter { !$1.touches(instances) }.map {
+            let stop = max($1.requestedStart, $1.window(until: end).upperBound)
+            return Candidate(position: $0, record: $1, time: $1.requestedStart...stop)
+        }
+    }
+
+    /// The elections with their faults.
+    ///
+    /// The changes of leader at the cluster's start, at its shutdown and in a restore are left out.
+    func attributed(_ elections: [Election], _ majority: MajorityTime) -> [Election] {
+        // A request that a fault interrupts was sent before it.
+        let onsets = elections.map {
+            $0.time.lowerBound...$0.time.lowerBound + LoadRequests.waitMin
+        }
+        return zip(elections, zip(onsets, self.candidates(near: onsets))).compactMap {
+            election,
+            near in
+            var election = election
+            let loss = election.time.lowerBound
+            let faults = near.1.filter {
+                !$0.record.isRestore && $0.time.lowerBound <= election.time.upperBound
+            }
+            let cause = self.cause(among: faults, near.0, leader: election.oldLeader)
+            election.fault = cause?.position
+            if cause?.ground != .stopsLeader, majority.touchesRestore(loss..<loss) { return nil }
+            let isSetup =
+                cause == nil && election.time.upperBound <= self.timeline.loadStart ?? .min
+            return isSetup || loss >= self.timeline.loadEnd ? nil : election
+        }
+    }
+
+    /// The same acknowledgements, with the faults of their outages.
+    func attributed(_ answers: Acknowledgements, _ elections: [Election]) -> Acknowledgements {
+        var answers = answers
+        let restores = self.candidates.filter(\.record.isRestore)
+        // An outage begins with an ordinary pause.
+        let onsets = answers.outages.map {
+            $0.time
+                .lowerBound...min(
+                    $0.time.upperBound,
+                    $0.time.lowerBound + OutageSearch.idleMax + LoadRequests.waitMin
+                )
+        }
+        for (index, near) in self.candidates(near: onsets).enumerated() {
+            let (time, onset) = (answers.outages[index].time, onsets[index])
+            let restore = restores[
+                restores.countInFront { $0.time.upperBound < time.lowerBound }...
+            ].first
+            let election = elections.overlapping(time).first {
+                onset.overlaps($0.time.lowerBound...$0.time.lowerBound + Self.promptness)
+            }
+            let leader = self.timeline.lastLeader(upTo: time.lowerBound)?.member ?? ""
+            answers.outages[index].fault =
+                restore.flatMap { $0.time.overlaps(time) ? $0.position : nil } ?? election?.fault
+                ?? self.cause(among: near, onset, leader: leader)?.position
+        }
+        return answers
+    }
+
+    /// For each of some ascending periods, the faults that were in effect or had lately ended.
+    private func candidates(near onsets: [ClosedRange<Int64>]) -> [[Candidate]] {
+        var coming = self.candidates[...]
+        var near: [Candidate] = []
+        return onsets.map { onset in
+            while let next = coming.first, next.time.lowerBound <= onset.upperBound {
+                near.append(coming.removeFirst())
+            }
+            near.removeAll { $0.time.upperBound < onset.lowerBound - Self.aftermath }
+            return near
+        }
+    }
+
+    /// The fault with the strongest ground; among equals the more severe, and then the nearer in time.
+    private func cause(
+        among candidates: [Candidate],
+        _ onset: ClosedRange<Int64>,
+        leader: String
+    ) -> (position: Int, ground: Ground)? {
+        let ranked = candidates.map { fault in
+            let ground = self.ground(of: fault, onset, leader: leader)
+            let changes = [fault.time.lowerBound, fault.record.start, fault.time.upperBound]
+            let distance = changes.filter { $0 <= onset.upperBound }.map {
+                abs($0 - onset.lowerBound)
+            }.min()
+            let severity = ground > .isNear && !fault.isMild ? 1 : 0
+            return (position: fault.position, rank: (ground, severity, -(distance ?? .max)))
+        }
+        return ranked.max { $0.rank < $1.rank }.map { ($0.position, $0.rank.0) }
+    }
+
+    private func ground(of fault: Candidate, _ onset: ClosedRange<Int64>, leader: String) -> Ground
+    {
+        let record = fault.record
+        let hitsLeader =
+            fault.time.overlaps(onset) && (record.hit.contains(leader) || record.isLeaderTransfer)
+        if hitsLeader {
+            if record.isOperation { return .operatesOnLeader }
+            let voters = self.timeline.voters(at: record.start)
+            let able = Reachability(members: voters, under: [record], at: record.start)
+                .possibleLeaders
+            if record.fault.process != nil || !able.contains(leader) { return .stopsLeader }
+        }
+        let recent = onset.lowerBound - Self.promptness...onset.upperBound
+        let (request, end) = (fault.time.lowerBound, fault.time.upperBound)
+        let start = record.isOperation ? end : max(request, record.start)
+        if recent.overlaps(request...start) { return .hasJustBegun }
+        if let heal = record.requestedEnd, recent.overlaps(min(heal, end)...end) {
+            return .hasJustEnded
+        }
+        return hitsLeader && !fault.isMild ? .impairsLeader : .isNear
+    }
+}
+
+extension FaultRecord {
+    /// Its processes, or the ends of its links.
+    var ends: [String] { self.resolved.flatMap { $0.split(separator: ">").map(String.init) } }
+
+    func touches(_ names: [String]) -> Bool { self.ends.contains(where: names.contains) }
+}
+
+extension RunTimeline {
+    /// Nil if the history records no load phase.
+    var loadStart: Int64? { self.phases.first { $0.name == "load" }?.time }
+}

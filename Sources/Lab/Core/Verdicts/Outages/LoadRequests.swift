@@ -1,0 +1,65 @@
+import Checkers
+import Histories
+
+/// The requests of the load, without those of the final phase.
+struct LoadRequests: Sendable {
+    /// The shortest wait that is not ordinary latency, in nanoseconds.
+    static let waitMin: Int64 = 100_000_000
+    /// The lab's request timeout.
+    private static let timeout: Int64 = 1_000_000_000
+
+    /// The endings of etcd's errors that answer a request, and that workloads provoke in a healthy cluster.
+    private static let answers = [
+        "required revision has been compacted", "required revision is a future revision",
+        "requested lease not found", "lease already exists", "key not found",
+        "revision of auth store is old", "permission is not granted to the role",
+        "role is not granted to the user", "election: not leader", "election: no leader",
+        "session is expired",
+    ]
+
+    /// In order of their calls.
+    let operations: ArraySlice<Operation>
+    /// The last call, or the time until which every member had a request to answer.
+    let end: Int64
+    private let history: History
+    /// Indexed by label.
+    private let isAnswer: [Bool]
+
+    init(of history: History, _ timeline: RunTimeline, until duration: Int64) {
+        let limit = timeline.loadEnd
+        self.history = history
+        self.operations = history.operations.prefix { $0.call < limit }
+        self.isAnswer = history.labels.map { label in Self.answers.contains { label.hasSuffix($0) }
+        }
+        var ends: [Int16: Int64] = [:]
+        for operation in self.operations {
+            ends[operation.member] = max(
+                ends[operation.member] ?? .min,
+                Self.time(of: operation).upperBound
+            )
+        }
+        self.end = max(
+            self.operations.last?.call ?? 0,
+            min(ends.values.min() ?? 0, limit, duration)
+        )
+    }
+
+    /// The time for which a client waited; a request without a response is taken to have timed out.
+    static func time(of operation: Operation) -> Range<Int64> {
+        let end = operation.ret == .max ? operation.call + Self.timeout : operation.ret
+        return operation.call..<max(operation.call, end)
+    }
+
+    /// Whether a request timed out, or got an error other than an answer.
+    func hasFailed(_ operation: Operation) -> Bool {
+        operation.outcome != .ok && !self.isAnswer[Int(operation.error)]
+            && !self.history.isDenied(operation)
+    }
+}
+
+extension History {
+    /// Whether a request waits for another client, and so may time out in a healthy cluster.
+    func mayBlock(_ operation: Operation) -> Bool {
+        self.lockCall(of: operation)?.action.acquires ?? false
+    }
+}

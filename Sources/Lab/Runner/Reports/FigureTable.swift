@@ -1,0 +1,97 @@
+import Faults
+import Verdicts
+
+/// A table of plain text that is the same in the terminal, in Markdown and in HTML.
+package struct FigureTable {
+    /// Its anchor in the page.
+    let id: String
+    let title: String
+    let lead: String
+    package let heads: [String]
+    /// The names of members that head further columns.
+    package var members: [String] = []
+    package let rows: [[String]]
+}
+
+extension RunReport {
+    /// The most outages without a fault that a table lists.
+    private static let outagesShown = 5
+
+    /// The tables that follow the table of faults, without the empty ones.
+    package var figureTables: [FigureTable] {
+        let elections = self.judgement.course.elections.filter { $0.fault == nil }
+        return [self.table(of: elections), self.otherOutages(beside: elections), self.failures]
+            .filter { !$0.rows.isEmpty }
+    }
+
+    private func table(of elections: [Election]) -> FigureTable {
+        let course = self.judgement.course
+        let rows = elections.map { election in
+            let leader = election.newLeader.map {
+                "\(Figures.duration(election.length)) (\($0), term \(election.term ?? 0))"
+            }
+            return [self.start(of: election.time), election.oldLeader, leader ?? "none observed"]
+                + [course.writes, course.reads].map {
+                    OutageWords.parts(of: $0.longestOutage(during: election.time)).joined(
+                        separator: "; "
+                    )
+                }
+        }
+        return FigureTable(
+            id: "elections",
+            title: self.faults.isEmpty ? "Elections" : "Elections without a fault",
+            lead:
+                "No fault of the lab explains these elections. Each is timed from the end of the old leader's service.",
+            heads: ["Time", "Old leader", "New leader", "Write outage", "Read outage"],
+            rows: rows
+        )
+    }
+
+    private func otherOutages(beside elections: [Election]) -> FigureTable {
+        let course = self.judgement.course
+        let all = [("writes", course.writes), ("reads", course.reads)].flatMap { name, answers in
+            answers.outages.filter { $0.fault == nil && elections.overlapping($0.time).isEmpty }
+                .map { (name: name, outage: $0) }
+        }
+        var rows = all.sorted { $0.outage.gap > $1.outage.gap }.prefix(Self.outagesShown).map {
+            [
+                "no \($0.name) from \(self.start(of: $0.outage.time))",
+                OutageWords.parts(of: $0.outage).joined(separator: "; "),
+            ]
+        }
+        if all.count > rows.count {
+            rows.append(["\(Figures.count(all.count - rows.count)) more in verdict.json", ""])
+        }
+        return FigureTable(
+            id: "other-outages",
+            title: "Outages without a fault",
+            lead:
+                "No fault of the lab and no election explains these outages. The longest is first.",
+            heads: ["Outage without a fault", "Length"],
+            rows: rows
+        )
+    }
+
+    private var failures: FigureTable {
+        let whole = self.judgement.course.failedRequests
+        let members = whole.members.keys.filter { !$0.isEmpty }.sorted()
+        let periods =
+            [("in the whole load", whole)]
+            + self.outages.map { ("during \(self.faults[$0.fault].shortTitle)", $0.failedRequests) }
+        return FigureTable(
+            id: "failed-requests",
+            title: "Failed requests",
+            lead:
+                "The share of requests that failed or timed out, in all and at each member. A client sends nothing while it waits for a timeout.",
+            heads: ["Failed requests", "All"],
+            members: members,
+            rows: periods.filter { $1.total.failed > 0 }.map { title, counts in
+                [title, counts.total.text] + members.map { counts.members[$0]?.text ?? "-" }
+            }
+        )
+    }
+
+    private func start(of time: Range<Int64>) -> String {
+        Figures.moment(time.lowerBound - self.clock.origin)
+    }
+}

@@ -1,0 +1,88 @@
+import Basics
+import Faults
+import Verdicts
+
+extension VerdictJSON {
+    private typealias Fields = [(String, JSONText)]
+
+    /// The elections, outages and failed requests of the whole run.
+    static func figures(of course: RunCourse) -> [(String, JSONText)] {
+        func outages(_ answers: Acknowledgements) -> JSONText {
+            .array(
+                answers.outages.map {
+                    .object(Self.fields(of: $0) + Self.cause($0.fault, $0.time, course))
+                }
+            )
+        }
+        let elections: JSONText =
+            course.hasObservedLeader
+            ? .array(course.elections.map { Self.election($0, course) }) : .null
+        let fields: Fields = [
+            ("elections", elections),
+            ("acknowledgedWrites", .integer(course.writes.moments.count)),
+            ("writeOutages", outages(course.writes)),
+            ("readOutages", outages(course.reads)),
+            ("failedRequests", Self.failures(course.failedRequests)),
+        ]
+        guard let observed = course.availability else { return fields }
+        let availability = JSONText.object([
+            ("writeOutage", Self.gap(observed.writeOutage)),
+            ("readOutage", Self.gap(observed.readOutage)),
+            ("elections", elections),
+        ])
+        return fields + [("availability", availability)]
+    }
+
+    static func gap(_ outage: Outage?) -> JSONText {
+        outage.map { .object(Self.fields(of: $0)) } ?? .null
+    }
+
+    static func failures(_ failures: FailedRequests) -> JSONText {
+        func fields(_ count: RequestCount) -> Fields {
+            [("requests", .integer(count.requests)), ("failed", .integer(count.failed))]
+        }
+        let members = failures.members.sorted { $0.key < $1.key }.map {
+            ($0.key, JSONText.object(fields($0.value)))
+        }
+        return .object(fields(failures.total) + [("members", .object(members))])
+    }
+
+    private static func fields(of outage: Outage) -> Fields {
+        let (start, end) = (outage.time.lowerBound, outage.time.upperBound)
+        return [
+            ("from", .integer(outage.counted.first?.lowerBound ?? start)),
+            ("to", .integer(outage.counted.last?.upperBound ?? start)),
+            ("length", .integer(outage.length)), ("ended", .boolean(outage.isClosed)),
+            (
+                "gap",
+                .object([
+                    ("from", .integer(start)), ("to", .integer(end)),
+                    ("length", .integer(outage.gap)),
+                ])
+            ),
+            ("withoutQuorum", .integer(outage.withoutQuorum)),
+        ]
+    }
+
+    private static func election(_ election: Election, _ course: RunCourse) -> JSONText {
+        let fields: Fields = [
+            ("from", .integer(election.time.lowerBound)),
+            ("to", .integer(election.time.upperBound)),
+            ("length", election.isCutShort ? .null : .integer(election.length)),
+            ("ended", .boolean(election.newLeader != nil)),
+            ("oldLeader", .string(election.oldLeader)),
+            ("newLeader", election.newLeader.map { .string($0) } ?? .null),
+            ("term", .optional(election.term)),
+            ("writeOutage", Self.gap(course.writes.longestOutage(during: election.time))),
+            ("readOutage", Self.gap(course.reads.longestOutage(during: election.time))),
+        ]
+        return .object(fields + Self.cause(election.fault, election.time, course))
+    }
+
+    private static func cause(_ fault: Int?, _ time: Range<Int64>, _ course: RunCourse) -> Fields {
+        [
+            ("fault", fault.map { .integer(course.faults[$0].id) } ?? .null),
+            ("harnessDelay", .integer(course.harnessDelay(in: time))),
+        ]
+    }
+}
