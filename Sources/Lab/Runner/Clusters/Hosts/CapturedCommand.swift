@@ -36,12 +36,25 @@ enum CapturedCommand {
         guard exit != .exited(0) else { return await text }
         throw ClustersError(
             operation,
-            Self.lastLine(of: await complaints) ?? "it ended with \(exit)"
+            Self.reason(in: await complaints) ?? "it ended with \(exit)"
         )
     }
 
-    static func lastLine(of text: String) -> String? {
-        text.split(whereSeparator: \.isNewline).last.map(String.init)
+    /// The line of a program's error output that explains its failure.
+    static func reason(in errors: String) -> String? {
+        let lines = (LoginShell.scriptOutput(in: errors) ?? errors).split(
+            whereSeparator: \.isNewline
+        )
+        // nft follows its reason with the faulty line, and underlines that.
+        if lines.last?.allSatisfy({ " \t^~".contains($0) }) == true,
+            let reason = lines.first(where: { $0.contains("Error: ") })
+        {
+            return String(reason)
+        }
+        let closings = ["Try '", "See ", "tar: Exiting with", "tar: Error is not recoverable"]
+        return (lines.last { !closings.contains(where: $0.hasPrefix) } ?? lines.last).map(
+            String.init
+        )
     }
 
     /// Reads a descriptor to its end, and closes it.

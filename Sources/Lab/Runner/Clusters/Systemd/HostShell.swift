@@ -46,8 +46,9 @@ package struct HostShell: Sendable {
 
     /// The process that runs a script.
     ///
-    /// With `isMaster`, later sessions share its ssh connection.
-    func plan(_ script: String, isMaster: Bool = false) -> ProcessPlan {
+    /// With `isMaster`, later sessions share its ssh connection. With `isMarked`, the output of a remote
+    /// script follows `LoginShell.marker`.
+    func plan(_ script: String, isMaster: Bool = false, isMarked: Bool = true) -> ProcessPlan {
         let script = self.preamble + script
         guard let host = self.host else {
             let plan = ProcessPlan("/bin/sh", ["-c", script])
@@ -60,8 +61,10 @@ package struct HostShell: Sendable {
             "ControlMaster=\(isMaster ? "yes" : "no")",
         ]
         if self.socketDirectory != nil { options.append("ControlPath=\(self.socketName)") }
-        let asRoot = #"[ "$(id -u)" = 0 ] || exec sudo -n sh -c "$0"; exec sh -c "$0""#
-        let command = ShellWord.line(["sh", "-c", asRoot, script])
+        let command = LoginShell.command(
+            running: script,
+            firstLine: isMarked ? LoginShell.marker : ""
+        )
         return ProcessPlan(
             "ssh",
             ["-Txa"] + options.flatMap { ["-o", $0] } + ["--", host, command],
@@ -92,11 +95,13 @@ package struct HostShell: Sendable {
             plan.standardInput = .descriptor(file)
         }
         defer { if let file { close(file) } }
-        return try await CapturedCommand.output(
-            of: plan,
-            for: "\(goal) on \(self.name)",
-            within: limit
-        )
+        let operation = "\(goal) on \(self.name)"
+        let output = try await CapturedCommand.output(of: plan, for: operation, within: limit)
+        guard self.host != nil else { return output }
+        guard let own = LoginShell.scriptOutput(in: output) else {
+            throw ClustersError(operation, "the login shell did not run the command")
+        }
+        return own
     }
 }
 

@@ -124,7 +124,7 @@ package struct PacketFilter: Sendable {
             "\(command) && echo 0 || echo $?",
             for: "probing a link"
         )
-        switch CapturedCommand.lastLine(of: status) {
+        switch status.split(separator: "\n").last {
         // A reset after the connection ends the read with 1, or the write with SIGPIPE.
         case "0", "1", "141": return .answered
         case "7": return .refused

@@ -41,7 +41,7 @@ actor SystemdManager {
             for await message in connection.messages { self.take(message) }
             // As the master of other sessions, ssh would outlive the bridge.
             self.transport?.signal(SIGTERM)
-            let reason = await complaints?.value.flatMap(CapturedCommand.lastLine(of:))
+            let reason = await complaints?.value.flatMap(CapturedCommand.reason(in:))
             self.disconnected(reason ?? "the connection was closed")
             return self.loss
         }
@@ -51,7 +51,11 @@ actor SystemdManager {
         return receiving
     }
 
-    func disconnect() { self.connection?.close() }
+    func disconnect() {
+        self.connection?.close()
+        // A login may be in progress.
+        if self.connection == nil { self.transport?.signal(SIGTERM) }
+    }
 
     private func open() async throws -> (BusConnection, complaints: Task<String?, Never>?) {
         let path = "\(self.shell.runtimeDirectory)/systemd/private"
@@ -65,7 +69,6 @@ actor SystemdManager {
             throw PlatformError("opening", "a socket pair")
         }
         let errors = try Pipe.open()
-        defer { for end in [ends[1], errors.write] { close(end) } }
         var plan = self.shell.plan(
             "exec systemd-stdio-bridge --bus-path=unix:path=\(path)",
             isMaster: self.shell.socketDirectory != nil
@@ -73,10 +76,31 @@ actor SystemdManager {
         plan.standardInput = .descriptor(ends[1])
         plan.standardOutput = .descriptor(ends[1])
         plan.standardError = .descriptor(errors.write)
-        let ssh = try await ChildProcess.start(plan)
-        let connection = try BusConnection(socket: ends[0], name: self.shell.name)
-        self.transport = ssh
-        return (connection, Task { await CapturedCommand.text(from: errors.read) })
+        let complaints = Task<String?, Never> { await CapturedCommand.text(from: errors.read) }
+        do {
+            do {
+                defer { for end in [ends[1], errors.write] { close(end) } }
+                self.transport = try await ChildProcess.start(plan)
+            }
+            try await self.awaitLogin(on: ends[0], complaints)
+        } catch {
+            close(ends[0])
+            throw error
+        }
+        return (try BusConnection(socket: ends[0], name: self.shell.name), complaints)
+    }
+
+    private func awaitLogin(on socket: Int32, _ complaints: Task<String?, Never>) async throws {
+        let timeout = Task { [transport] in
+            try await Task.sleep(for: Self.callLimit)
+            transport?.signalGroup(SIGKILL)
+        }
+        defer { timeout.cancel() }
+        if await LoginShell.skipGreeting(on: socket) { return }
+        self.loss =
+            await complaints.value.flatMap(CapturedCommand.reason(in:))
+            ?? "the login did not finish"
+        throw self.failure(self.loss)
     }
 
     private func disconnected(_ reason: String) {

@@ -84,7 +84,7 @@ package struct UnitJournal: Sendable {
 
     private func start(_ script: String, writingTo descriptor: Int32) async throws -> ChildProcess {
         defer { close(descriptor) }
-        var plan = self.shell.plan(script)
+        var plan = self.shell.plan(script, isMarked: false)
         plan.standardOutput = .descriptor(descriptor)
         return try await ChildProcess.start(plan)
     }
