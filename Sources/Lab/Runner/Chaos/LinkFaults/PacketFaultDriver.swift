@@ -13,6 +13,7 @@ package actor PacketFaultDriver: LinkDriver {
     /// A member of each host or namespace that has rules of this fault; nil for the clients' namespace.
     private var filtered: [ResolvedMember?] = []
     private var resets = 0
+    private var routes: [String: [String: [PacketFilter.Route]]] = [:]
 
     package init?(_ fault: Fault, host: SystemdHost, injector: FaultInjector) {
         self.init(fault, host, injector)
@@ -31,7 +32,7 @@ package actor PacketFaultDriver: LinkDriver {
 
     private var namespaces: ClusterNetwork? { self.network as? ClusterNetwork }
     private var rules: PacketRules {
-        get async { PacketRules(cluster: await self.network.cluster) }
+        get async { PacketRules(cluster: await self.network.cluster, routes: self.routes) }
     }
 
     package func widen(_ action: FaultAction) async -> FaultAction {
@@ -55,6 +56,19 @@ package actor PacketFaultDriver: LinkDriver {
         try await Self.each(self.matches(for: action.links)) { [network] in
             try await network.filter(at: $0.0).check()
         }
+        try await Self.each(self.network.cluster.members) {
+            try await self.findRoutes(of: $0, on: action.links)
+        }
+    }
+
+    private func findRoutes(of member: ResolvedMember, on links: [Link]) async throws {
+        let rules = await self.rules
+        let names = (links + links.map(\.reversed)).filter { $0.source == .member(member.name) }
+            .compactMap { rules.member($0.target)?.advertisePeerURL.host }
+        guard !names.isEmpty else { return }
+        self.routes[member.name] = try await self.network.filter(at: member).routes(
+            to: Set(names).sorted()
+        )
     }
 
     /// The rules for each host, with one of its members.
@@ -143,7 +157,37 @@ package actor PacketFaultDriver: LinkDriver {
             }
         }
         // A request needs both directions, so one probe serves a pair.
-        return await fault.action.links.pairs.probeEach { [await self.look(at: $0, phase, fault)] }
+        return await fault.action.links.pairs.probeEach { link in
+            async let leak = phase == .during ? self.leak(against: link, fault) : nil
+            var result = await self.look(at: link, phase, fault)
+            if let leak = await leak, result.passed {
+                (result.passed, result.detail) = (false, leak)
+            }
+            return [result]
+        }
+    }
+
+    /// The evidence that a connection from a link's target is not cut; nil if it is.
+    ///
+    /// Raft's messages travel on the connection that their receiver dials. Between hosts, that has other rules.
+    private func leak(against link: Link, _ fault: ActiveFault) async -> String? {
+        guard self.namespaces == nil, case (.member, .member) = (link.source, link.target) else {
+            return nil
+        }
+        do {
+            let limit = fault.silence(self.injector.limits)
+            let reply = try await self.network.request(
+                over: link.reversed,
+                of: self.injector,
+                within: limit
+            )
+            // A one-way cut lets packets without data pass.
+            let passes =
+                reply == .answered || reply == .closed && fault.action.links.contains(link.reversed)
+            return passes ? "a request from \(link.target) was answered" : nil
+        } catch {
+            return "\(error)"
+        }
     }
 
     private func look(
@@ -159,7 +203,12 @@ package actor PacketFaultDriver: LinkDriver {
             let limit = phase == .during ? fault.silence(self.injector.limits) : .seconds(1)
             let reply: PacketFilter.Reply
             do {
-                reply = try await self.network.request(over: link, of: self.injector, within: limit)
+                let found = try await self.network.request(
+                    over: link,
+                    of: self.injector,
+                    within: limit
+                )
+                reply = found == .closed ? .answered : found
             } catch {
                 return result(false, "\(error)")
             }

@@ -5,29 +5,54 @@ import Faults
 /// The translation of links between hosts or network namespaces into packet matches.
 struct PacketRules {
     let cluster: ResolvedCluster
+    /// The routes between hosts, by the dialling member and the host name in the peer URL.
+    var routes: [String: [String: [PacketFilter.Route]]] = [:]
 
     func member(_ end: LinkEnd) -> ResolvedMember? {
         if case .member(let name) = end { self.cluster[name] } else { nil }
     }
 
-    /// A member's address in its peers' packets.
-    private func address(_ member: ResolvedMember) -> String {
-        let own = member.listenPeerURL
-        return own.isWildcard ? member.advertisePeerURL.host : own.host
+    /// The addresses of the connections that a member dials to a peer.
+    private func addresses(
+        from dialler: ResolvedMember,
+        to peer: ResolvedMember
+    ) -> [(own: String, peer: String)] {
+        let routes = self.routes[dialler.name]?[peer.advertisePeerURL.host] ?? []
+        return routes.flatMap { route in
+            // Behind address translation, packets arrive at the listening address.
+            let listening = peer.listenPeerURL
+            let isSameFamily =
+                route.source.contains(":")
+                ? listening.host.contains(":")
+                : listening.host.allSatisfy { $0.isNumber || $0 == "." }
+            let isTranslated =
+                isSameFamily && !listening.isWildcard
+                && !routes.contains { $0.destination == listening.host }
+            return ([route.destination] + (isTranslated ? [listening.host] : [])).map {
+                (route.source, $0)
+            }
+        }
+    }
+
+    /// The members that dial from the same addresses as this one, including itself.
+    private func neighbours(of member: ResolvedMember) -> [ResolvedMember] {
+        self.cluster.members.filter {
+            $0.remoteHost == member.remoteHost && $0.networkNumber == member.networkNumber
+                || $0.advertisePeerURL.host == member.advertisePeerURL.host
+        }
     }
 
     /// The links that packet matches cannot tell from these.
     ///
     /// A packet shows the port of the listening member but only the address of the dialling one, so
-    /// members that share an address lose their links together.
+    /// members that share a host lose their links together.
     func widened(_ links: [Link]) -> [Link] {
         var widened = links
         for link in links {
             guard let source = self.member(link.source), let target = self.member(link.target)
             else { continue }
-            for one in self.cluster.members where self.address(one) == self.address(source) {
-                for other in self.cluster.members where self.address(other) == self.address(target)
-                {
+            for one in self.neighbours(of: source) {
+                for other in self.neighbours(of: target) {
                     let twin = Link(from: .member(one.name), to: .member(other.name))
                     if one.name != other.name, !widened.contains(twin) { widened.append(twin) }
                 }
@@ -77,7 +102,7 @@ struct PacketRules {
             isResponse: Bool
         ) -> PacketMatch {
             var match = PacketMatch(
-                isInbound: destination != nil,
+                isInbound: self.member(link.target) != nil,
                 source: source,
                 destination: destination,
                 port: url.port,
@@ -86,20 +111,18 @@ struct PacketRules {
             match.sparesAcknowledgements = isOneWay
             return match
         }
-        func clientAddress(_ member: ResolvedMember) -> String {
-            (member.listenClientURL.isWildcard ? member.advertiseClientURL : member.listenClientURL)
-                .host
+        func clientAddress(_ member: ResolvedMember) -> String? {
+            member.listenClientURL.isWildcard ? nil : member.listenClientURL.host
         }
         switch (self.member(link.source), self.member(link.target)) {
         case (let source?, let target?):
-            let (from, to) = (self.address(source), self.address(target))
-            return (
-                target,
-                [
-                    match(from, to, target.listenPeerURL, isResponse: false),
-                    match(from, to, source.listenPeerURL, isResponse: true),
-                ]
-            )
+            let requests = self.addresses(from: source, to: target).map {
+                match($0.own, $0.peer, target.listenPeerURL, isResponse: false)
+            }
+            let responses = self.addresses(from: target, to: source).map {
+                match($0.peer, $0.own, source.listenPeerURL, isResponse: true)
+            }
+            return (target, requests + responses)
         case (nil, let target?):
             return (
                 target,

@@ -76,7 +76,7 @@ package struct HostSurvey: Sendable {
             echo "lease=$(\(HostLease.listAll(of: cluster)) 2>/dev/null | head -n 1)"
             echo "uid=$(id -u)"
             echo "systemd=$(systemctl $manager show --property=Version --value 2>/dev/null)"
-            for program in nft bash tar journalctl systemd-run systemd-stdio-bridge; do
+            for program in nft ip bash tar journalctl systemd-run systemd-stdio-bridge; do
                 echo "$program=$(command -v $program)"
             done
             echo "account=$(id -u \(ShellWord.quoted(cluster.systemd.user ?? "root")) 2>/dev/null)"
@@ -157,13 +157,13 @@ package struct HostSurvey: Sendable {
             return self.finding("programs", .fail, "\(missing) is missing", "install it")
         }
         if self.shell.host != nil,
-            let missing = ["nft", "bash"].first(where: { self.facts[$0] == nil })
+            let missing = ["nft", "ip", "bash"].first(where: { self.facts[$0] == nil })
         {
             return self.finding(
                 "programs",
                 .warn,
                 "\(missing) is missing",
-                "link faults require nftables and bash"
+                "link faults require nftables, iproute2 and bash"
             )
         }
         return self.finding("programs", .ok, "all present")

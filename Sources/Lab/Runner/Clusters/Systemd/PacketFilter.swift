@@ -49,8 +49,16 @@ package struct PacketMatch: Hashable, Sendable {
 package struct PacketFilter: Sendable {
     package enum Reply: Sendable {
         case answered
+        /// The connection was accepted, and ended without data.
+        case closed
         case refused
         case silent
+    }
+
+    /// The addresses of a connection that a host dials.
+    package struct Route: Hashable, Sendable {
+        package var source: String
+        package var destination: String
     }
 
     package let shell: HostShell
@@ -69,6 +77,33 @@ package struct PacketFilter: Sendable {
             """,
             for: "filtering packets"
         )
+    }
+
+    /// The routes of this host to each address of some names, as its resolver and its kernel choose them.
+    package func routes(to names: [String]) async throws -> [String: [Route]] {
+        let script = #"""
+            command -v ip >/dev/null || { echo 'ip is missing; install iproute2' >&2; exit 1; }
+            for name in \#(ShellWord.line(names)); do
+                addresses=$(getent ahosts "$name" | awk '!seen[$1]++ { print $1 }')
+                for address in ${addresses:-"$name"}; do
+                    source=$(ip -o route get "$address" | sed -n 's/.* src \([^ ]*\).*/\1/p')
+                    echo "$name $source $address"
+                done
+            done
+            """#
+        var routes: [String: [Route]] = [:]
+        for line in try await self.shell.run(script, for: "finding routes").split(separator: "\n") {
+            let words = line.split(separator: " ").map(String.init)
+            guard words.count == 3 else { continue }
+            routes[words[0], default: []].append(Route(source: words[1], destination: words[2]))
+        }
+        if let name = names.first(where: { routes[$0] == nil }) {
+            throw ClustersError(
+                "finding routes on \(self.shell.name)",
+                "\(name) has no reachable address"
+            )
+        }
+        return routes
     }
 
     /// Drops the matching packets or a share of them, or answers them with a TCP reset.
@@ -112,11 +147,13 @@ package struct PacketFilter: Sendable {
 
     /// Sends a request from this host, and waits for any byte or the end of the connection.
     ///
-    /// A port with TLS answers plain text with an error, which is enough to show that the link works.
+    /// A port with TLS answers an empty ClientHello with an alert, which is enough to show that the link works.
     package func request(to url: MemberURL, within limit: Duration) async throws -> Reply {
         let seconds = max(0.05, limit / .seconds(1))
-        let client =
-            #"exec 3<>"/dev/tcp/$0/$1" || exit 7; printf 'GET /version HTTP/1.0\r\n\r\n' >&3; read -rn1 <&3"#
+        let request =
+            url.isSecure
+            ? #"\x16\x03\x01\x00\x04\x01\x00\x00\x00"# : #"GET /version HTTP/1.0\r\n\r\n"#
+        let client = #"exec 3<>"/dev/tcp/$0/$1" || exit 7; printf '\#(request)' >&3; read -rn1 <&3"#
         let command = ShellWord.line([
             "timeout", "\(seconds)", "bash", "-c", client, url.host, "\(url.port)",
         ])
@@ -125,8 +162,9 @@ package struct PacketFilter: Sendable {
             for: "probing a link"
         )
         switch status.split(separator: "\n").last {
+        case "0": return .answered
         // A reset after the connection ends the read with 1, or the write with SIGPIPE.
-        case "0", "1", "141": return .answered
+        case "1", "141": return .closed
         case "7": return .refused
         case "124": return .silent
         case let other:
