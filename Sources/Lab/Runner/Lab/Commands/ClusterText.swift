@@ -152,7 +152,7 @@ package enum ClusterText {
             "security: \($0)\nuse it:   \(ClientSettings(of: status).greeting)"
         }
         let sections: [[String?]] = [
-            [heading],
+            [heading, self.lostQuorum(status)],
             [self.memberTable(status.members, of: status)] + faults + [self.lockout(status)],
             [self.addressTable(status.members, isVerbose: isVerbose)],
             isVerbose ? messages : [],
@@ -161,6 +161,18 @@ package enum ClusterText {
         ]
         return sections.map { $0.compactMap(\.self).joined(separator: "\n") }
             .filter { !$0.isEmpty }.joined(separator: "\n\n")
+    }
+
+    private static func lostQuorum(_ status: ClusterStatus) -> String? {
+        var cluster = status.reachability
+        cluster.members.removeAll { status[$0]?.isRemoved == true }
+        let (running, voters) = (cluster.awake.count, cluster.members.count)
+        if running * 2 <= voters {
+            return
+                "no quorum: it needs \(voters / 2 + 1) of \(voters) voting members, and \(running) \(running == 1 ? "is" : "are") running"
+        }
+        return cluster.possibleLeaders.isEmpty
+            ? "no quorum: the active faults separate every member from a majority" : nil
     }
 
     /// Why members that may well serve are unreachable for the lab, if that is its password.

@@ -59,4 +59,13 @@ package struct MemberStatus: Codable, Hashable, Sendable {
     package var store: MemberStore?
     /// Whether it is a learner; an older supervisor does not say.
     package var isLearner: Bool?
+    /// True if it does not answer and the leader's member list lacks it; otherwise nil.
+    package var isRemoved: Bool?
+
+    var removalText: String? {
+        guard self.isRemoved == true else { return nil }
+        let name = self.process.member
+        return "\(name) was removed from the cluster's member list; add it again with"
+            + " tern replace \(name), or delete it with tern remove \(name)"
+    }
 }

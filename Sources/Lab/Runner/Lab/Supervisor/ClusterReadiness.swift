@@ -1,12 +1,10 @@
 import Clusters
 import EtcdAPI
 import EtcdClient
-import FoundationEssentials
 import GRPCTransport
 import NIOPosix
 import Platform
 import Synchronization
-import TerminalText
 
 /// Waits until members serve: how a cluster comes up, whoever wants it.
 package struct ClusterReadiness: Sendable {
@@ -178,6 +176,7 @@ package struct ClusterReadiness: Sendable {
                     member.process.restarts - before.process.restarts
                     + (member.process.state == .waiting ? 1 : 0)
                 guard isOver || exits >= Self.exitsMax else { continue }
+                if let removal = member.removalText { throw ControlError(removal) }
                 let words = try await LastWords.spoken(logAt: member.logPath)
                 throw ControlError(
                     "\(member.process.member) terminated with \(end) before it was ready"
@@ -226,57 +225,5 @@ package struct ClusterReadiness: Sendable {
             }
         }
         return refusals.first ?? "; their logs are in \(status.directory)/logs\(advice)"
-    }
-}
-
-enum LastWords {
-    /// The last line of a log that tells why, shortened; empty when there is none.
-    static func of(logAt path: String) -> String {
-        let lines = (try? MemberLog.lastLines(50, of: path)) ?? []
-        let telling = lines.last { $0.contains("\"level\":\"fatal\"") || $0.contains(" C | ") }
-        guard let line = telling ?? lines.last else { return "" }
-        return TextWrap.truncated(self.plain(String(line)), to: 500)
-    }
-
-    /// The same, of a program that has just ended: its last line may still be on its way to the log.
-    static func spoken(logAt path: String) async throws -> String {
-        for _ in 0..<20 {
-            let words = self.of(logAt: path)
-            if !words.isEmpty { return words }
-            try await Task.sleep(for: .milliseconds(20))
-        }
-        return ""
-    }
-
-    /// What a log has lately said against a certificate that it was shown.
-    static func refusal(logAt path: String) -> String? {
-        let lines = (try? MemberLog.lastLines(200, of: path)) ?? []
-        // etcd's words, and ternd's.
-        let line = lines.last { line in
-            ["x509: ", "DNSNames", "bad certificate", "'s certificate \\\""].contains {
-                line.contains($0)
-            }
-        }
-        return line.map { String(self.plain(String($0)).prefix(300)) }
-    }
-
-    /// Whether a log has lately reported a peer with another cluster id, in etcd's words or ternd's.
-    static func reportsClusterMismatch(logAt path: String) -> Bool {
-        ((try? MemberLog.lastLines(50, of: path)) ?? []).contains {
-            $0.contains("cluster ID mismatch")
-        }
-    }
-
-    /// What of a line in JSON is for people; any other line as it is.
-    static func plain(_ line: String) -> String {
-        guard let entry = try? JSONDecoder().decode(LogEntry.self, from: Data(line.utf8)) else {
-            return line
-        }
-        return [entry.msg, entry.error].compactMap(\.self).joined(separator: ": ")
-    }
-
-    private struct LogEntry: Decodable {
-        var msg: String
-        var error: String?
     }
 }

@@ -1,5 +1,7 @@
 import Chaos
 import Clusters
+import EtcdAPI
+import EtcdClient
 import LabPlatform
 import Platform
 
@@ -47,7 +49,29 @@ extension Supervisor {
             + " and \(member.logPath) reports a cluster ID mismatch"
     }
 
+    /// The members that a client has removed.
+    ///
+    /// The leader is asked only if a member is silent and no fault or operation explains that.
+    private func removedMembers() async -> [String] {
+        let cluster = await self.roster.cluster
+        let answering = self.census(of: await self.host.snapshots()).own.filter(\.isReachable).map(
+            \.member
+        )
+        let silent = cluster.members.filter { !answering.contains($0.name) }
+        guard !silent.isEmpty, cluster.pendingOperation == nil,
+            await self.faults.activeRecords.isEmpty,
+            let leader = cluster[self.observer.leader.member], answering.contains(leader.name),
+            let listed = try? await self.roster.clients.client(of: leader).memberList().members
+        else { return [] }
+        return silent.filter { member in
+            !listed.contains {
+                $0.name == member.name || $0.peerURLs.contains("\(member.advertisePeerURL)")
+            }
+        }.map(\.name)
+    }
+
     func status() async -> ClusterStatus {
+        let removed = await self.removedMembers()
         let snapshots = await self.host.snapshots()
         let cluster = await self.roster.cluster
         let store = cluster.stores.count == 1 ? cluster.stores[0] : nil
@@ -72,7 +96,8 @@ extension Supervisor {
                     lag: own.flatMap { $0.isReachable ? furthest - $0.appliedIndex : nil },
                     logPath: (try? await self.host.logPath(of: snapshot.member)) ?? "",
                     store: cluster.store(of: member),
-                    isLearner: member.isLearner ?? false
+                    isLearner: member.isLearner ?? false,
+                    isRemoved: removed.contains(member.name) ? true : nil
                 )
             )
         }
@@ -87,7 +112,8 @@ extension Supervisor {
             guardian: self.guardian.process.identity,
             isOwnedByRun: self.isOwnedByRun,
             time: MonotonicClock.now(),
-            conflicts: census.conflicts + members.compactMap(Self.rejection)
+            conflicts: census.conflicts
+                + members.compactMap { $0.removalText ?? Self.rejection(of: $0) }
                 + snapshots.compactMap { member in
                     member.hostProblem.map { "\(member.member): \($0)" }
                 },
