@@ -35,7 +35,7 @@ extension String {
     }
 }
 
-/// Ctrl-C while a command works.
+/// Ctrl-C, SIGTERM or SIGHUP while a command works.
 enum Interruption {
     /// Does the work; a first Ctrl-C cancels it and lets it clean up, a second ends the process.
     ///
@@ -45,12 +45,17 @@ enum Interruption {
         isQuiet: Bool = false,
         _ work: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
-        let signals = try Signals.stream(of: [Signals.interrupt, Signals.terminate])
+        // Under nohup, SIGHUP is ignored and must stay so.
+        let isDetached =
+            unsafeBitCast(signal(SIGHUP, SIG_IGN), to: Int.self)
+            == unsafeBitCast(SIG_IGN, to: Int.self)
+        let signals = try Signals.stream(of: [SIGINT, SIGTERM] + (isDetached ? [] : [SIGHUP]))
         let task = Task { try await work() }
         let watcher = Task {
             var count = 0
             var first: ContinuousClock.Instant?
-            for await _ in signals {
+            // A closed terminal sends SIGHUP more than once.
+            for await number in signals where number != SIGHUP || count == 0 {
                 // A wrapper such as timeout or sudo forwards the signal that the terminal has sent too.
                 if let first, .now < first + .milliseconds(100) { continue }
                 first = .now

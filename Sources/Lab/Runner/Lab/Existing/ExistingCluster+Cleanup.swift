@@ -51,7 +51,7 @@ extension ExistingCluster {
                         _ = try await connection.perform(.revoke(LeaseRevokeRequest(id: id)))
                         return nil
                     } catch {
-                        return error.cause?.etcdError == .leaseNotFound ? nil : error
+                        return error.matches(.leaseNotFound) ? nil : error
                     }
                 }
             }

@@ -185,7 +185,7 @@ struct ExistingCluster: LoadTarget {
                 _ = try await connection.perform(request)
                 return
             } catch {
-                guard index < self.entries.count - 1, error.cause?.etcdError != .permissionDenied
+                guard index < self.entries.count - 1, !error.matches(.permissionDenied)
                 else {
                     throw self.problem(error, "write", at: entry.endpoint)
                 }
@@ -199,13 +199,12 @@ struct ExistingCluster: LoadTarget {
         at endpoint: Endpoint
     ) -> Unusable {
         let user = self.options.credentials.map { "user \($0.name)" } ?? "the certificate's user"
-        let error = failure.cause?.etcdError
         let sentence =
-            if error == .permissionDenied {
+            if failure.matches(.permissionDenied) {
                 "\(user) may not \(verb) keys under \(self.prefix): grant the permission, or choose a permitted place with --prefix"
-            } else if error == .userEmpty {
+            } else if failure.matches(.userEmpty) {
                 "\(endpoint) requires authentication: give --user"
-            } else if error == .authFailed {
+            } else if failure.matches(.authFailed) {
                 "\(endpoint) rejected the name or the password of \(user)"
             } else {
                 "cannot \(verb) through \(endpoint): \(failure.cause?.message ?? failure.label)"

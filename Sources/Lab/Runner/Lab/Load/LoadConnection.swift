@@ -13,6 +13,9 @@ struct LoadConnection: Sendable {
         var label: String
         /// Nil if the namespace refused the request.
         var cause: EtcdClientError?
+
+        /// Compares only the text, because etcd's grpc-proxy loses the status code of some errors.
+        func matches(_ error: EtcdError) -> Bool { self.cause?.message == error.message }
     }
 
     /// An open watch.
