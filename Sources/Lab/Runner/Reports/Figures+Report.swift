@@ -9,7 +9,7 @@ extension Figures {
     }
 
     /// A size in bytes with a binary unit.
-    static func bytes(_ value: Int) -> String {
+    package static func bytes(_ value: Int) -> String {
         var amount = Double(value)
         for unit in ["B", "KiB", "MiB", "GiB"] {
             if amount < 1024 {

@@ -40,7 +40,9 @@ struct ExistingCluster: LoadTarget {
         var member: UInt64?
         var clusterID: UInt64 = 0
         /// Nil if the user may not ask for the status.
-        var version: String?
+        var status: StatusResponse?
+
+        var version: String? { self.status?.version }
     }
 
     /// The time limit for the requests before and after the load.
@@ -50,6 +52,8 @@ struct ExistingCluster: LoadTarget {
     private(set) var entries: [Entry]
     /// Empty if the user may not list them.
     private(set) var members: [Member] = []
+    /// Counts the writes of the connections that are made after it is set.
+    var space: SpaceGuard?
     private let namespace: Namespace
     private var options = EtcdClientOptions.lab
 
@@ -122,7 +126,7 @@ struct ExistingCluster: LoadTarget {
             group: .singletonMultiThreadedEventLoopGroup,
             options: options
         )
-        return LoadConnection(client, namespace: self.namespace)
+        return LoadConnection(client, namespace: self.namespace, space: self.space)
     }
 
     private static func address(of endpoint: Endpoint) -> String {
@@ -151,7 +155,7 @@ struct ExistingCluster: LoadTarget {
                     .contains { Self.address(of: $0) == Self.address(of: endpoint) }
             }?.id
         guard let status = try? await connection.status() else { return }
-        self.entries[index].version = status.version
+        self.entries[index].status = status
         // Several members may advertise one load balancer.
         let sharing = self.members.count { other in
             self.members.contains {

@@ -12,6 +12,7 @@ import Workloads
 package struct ExistingClusterRun: Sendable {
     private let cluster: ExistingCluster
     private let session: RunSession
+    private let space: SpaceGuard
     private let faults: InstalledFaults?
 
     package var directory: RunDirectory { self.session.directory }
@@ -37,7 +38,9 @@ package struct ExistingClusterRun: Sendable {
         guard let settings = try given ?? units.map(EndpointSettings.init) else {
             preconditionFailure("a run needs endpoints or units")
         }
-        let cluster = try await ExistingCluster(settings)
+        var cluster = try await ExistingCluster(settings)
+        self.space = try SpaceGuard(cluster.entries, budget: options.writeBudget)
+        cluster.space = self.space
         let reachable = cluster.routes.map(\.name)
         if let unknown = experiment.pinning?.first(where: { !reachable.contains($0) }) {
             throw UnfitExperiment(
@@ -90,7 +93,7 @@ package struct ExistingClusterRun: Sendable {
         self.session.announce(
             on: reachable.joined(separator: ", "),
             seed: seed,
-            ["keys under \(cluster.prefix), deleted afterwards"]
+            ["keys under \(cluster.prefix), deleted afterwards"] + self.space.announcement
                 + script.schedule.steps.map { "  \($0)" } + notes.map { "note: \($0)" }
         )
     }
@@ -122,7 +125,9 @@ package struct ExistingClusterRun: Sendable {
         )
         try await RunSession.doing {
             let start = self.session.recorder.clock.now
-            try await self.session.work(load, nemesis)
+            try await self.space.watching(self.cluster, self.session) {
+                try await self.session.work(load, nemesis)
+            }
             self.session.enter(.recovery)
             await nemesis?.healAll()
             try await self.readEverything()

@@ -11,7 +11,7 @@ struct LoadConnection: Sendable {
         var outcome: Outcome
         /// The error as a history records it.
         var label: String
-        /// Nil if the namespace refused the request.
+        /// Nil if the request was not sent.
         var cause: EtcdClientError?
 
         /// Compares only the text, because etcd's grpc-proxy loses the status code of some errors.
@@ -36,28 +36,32 @@ struct LoadConnection: Sendable {
 
     private let client: EtcdClient
     private let namespace: Namespace?
+    private let space: SpaceGuard?
 
-    init(_ client: EtcdClient, namespace: Namespace?) {
+    init(_ client: EtcdClient, namespace: Namespace?, space: SpaceGuard? = nil) {
+        self.space = space
         self.client = client
         self.namespace = namespace
     }
 
     func perform(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
-        let response = try await Self.sending {
+        let response = try await self.storing(request.storedBytes) {
             try await self.client.perform(self.namespace?.confined(request) ?? request)
         }
         return self.namespace?.stripped(response) ?? response
     }
 
     func perform(_ message: LeaseMessage) async throws(Failure) -> LeaseReply {
-        let reply = try await Self.sending {
+        let reply = try await self.storing(0) {
             try await self.client.perform(self.namespace?.confined(message) ?? message)
         }
         return self.namespace?.stripped(reply) ?? reply
     }
 
     func perform(_ message: LockMessage) async throws(Failure) -> LockReply {
-        let reply = try await Self.sending {
+        // A lock that stayed held would block the other clients, so its calls are counted but always sent.
+        _ = self.space?.admit(SpaceGuard.recordBytes)
+        let reply = try await self.storing(0) {
             try await self.client.perform(self.namespace?.confined(message) ?? message)
         }
         return self.namespace?.stripped(reply) ?? reply
@@ -89,6 +93,21 @@ struct LoadConnection: Sendable {
     }
 
     func shutdown() async { await self.client.shutdown() }
+
+    private func storing<Reply>(
+        _ bytes: Int,
+        _ body: () async throws -> Reply
+    ) async throws(Failure) -> Reply {
+        guard self.space?.admit(bytes) != false else {
+            throw Failure(outcome: .fail, label: "not sent: the run has reached its space limit")
+        }
+        do throws(Failure) {
+            return try await Self.sending(body)
+        } catch {
+            if error.matches(.noSpace) { self.space?.noteAlarm() }
+            throw error
+        }
+    }
 
     private static func sending<Reply>(
         _ body: () async throws -> Reply

@@ -39,6 +39,8 @@ package struct RunPlan: Sendable {
         package var dropsPercentiles = false
         /// Whether the runs of a set may inject faults into an installed cluster.
         package var hasConsent = false
+        /// The most bytes to write into a cluster that already runs.
+        package var writeBudget: Int?
         /// The version of the store on other hosts, as a survey found it.
         var storeVersion: String?
 
@@ -213,6 +215,7 @@ extension RunPlan.Options {
         for flag in self.flags { words += ["--flag", "\(flag.name)=\(flag.value)"] }
         if let instances = self.instances { words += ["--instances", "\(instances)"] }
         if let wait = self.wait { words += ["--wait", SpanText.print(wait)] }
+        if let budget = self.writeBudget { words += ["--write-budget", "\(budget)"] }
         return words + more + (self.program.isEmpty ? [] : ["--"] + self.program)
     }
 }

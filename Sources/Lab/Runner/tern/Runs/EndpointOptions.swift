@@ -23,6 +23,20 @@ struct EndpointOptions: ParsableArguments {
     )
     var prefix: String?
 
+    @Option(
+        help: ArgumentHelp(
+            "Most bytes to write, such as 1GiB. The default is \(SpaceAccount.usualBudget >> 20)MiB if the cluster does not report its quota.",
+            valueName: "size"
+        ),
+        transform: { text in
+            guard let bytes = Int(text) ?? Quantity.bytes(parsing: text), bytes > 0 else {
+                throw ValidationError("give a size such as 500MiB")
+            }
+            return bytes
+        }
+    )
+    var writeBudget: Int?
+
     @OptionGroup var tls: TLSOptions
 
     @Flag(

@@ -126,6 +126,7 @@ struct RunCommand: AsyncParsableCommand {
         options.instances = self.program.instances
         options.wait = self.program.wait
         options.dropsPercentiles = self.set.noPercentiles
+        options.writeBudget = self.existing.writeBudget
         options.hasConsent = self.consent.yes
         guard self.set.isSet else { return try await self.runOnce(options) }
         try await self.options.run(
@@ -162,6 +163,9 @@ struct RunCommand: AsyncParsableCommand {
                 consent: self.consent.value
             )
             try self.finish(await Interruption.whileWatching { try await run.run() }, run.directory)
+        }
+        guard self.existing.writeBudget == nil else {
+            throw ValidationError("--write-budget requires --endpoints or an installed cluster")
         }
         let socket =
             try self.board

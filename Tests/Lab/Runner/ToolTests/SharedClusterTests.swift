@@ -1,0 +1,50 @@
+import Testing
+
+/// A run with `--endpoints` leaves the cluster usable for its owner.
+@Suite(.serialized) struct SharedClusterTests {
+    private static let prelude = #"""
+        trap 'tern down -v' EXIT
+        cluster 'members: 1' 'store: {flags: {quota-backend-bytes: 3000000}}' >lab.yaml
+        load() { printf '%s\n' 'apiVersion: tern/v1' 'kind: Experiment' 'cluster: one' 'duration: 80s' "$@"; }
+        load 'workload: {kind: register, valueSize: 32000}' >big.yaml
+        load 'rate: 20' >small.yaml
+        has_keys() { [ -n "$(ternctl get /tern- --prefix --keys-only)" ]; }
+
+        """#
+
+    @Test func `a run stops before a reported quota, and cleans up after SIGHUP`() async throws {
+        try await TestBed.unprivileged.run(
+            Self.prelude + #"""
+                exits 0 up lab.yaml --store tern
+                eval "$(tern env)"
+                env --default-signal=HUP tern run small.yaml --endpoints "$ETCDCTL_ENDPOINTS" >out 2>&1 &
+                await has_keys
+                kill -HUP $!
+                wait $! || [ $? = 130 ]
+                if has_keys; then false; fi
+                exits 2 run big.yaml --endpoints "$ETCDCTL_ENDPOINTS"
+                shows 'could fill the cluster.s quota'
+                ternctl put mine 1
+                """#
+        )
+    }
+
+    @Test func `a run keeps to its budget, and prints the commands that clear an alarm`()
+        async throws
+    {
+        try await TestBed.unprivileged.run(
+            Self.prelude + #"""
+                sed -i 's/flags: {/&compat-version: "3.5", /' lab.yaml
+                exits 0 up lab.yaml --store tern
+                eval "$(tern env)"
+                exits 2 run big.yaml --endpoints "$ETCDCTL_ENDPOINTS" --write-budget 100KiB
+                shows 'used its write budget'
+                exits 2 run big.yaml --endpoints "$ETCDCTL_ENDPOINTS"
+                shows 'alarm disarm'
+                exits 3 run small.yaml --endpoints "$ETCDCTL_ENDPOINTS"
+                grep '^  ternctl' out | sh -e
+                ternctl put mine 1
+                """#
+        )
+    }
+}
