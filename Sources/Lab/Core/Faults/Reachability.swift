@@ -66,7 +66,10 @@ extension FaultRecord {
     public var end: Int64? { self.isStuck ? nil : self.effectiveEnd ?? self.requestedEnd }
 
     /// Whether it was done and not yet undone; one that did not bite never was.
+    ///
+    /// The time of an early end is unknown, so the store is excused until the heal.
     fileprivate func isInForce(at time: Int64) -> Bool {
-        self.outcome != .ineffective && self.start <= time && time < self.end ?? .max
+        (self.outcome != .ineffective || self.earlyEnd != nil) && self.start <= time
+            && time < self.end ?? .max
     }
 }

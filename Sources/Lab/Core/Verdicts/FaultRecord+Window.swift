@@ -54,6 +54,8 @@ extension FaultRecord {
         switch self.outcome {
         case .effective: return nil
         case _ where self.isOperation: return "The operation \(self.title) failed\(seen ?? "")."
+        case _ where self.earlyEnd != nil:
+            return "The fault \(self.title) ended early\(seen ?? "")."
         case .ineffective: return "The fault \(self.title) did not take effect\(seen ?? "")."
         case .notHealed: return "The fault \(self.title) was not healed\(seen ?? "")."
         }

@@ -107,6 +107,10 @@ package final class MemberDisk: Sendable {
         self.state.withLock { $0.conditions[id] = condition }
     }
 
+    package func hasCondition(for id: Int) -> Bool {
+        self.state.withLock { $0.conditions[id] != nil }
+    }
+
     /// Shows the calls of the current process to a trap, which replaces any earlier one.
     package func arm(_ trap: FileCallTrap) -> FileCallTrap {
         self.state.withLock { $0.trap = trap }

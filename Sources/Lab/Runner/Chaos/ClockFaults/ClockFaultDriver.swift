@@ -65,6 +65,17 @@ actor ClockFaultDriver: FaultDriver {
         }
     }
 
+    func recheck(_ fault: ActiveFault) async -> [String] {
+        // A new process has the true time until it is patched.
+        await fault.members(throughout: self.injector.limits.starting) {
+            await self.hasTrueTime($0)
+        }.map { "\($0) shows the true time" }
+    }
+
+    private func hasTrueTime(_ member: String) async -> Bool {
+        await self.reading(of: member).map { $0.error == nil } ?? false
+    }
+
     func awaitEnd(of fault: ActiveFault) -> Bool { false }
 
     func undo(_ fault: ActiveFault) async throws {

@@ -48,6 +48,21 @@ package actor DiskFaultDriver: FaultDriver {
         }
     }
 
+    package func recheck(_ fault: ActiveFault) async -> [String] {
+        var evidence: [String] = []
+        let added = await self.injector.records.filter { $0.id > fault.id && $0.fault.kind == .add }
+            .flatMap(\.resolved)
+        // A member that was removed and added again has a new disk.
+        for member in fault.action.members where !added.contains(member) {
+            guard let disk = await (self.injector.units as? ProcessLauncher)?.disk(of: member)
+            else { continue }
+            if !disk.hasCondition(for: fault.id) {
+                evidence.append("the disk of \(member) works normally")
+            }
+        }
+        return evidence
+    }
+
     package func awaitEnd(of fault: ActiveFault) -> Bool { false }
 
     package func undo(_ fault: ActiveFault) async {

@@ -82,6 +82,10 @@ actor PowerLossDriver: FaultDriver {
             }
     }
 
+    func recheck(_ fault: ActiveFault) async -> [String] {
+        await self.kill.recheck(fault)
+    }
+
     func awaitEnd(of fault: ActiveFault) async throws -> Bool {
         try await self.kill.awaitEnd(of: fault)
     }

@@ -16,6 +16,11 @@ package protocol FaultDriver: Sendable {
     /// Observes the cluster: it works before the fault, is affected during it, and works again after it.
     func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult]
 
+    /// Verifies the fault again just before its heal, and returns the evidence that it has ended early.
+    ///
+    /// It reads state and waits for no timeout, so that a sound fault lasts no longer than planned.
+    func recheck(_ fault: ActiveFault) async -> [String]
+
     /// Waits for a fault without a duration to end by itself; false if only a heal ends it.
     func awaitEnd(of fault: ActiveFault) async throws -> Bool
 

@@ -231,11 +231,13 @@ package actor FaultInjector {
         let wanted = ids.filter { self.fault($0) != nil }
         // Whether it bites has to be known first.
         for id in wanted { await self.wait(for: id) { !$0.isProbed } }
+        let requested = MonotonicClock.now()
+        await self.recheck(wanted)
         let own = wanted.filter { self.fault($0)?.isUndone == false }
         var failures: [Int: String] = [:]
         for id in own {
             self.update(id) { fault in
-                fault.record.requestedEnd = MonotonicClock.now()
+                fault.record.requestedEnd = requested
                 fault.isUndone = true
                 fault.expiry?.cancel()
             }

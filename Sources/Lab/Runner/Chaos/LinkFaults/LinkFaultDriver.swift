@@ -63,6 +63,11 @@ package actor LinkFaultDriver: LinkDriver {
         return count
     }
 
+    package func recheck(_ fault: ActiveFault) async -> [String] {
+        await self.fabric.hasRules(Self.ruleID(of: fault))
+            ? [] : ["its rules are gone from the proxies"]
+    }
+
     package func awaitEnd(of fault: ActiveFault) -> Bool { false }
 
     package func undo(_ fault: ActiveFault) async {

@@ -11,7 +11,7 @@ package actor PacketFaultDriver: LinkDriver {
     private let network: any PacketNetwork
     private let injector: FaultInjector
     /// A member of each host or namespace that has rules of this fault; nil for the clients' namespace.
-    private var filtered: [ResolvedMember?] = []
+    private var filtered: [(member: ResolvedMember?, ruleCount: Int)] = []
     private var resets = 0
     private var routes: [String: [String: [PacketFilter.Route]]] = [:]
 
@@ -99,7 +99,7 @@ package actor PacketFaultDriver: LinkDriver {
             return
         }
         let hosts = await self.matches(for: fault.action.links)
-        self.filtered = hosts.map(\.0)
+        self.filtered = hosts.map { ($0.0, $0.1.count) }
         try await Self.each(hosts) { [network, effect] in
             try await network.filter(at: $0.0).add($0.1, effect: effect, for: fault.id)
         }
@@ -107,7 +107,7 @@ package actor PacketFaultDriver: LinkDriver {
         // Two followers exchange only a keep-alive message, about every 1.7 s.
         for _ in 0..<6 where self.resets == 0 {
             try await Task.sleep(for: Self.resetTime)
-            for member in self.filtered {
+            for (member, _) in self.filtered {
                 self.resets +=
                     try await self.network.filter(at: member).matchedPackets(for: fault.id) ?? 0
             }
@@ -121,11 +121,28 @@ package actor PacketFaultDriver: LinkDriver {
         try await self.namespaces?.reset(links) ?? 0
     }
 
+    package func recheck(_ fault: ActiveFault) async -> [String] {
+        let checks = self.filtered.map { member, expected in
+            Task { () -> String? in
+                // The heal reports a host that does not answer. A removed member needs no rules.
+                guard
+                    let count = try? await self.network.filter(at: member).ruleCount(for: fault.id),
+                    count < expected
+                else { return nil }
+                if let member, await self.network.cluster[member.name] == nil { return nil }
+                return "its nftables rules at \(member?.name ?? "the clients") were deleted"
+            }
+        }
+        var evidence: [String?] = []
+        for check in checks { evidence.append(await check.value) }
+        return evidence.compactMap(\.self)
+    }
+
     package func awaitEnd(of fault: ActiveFault) -> Bool { false }
 
     package func undo(_ fault: ActiveFault) async throws {
         try await Self.each(self.filtered) { [network] in
-            try await network.filter(at: $0).remove(for: fault.id)
+            try await network.filter(at: $0.member).remove(for: fault.id)
         }
     }
 

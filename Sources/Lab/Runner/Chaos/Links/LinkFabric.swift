@@ -225,6 +225,8 @@ package final class LinkFabric {
         self.rulesChanged()
     }
 
+    func hasRules(_ id: String) -> Bool { self.rules.contains { $0.id == id } }
+
     private func rulesChanged() {
         self.updateListeners()
         var changed: [(pump: Pump, old: LinkCondition.Blockage)] = []

@@ -147,6 +147,10 @@ package actor CrashPointDriver: FaultDriver {
         return await [own] + (self.hasStruck ? self.process.probe(fault, phase) : [])
     }
 
+    package func recheck(_ fault: ActiveFault) async -> [String] {
+        await self.process.recheck(fault)
+    }
+
     package func awaitEnd(of fault: ActiveFault) async throws -> Bool {
         self.hasStruck ? try await self.process.awaitEnd(of: fault) : true
     }

@@ -8,6 +8,20 @@ extension ProcessFaultDriver {
         await fault.action.members.probeEach { [await self.look(at: $0, phase, fault)] }
     }
 
+    /// A unit may restart a member after a kill that does not hold it down, or after its watchdog ends a pause.
+    func recheck(_ fault: ActiveFault) async -> [String] {
+        if case .signal = self.effect, !fault.holdsDown { return [] }
+        let isPause = self.effect == .freeze
+        // A clock fault resumes a paused process for a moment.
+        return await fault.members(throughout: self.limits.silence) { [processes] member in
+            guard let process = try? await self.units.invocation(of: member),
+                (process == processes[member]) == isPause,
+                await self.units.condition(of: process) == .running
+            else { return false }
+            return await !self.injector.mayHaveRevived(member, during: fault)
+        }.map { "\($0) was \(isPause ? "resumed" : "started") outside the lab" }
+    }
+
     func look(
         at member: String,
         _ phase: ProbeResult.Phase,

@@ -132,6 +132,19 @@ package struct PacketFilter: Sendable {
         )
     }
 
+    /// The number of a fault's rules that are in place; a reload of the firewall deletes them.
+    package func ruleCount(for fault: Int) async throws -> Int {
+        let table = self.table(fault)
+        let script = """
+            nft -n list \(table) && exit
+            tables=$(nft list tables)
+            ! echo "$tables" | grep -qx '\(table)'
+            """
+        return try await self.shell.run(script, for: "listing rules").split(separator: " ").count {
+            $0 == "counter"
+        }
+    }
+
     /// The number of packets that a fault's rules have matched; nil when the rules are not there.
     package func matchedPackets(for fault: Int) async -> Int? {
         let listing = try? await self.shell.run(

@@ -42,7 +42,9 @@ package enum FaultText {
             let gone = record.outcome != .notHealed
             let lasted = (record.effectiveEnd ?? 0) - (record.effectiveStart ?? 0)
             let after = Figures.duration(max(0, lasted))
-            let verdict = gone ? "healed after \(after)" : "DID NOT HEAL"
+            let verdict =
+                record.earlyEnd != nil
+                ? "ENDED EARLY" : gone ? "healed after \(after)" : "DID NOT HEAL"
             let probes = self.probes(record, only: .after)
             return (["fault \(record.id): \(record.fault) \(verdict)"] + probes)
                 .joined(separator: "\n")
@@ -53,7 +55,9 @@ package enum FaultText {
         _ record: FaultRecord,
         only phase: ProbeResult.Phase? = nil
     ) -> [String] {
-        let probes = record.probes.filter { phase == nil || $0.phase == phase }
+        let probes = record.probes.filter {
+            phase == nil || $0.phase == phase || $0 == record.earlyEnd
+        }
         let rows = probes.map {
             [
                 self.arrows($0.name), !$0.passed ? "FAILED" : $0.wasAsked ? "ok    " : "--    ",
@@ -110,7 +114,9 @@ package struct FaultFailure: ExitCoded, Hashable {
         guard !failed.isEmpty else { return nil }
         self.description = failed.map { record in
             let failure = record.outcome == .ineffective ? "did not take effect" : "did not heal"
-            let verdict = record.fault.endsAtSnapshot ? "failed" : failure
+            let verdict =
+                record.earlyEnd != nil
+                ? "ended early" : record.fault.endsAtSnapshot ? "failed" : failure
             let probes = record.probes.filter { !$0.passed }.map {
                 "\(FaultText.arrows($0.name)): \($0.detail)"
             }

@@ -94,6 +94,9 @@ actor OperationDriver: FaultDriver {
             ? [.result("cluster", "no result was observed", passed: false)] : self.results
     }
 
+    /// An operation does not last.
+    func recheck(_ fault: ActiveFault) -> [String] { [] }
+
     func awaitEnd(of fault: ActiveFault) -> Bool { false }
 
     /// An operation is permanent.

@@ -56,6 +56,10 @@ actor SnapshotIsolationDriver: FaultDriver {
         try await self.links.apply(fault)
     }
 
+    func recheck(_ fault: ActiveFault) async -> [String] {
+        await self.links.recheck(fault)
+    }
+
     func awaitEnd(of fault: ActiveFault) async throws -> Bool {
         do {
             try await self.fillLog()

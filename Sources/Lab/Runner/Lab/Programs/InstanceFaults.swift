@@ -68,6 +68,7 @@ actor InstanceFaults {
         if !fault.isInstant { await last(record.start) }
         guard !Task.isCancelled else { return }
         record.requestedEnd = MonotonicClock.now()
+        if !fault.isInstant { record.noteEarlyEnd(await self.recheck(fault, instances, members)) }
         for instance in instances {
             switch fault.process?.effect {
             case nil: await instance.links?.heal(fault: record.id)
@@ -92,6 +93,25 @@ actor InstanceFaults {
         case .signal(let number): await instance.end(with: number)
         case .stop, .restart: await instance.end(with: Signals.terminate)
         }
+    }
+
+    /// The evidence that a fault has ended before its heal.
+    private func recheck(
+        _ fault: Fault,
+        _ instances: [Instance],
+        _ members: [String]
+    ) async -> [String] {
+        var evidence: [String?] = []
+        for instance in instances {
+            if fault.process == nil {
+                for member in members {
+                    evidence.append(await instance.links?.bypass(to: member, by: instance))
+                }
+            } else if await instance.condition == .running {
+                evidence.append("\(instance.name) is running")
+            }
+        }
+        return evidence.compactMap(\.self)
     }
 
     private func probe(

@@ -72,12 +72,17 @@ struct InstanceLinks: Sendable {
         let passes = answer.map { $0.answered || $0.refused || $0.traffic.forth > 0 } ?? false
         result.passed = passes == (phase != .during)
         result.detail = passes ? "a request passed the proxy" : "a request did not pass the proxy"
-        if phase == .during, self.isBypassed(member, by: await instance.processes) {
-            result.passed = false
-            result.detail =
-                "\(instance.name) is connected to \(member) directly; make it use only ETCDCTL_ENDPOINTS"
+        if phase == .during, let bypass = await self.bypass(to: member, by: instance) {
+            (result.passed, result.detail) = (false, bypass)
         }
         return result
+    }
+
+    /// A sentence if an instance reaches a member past the proxy.
+    func bypass(to member: String, by instance: Instance) async -> String? {
+        guard self.isBypassed(member, by: await instance.processes) else { return nil }
+        return
+            "\(instance.name) is connected to \(member) directly; make it use only ETCDCTL_ENDPOINTS"
     }
 
     /// Whether a process is connected to a member's advertised port, as after member discovery.

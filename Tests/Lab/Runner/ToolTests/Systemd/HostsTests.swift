@@ -28,6 +28,36 @@ import Testing
         )
     }
 
+    @Test func `a cut works with a second address and an odd login, and its loss is noticed`()
+        async throws
+    {
+        try await TestBed.hosts.run(
+            #"""
+            # This login greets, and refuses the characters that csh and fish treat differently.
+            ssh deploy@host1 'cat >.bashrc' <<'LOGIN'
+            printf Welcome
+            case $BASH_EXECUTION_STRING in *[$'\n'\\\!]*) exit 1;; esac
+            LOGIN
+            ssh host1 'printf "127.0.1.1 db1\n10.77.0.102 db2\n" >>/etc/hosts'
+            ssh host2 'printf "10.77.0.1 db1\n127.0.1.1 db2\n" >>/etc/hosts; ip address add 10.77.0.102/24 dev eth0'
+            printf 'Host host1\n  User deploy\n' >>.ssh/config
+            member() {
+                echo "  - {name: n$1, host: host$1, urls: {listenPeer: 'http://0.0.0.0:2380', advertisePeer: 'http://db$1:2380',
+                    listenClient: 'http://0.0.0.0:2379', advertiseClient: 'http://10.77.0.$1:2379'}}"
+            }
+            cluster "store: {binary: $TERN_ETCD}" members: "$(member 1)" "$(member 2)" >lab.yaml
+            exits 0 up lab.yaml
+            exits 0 cut n1 n2 --one-way
+            if ternctl --endpoints 10.77.0.1:2379 --command-timeout 1s put key value; then false; fi
+            ssh host2 'nft flush ruleset; touch /var/lib/etcd/mine'
+            exits 2 heal
+            shows 'ENDED EARLY'
+            exits 0 down -v --yes
+            [ "$(ssh host2 ls /var/lib/etcd)" = mine ]
+            """#
+        )
+    }
+
     @Test(.enabled(if: TestBed.isThorough), arguments: ["demo", "membership"], ["tern", "etcd"])
     func `an experiment holds with mutual TLS`(_ name: String, _ store: String) async throws {
         try await TestBed.hosts.run(
