@@ -97,17 +97,8 @@ extension ClusterAdmin {
         }
     }
 
-    /// The last fatal line of a member's log; Go prints its stacks below a panic.
     private func reasonForExit(of name: String) async throws -> String {
-        // The last lines may still be on their way to the log.
-        try await Task.sleep(for: .milliseconds(100))
-        let lines = try await self.host.logLines(of: name, last: 2_000)
-        guard lines.last?.first == "\t",
-            let panic = lines.last(where: {
-                $0.hasPrefix("panic: ") || $0.hasPrefix("fatal error: ")
-            })
-        else { return LastWords.of(logAt: try await self.host.logPath(of: name)) }
-        return String(panic.prefix(300))
+        try await LastWords.spoken(logAt: self.host.logPath(of: name))
     }
 
     /// Follows a member for as long as it has damaged files, which it may read much later.
