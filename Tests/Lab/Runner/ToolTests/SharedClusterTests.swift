@@ -42,7 +42,7 @@ import Testing
                 exits 2 run big.yaml --endpoints "$ETCDCTL_ENDPOINTS"
                 shows 'alarm disarm'
                 exits 3 run small.yaml --endpoints "$ETCDCTL_ENDPOINTS"
-                grep '^  ternctl' out | sh -e
+                grep -o 'ternctl --.*' out | env -u ETCDCTL_ENDPOINTS sh -e
                 ternctl put mine 1
                 """#
         )

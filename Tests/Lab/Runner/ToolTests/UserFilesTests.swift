@@ -15,26 +15,26 @@ import Testing
     @Test func `only the store's files are deleted from a data and a WAL directory`() async throws {
         try await Shell.use { shell in
             let root = shell.scratch.path
-            try self.plant(["disk/member/a.py", "disk/fixtures/b.json", "wal/mine.wal"], in: shell)
+            try self.plant(["disk/member/a.py", "disk/fixtures/b.json", "wal/mine.tmp"], in: shell)
             try shell.write(
                 Self.head
                     + "members: [{name: n1, dataDirectory: disk, flags: {wal-dir: \(root)/wal}}]",
                 to: "own.yaml"
             )
             let etcd = try await shell.tern("up", "own.yaml", "--store", "etcd")
-            #expect(etcd.status == 64 && etcd.errors.contains("mine.wal"), "\(etcd.errors)")
+            #expect(etcd.status == 64 && etcd.errors.contains("mine.tmp"), "\(etcd.errors)")
             _ = try await shell.succeed("up", "own.yaml", "--store", "tern")
             _ = try await shell.succeed("backup", "backup.db")
             let restore = try await shell.tern("restore", "backup.db")
             #expect(
-                restore.status == 64 && restore.errors.contains("mine.wal"),
+                restore.status == 64 && restore.errors.contains("mine.tmp"),
                 "\(restore.errors)"
             )
             let down = try await shell.succeed("down", "-v")
             #expect(down.output.contains("other files in \(root)/disk"))
             #expect(try Files.list("\(root)/disk/member") == ["a.py"])
             #expect(try Files.list("\(root)/disk/fixtures") == ["b.json"])
-            #expect(try Files.list("\(root)/wal") == ["mine.wal"])
+            #expect(try Files.list("\(root)/wal") == ["mine.tmp"])
         }
     }
 
