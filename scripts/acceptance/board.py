@@ -100,7 +100,7 @@ def expect_story_repeated(lab: Lab, file: str) -> None:
     run = lab.directory / ".tern/runs/latest"
     summary = (run / "summary.md").read_text()
     assert re.search(r"kill n\d.*(term \d|none elected|no quorum)", summary), summary
-    assert "no writes: no quorum" in (run / "report.html").read_text(), summary
+    assert re.search("no writes for [^<]* without a quorum", (run / "report.html").read_text()), summary
 
 
 def expect_clean(page: Chromium, board: Board) -> None:

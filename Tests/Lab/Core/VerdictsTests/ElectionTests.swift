@@ -26,9 +26,9 @@ private struct Run {
         self.event("leader", [.init("member", member), .init("term", "\(term)")], at: time)
     }
 
-    mutating func process(_ state: String, signal: String = "SIGKILL", at time: Int64) {
+    mutating func process(_ state: String, signal: Int = 9, at time: Int64) {
         let fields = [
-            LabEvent.Field("member", "n1"), .init("state", state), .init("detail", signal),
+            LabEvent.Field("member", "n1"), .init("state", state), .init("signal", "\(signal)"),
         ]
         self.event("member", fields, at: time)
     }
@@ -156,7 +156,7 @@ extension FaultOutage.Leadership {
 
     @Test mutating func `a leader that ignores a signal stays`() {
         self.run.hit(.kill(.leader, signal: 10), 1_000..<4_000)
-        self.run.process("killed", signal: "SIGUSR1", at: 1_000)
+        self.run.process("killed", signal: 10, at: 1_000)
         #expect(self.run.results == [.kept(member: "n1")])
     }
 

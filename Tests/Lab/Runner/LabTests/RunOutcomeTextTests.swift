@@ -41,11 +41,11 @@ import Verdicts
         }
         let key = history.symbols.intern("a")
         let put = Transaction(success: [.put(key: key, value: key, lease: 0, wantsPrevious: false)])
-        for (index, milliseconds) in [900, 1_500, 7_990, 8_030, 8_040].enumerated() {
+        for (index, milliseconds) in [900, 1_500, 1_510, 8_040].enumerated() {
             let time = Int64(milliseconds) * 1_000_000
             let id = history.invoke(process: 0, member: 1, label: 0, transaction: put, at: time)
             let answer = TransactionAnswer(revision: Int64(index + 2), term: 0, results: [.init()])
-            history.complete(id, with: answer, at: time + 1)
+            history.complete(id, with: answer, at: index == 2 ? 8_030_000_000 : time + 1)
         }
         let report = RunReport(Judgement(of: history, held: .unspoken), details: RunDetails())
         let text = RunOutcomeText.text(report, directory: RunDirectory(existing: "/runs/x"))
@@ -54,7 +54,7 @@ import Verdicts
         }
         #expect(!text.contains("No fault"), "\(text)")
         for start in [
-            "OPERATION NEW", "restore a.db new cluster 6.49 s ", "after the restore 30.0 ms ",
+            "OPERATION NEW", "restore a.db new cluster 6.53 s ", "after the restore 30.0 ms ",
         ] {
             #expect(lines.contains { $0.hasPrefix(start) }, "\(text)")
         }
@@ -62,6 +62,7 @@ import Verdicts
 
     @Test func `the terminal says verdict, outages, report and the command`() {
         var expectations = Expectations.unspoken
+        expectations.linearizable = false
         expectations.operationsMin = 0
         expectations.newLeaderWithin = 5_000_000_000
         var details = RunDetails()

@@ -16,7 +16,7 @@ struct OperationsRun {
         run.history.header = [.init("clients", "2")]
         run.changeMembers()
         run.restore()
-        if pausesDuringRestore { run.fault("pause n1", ["n1"], 11_900..<12_100) }
+        if pausesDuringRestore { run.fault("pause n1", ["n1"], 11_900..<12_300) }
         run.write()
         run.history.events.sort { $0.time < $1.time }
         var details = RunDetails()
@@ -74,6 +74,23 @@ struct OperationsRun {
             at: 12_200_000_000
         )
         self.watch(1, of: key, from: 122, at: 14_900, createdAt: 101)
+        let written = self.history.symbols.intern("a")
+        self.watch(2, of: written, from: 0, at: 19_850, createdAt: 150)
+        let last = KeyValue(
+            key: written,
+            value: written,
+            createRevision: 2,
+            modRevision: 151,
+            version: 150
+        )
+        self.history.receive(
+            process: 1,
+            member: 1,
+            watch: 2,
+            revision: 151,
+            events: [WatchEvent(isDelete: false, keyValue: last)],
+            at: 19_902_000_000
+        )
     }
 
     private mutating func watch(

@@ -8,7 +8,7 @@ import Verdicts
 
     @Test func `the verdict gives the cost of the restore`() {
         #expect(
-            self.report.sentence == "Holds: 3 of 3 expectations met in 200 operations. "
+            self.report.sentence == "Holds: 2 of 2 expectations met in 200 operations. "
                 + "The fault took effect and was healed. All 6 cluster operations completed. "
                 + "The restore rolled back 20 acknowledged writes, which is not a violation. "
                 + "Service resumed 3.00 s after the request. "
@@ -67,7 +67,7 @@ import Verdicts
     @Test func `tern check reports the watches of a history with a restore`() throws {
         let data = Data(CheckText(RunRecord(ofFile: self.report.history)).json.utf8)
         let json = try #require(try JSONSerialization.jsonObject(with: data) as? [String: Any])
-        #expect((json["watch"] as? [String: Any])?["judged"] as? Int == 2)
+        #expect((json["watch"] as? [String: Any])?["judged"] as? Int == 3)
     }
 
     @Test func `the timeline shows absent members, learners and stores`() {

@@ -16,7 +16,7 @@ import Verdicts
         try self.lay(out: SmallRun.report(.holds), held: Self.promises)
         let report = try RunFiles(path: self.directory.path).report()
         #expect(report.status == .holds, "\(report.sentence)")
-        #expect(report.expectations.map(\.name) == ["linearizable", "writeOutage"])
+        #expect(report.expectations.map(\.name) == ["linearizable", "writeOutage", "agreement"])
         try self.write("verdict.json", report.text(as: .json))
 
         try self.lay(out: SmallRun.report(.violated), held: Self.promises)
@@ -54,8 +54,8 @@ import Verdicts
         try self.write("verdict.json", Self.former)
         let report = try RunFiles(path: self.directory.path).report()
         #expect(report.details.rerunCommand == "tern run small")
-        #expect(report.expectations.map(\.status) == [.holds, .violated])
-        #expect(report.expectations.last?.observed == "1.15s")
+        #expect(report.expectations.map(\.status) == [.holds, .violated, .holds])
+        #expect(report.expectations[1].observed == "1.15s")
     }
 
     /// `Snapshots/former` is what a judge reads of a run that such a version recorded: the leader killed.
@@ -68,9 +68,9 @@ import Verdicts
             try self.write(file, text)
         }
         let report = try RunFiles(path: self.directory.path).report()
-        #expect(report.sentence.hasPrefix("Holds: 4 of 4 expectations met in 94 operations"))
+        #expect(report.sentence.hasPrefix("Holds: 5 of 5 expectations met in 94 operations"))
         // A write in the new term was answered before the poll that found the leader, at 1.466s.
-        #expect(report.expectations.map(\.observed) == ["yes", "0", "1.449s", "1.51s"])
+        #expect(report.expectations.map(\.observed) == ["yes", "0", "1.449s", "1.51s", "yes"])
         #expect(report.details.rerunCommand == "tern run small.yaml --seed 7")
         #expect(report.details.store == "etcd 3.4.23")
 
