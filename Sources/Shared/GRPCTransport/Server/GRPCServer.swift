@@ -116,8 +116,11 @@ public final class GRPCServer: Sendable {
     ) async throws(GRPCError) -> GRPCServer {
         let service = GRPCService(options: options, handlers: handlers)
         do {
-            let channel = try await Self.bootstrap(group, service).bind(host: host, port: port)
-                .get()
+            // The resolver rejects even a numeric address if only the loopback interface has its family.
+            let address =
+                try (try? SocketAddress(ipAddress: host, port: port))
+                ?? .makeAddressResolvingHost(host, port: port)
+            let channel = try await Self.bootstrap(group, service).bind(to: address).get()
             return GRPCServer(channel: channel, service: service)
         } catch {
             throw GRPCError(
