@@ -40,6 +40,7 @@ extension PlantedBug {
             .watchTellsTooEarly, .progressAheadOfEvents, .previousPairIsCurrent:
             [.watches]
         case .leaseRevokedByDeposed, .keepAliveByDeposed, .leaseTimeLost: [.leases]
+        case .logCompactedDuringCatchUp: [.catchUp]
         case .stalledLeaderKeepsLeading: [.handover]
         case .leaseTimeCountsInStall, .waitingRenewalIgnored: [.leaseRenewal]
         case .rightsAskedByProposer, .deniedWhileBehind, .readRightsAskedEarly,

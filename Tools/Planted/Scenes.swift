@@ -19,6 +19,7 @@ enum Scenes {
         ("full-leader", .stalledLeaderKeepsLeading),
         ("shared-stall", .leaseTimeCountsInStall),
         ("waiting-renewal", .waitingRenewalIgnored),
+        ("slow-link", .logCompactedDuringCatchUp),
     ]
 
     /// Seeds decide only latencies and elections.

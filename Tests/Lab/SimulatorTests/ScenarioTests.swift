@@ -46,4 +46,8 @@ import Testing
     func `leases survive and expire whatever the leader's disk does`(_ name: String) throws {
         try self.play(name)
     }
+
+    @Test func `a follower behind a slow link catches up under steady writes`() throws {
+        try self.play("slow-link")
+    }
 }

@@ -216,6 +216,12 @@ import Workloads
         #expect(found == [.watches])
     }
 
+    @Test func `a member whose link is slower than the writes is seen`() {
+        var options = SwarmOptions(calm: 1)
+        (options.bandwidth, options.rate, options.operations) = (2_000, 40, 0)
+        #expect(Simulation.run(options).violation?.property == .catchUp)
+    }
+
     @Test func `members that differ are seen`() {
         #expect(self.findings(.bentDatabase, seeds: 1...1) { _ in } == [.equalReplicas])
     }

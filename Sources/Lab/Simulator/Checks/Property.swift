@@ -36,6 +36,8 @@ public enum Property: String, CaseIterable, Hashable, Sendable {
     case convergence = "liveness-convergence"
     /// A leader whose WAL is stalled hands leadership over in time if a quorum of its followers is healthy.
     case handover = "liveness-handover"
+    /// A healthy member that its leader can reach catches up in time, also under steady writes.
+    case catchUp = "liveness-catch-up"
     /// Members that applied the same have the same rows.
     case equalReplicas = "equal-replicas"
     /// What watches tell is what happened, in order and without gaps; `Violation.Kind` of the checkers
@@ -75,6 +77,7 @@ extension Property {
         case .progress: "A healed quorum did not serve a request in time."
         case .convergence: "Healed members did not converge in time."
         case .handover: "A leader with a stalled disk did not hand over to a healthy follower."
+        case .catchUp: "A reachable member did not catch up with its leader."
         case .equalReplicas: "Members that applied the same entries have different data."
         case .watches: "A watch guarantee was violated."
         case .leases: "A lease guarantee was violated."

@@ -63,17 +63,21 @@ extension World {
             }
     }
 
+    /// Whether no fault affects a node's process or disk.
+    func isHealthy(_ node: Node) -> Bool {
+        node.isAwake && !node.isEnding && !node.isStruck && node.slowness == 1
+            && self.now >= node.fullUntil && !self.isStalled(node)
+    }
+
     private func isHealthy(_ node: Node, following leader: ReplicaCore<MemoryBackend>) -> Bool {
-        guard node.isAwake, !node.isEnding, !node.isStruck, let core = node.core else {
-            return false
-        }
-        return node.slowness == 1 && self.now >= node.fullUntil && !self.isStalled(node)
+        guard let core = node.core else { return false }
+        return self.isHealthy(node)
             && core.term == leader.term && core.configuration == leader.configuration
             && core.appliedIndex >= leader.stableIndex
     }
 
     /// Whether two nodes are connected, and nothing delays their messages.
-    private func isClear(_ one: Node, _ other: Node) -> Bool {
+    func isClear(_ one: Node, _ other: Node) -> Bool {
         let ways = [Network.link(one.place, other.place), Network.link(other.place, one.place)]
         return self.network[one.place, other.place].isOpen
             && ways.allSatisfy { way in

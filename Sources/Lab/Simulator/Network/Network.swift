@@ -1,3 +1,4 @@
+import Basics
 import Raft
 
 /// A message under way, with the database behind it if it is a snapshot.
@@ -20,10 +21,31 @@ struct Link {
     var jitter: Int64 = 0
     /// When the last message arrives: connections keep the order.
     var lastArrival: Int64 = 0
+    /// Its bytes a second; 0 for no limit.
+    var bandwidth = 0
+    /// Until when earlier messages use that bandwidth.
+    var busyUntil: Int64 = 0
+    /// How long the last snapshot took at that bandwidth.
+    var snapshotTime: Int64 = 0
     /// Until when it holds everything back.
     var cloggedUntil: Int64 = 0
     /// What waits for it to be whole again.
     var waiting: [Int32] = []
+
+    /// The time until a flight has passed the limited bandwidth.
+    ///
+    /// Messages and snapshots have separate connections, and each gets half of it.
+    mutating func transmit(_ flight: Flight, padding: Int, at now: Int64) -> Int64 {
+        let bytes =
+            flight.message.encode().count + (flight.database.map { $0.count + padding } ?? 0)
+        let time = Int64(bytes) * 2_000_000_000 / Int64(self.bandwidth)
+        if flight.database != nil {
+            self.snapshotTime = time
+            return time
+        }
+        self.busyUntil = max(self.busyUntil, now) + time
+        return self.busyUntil - now
+    }
 }
 
 struct Connection {

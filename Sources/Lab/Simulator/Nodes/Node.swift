@@ -63,6 +63,7 @@ package final class Node {
     /// The last time that it was seen to lead, where that is dangerous.
     var reign = Reign()
     var stall = StallRecord()
+    var lag: LagRecord?
     var renewals = RenewalRecord()
     package var commit: UInt64?
     package var install: StoredFile?

@@ -25,6 +25,7 @@ extension SwarmOptions {
         if random.chance(0.5), self.workload.kind == .register { self.workload.kind = .users }
         self.usesTokens = random.chance(0.5)
         self.drawStalls(&random)
+        self.drawSlowLink(&random)
     }
 
     private mutating func drawCluster(_ random: inout SeededRandom) {
@@ -137,6 +138,16 @@ extension SwarmOptions {
             self.nemesis = nil
         }
         self.hazards[place] = (isAlone ? 10 : random.pick([10, 20])) * 1_000_000_000
+    }
+
+    /// Other faults would interrupt the catch-up before its time limit.
+    private mutating func drawSlowLink(_ random: inout SeededRandom) {
+        guard random.chance(0.05), self.voters >= 3 else { return }
+        for part in SwarmPart.allCases where part != .chore(.compact) { self.leaveOut(part) }
+        self.bandwidth = random.pick([1, 2]) << 20
+        self.snapshotPadding = random.pick([1, 2]) << 20
+        self.snapshotCount = random.pick([10, 30])
+        self.snapshotCatchUp = random.pick([0, 5, 50])
     }
 
     /// Has a hazard strike no more often than that on average.

@@ -57,6 +57,11 @@ extension SwarmOptions {
         if self.workload.kind == .users {
             fields.append(("authentication", self.usesTokens ? "tokens" : "certificates"))
         }
+        if self.bandwidth > 0 {
+            let text =
+                "\(self.bandwidth) bytes/s, snapshots padded by \(self.snapshotPadding) bytes"
+            fields.append((SwarmPart.slowLink.name, text))
+        }
         let hazards = Self.list(HazardKind.allCases.map(\.name), self.hazards)
         fields.append(("unscheduled faults", hazards))
         fields.append((SwarmPart.ambushes.name, "\(self.ambush)"))

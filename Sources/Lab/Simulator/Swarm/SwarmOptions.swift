@@ -59,6 +59,10 @@ package struct SwarmOptions: Sendable {
     package var reordering = 0.0
     /// How likely what is sent over a cut link waits for the link instead of being lost.
     package var cutHolds = 0.0
+    /// The bytes a second of the links to the last voter, which also starts late; 0 for no limit.
+    package var bandwidth = 0
+    /// The bytes added to a snapshot on those links, for keys that the workload does not use.
+    package var snapshotPadding = 0
 
     // The machines.
     /// How long a turn waits for its turn, in nanoseconds.

@@ -20,12 +20,17 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
     /// Leaders are cut off, or stand still, until there is another one.
     case exile
     case upgrades
+    /// One member starts late, behind links of limited bandwidth.
+    case slowLink
 
     /// All of them, the largest first: without the faults a run is easier to read than without losses.
     package static let allCases: [SwarmPart] =
         FaultKind.simulated.map(Self.fault) + HazardKind.allCases.map(Self.hazard)
         + ChoreKind.allCases.map(Self.chore)
-        + [.ambushes, .wedges, .regicide, .exile, .upgrades, .loss, .repetition, .reordering]
+        + [
+            .ambushes, .wedges, .regicide, .exile, .upgrades, .slowLink, .loss, .repetition,
+            .reordering,
+        ]
 
     /// Its name on a command line; a hazard and a fault may have the same one, and then the fault is
     /// `fault-pause`.
@@ -42,6 +47,7 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
         case .regicide: "kill-new-leader"
         case .exile: "isolate-leader"
         case .upgrades: "upgrades"
+        case .slowLink: "slow-link"
         }
     }
 
@@ -75,6 +81,7 @@ extension SwarmOptions {
         case .regicide: self.regicide > 0
         case .exile: self.exile > 0
         case .upgrades: self.upgrades
+        case .slowLink: self.bandwidth > 0
         }
     }
 
@@ -93,6 +100,7 @@ extension SwarmOptions {
         case .regicide: self.regicide = 0
         case .exile: self.exile = 0
         case .upgrades: self.upgrades = false
+        case .slowLink: self.bandwidth = 0
         }
     }
 

@@ -73,6 +73,14 @@ extension World {
         if let database = flight.database { time += Int64(database.count) * 20 }
         time = max(time, self.network.links[place].cloggedUntil)
         var keepsOrder = isOrdered
+        if self.network.links[place].bandwidth > 0 {
+            time += self.network.links[place].transmit(
+                flight,
+                padding: self.options.snapshotPadding,
+                at: self.now
+            )
+            if flight.database != nil { keepsOrder = false }
+        }
         if isFaulty, self.options.reordering > 0, self.random.chance(self.options.reordering) {
             keepsOrder = false
             time += self.random.upTo(20 * (self.options.latency + self.options.jitter))

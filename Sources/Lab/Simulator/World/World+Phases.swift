@@ -31,6 +31,7 @@ extension World {
     }
 
     private func lookAtFaults() {
+        self.checkCatchUp()
         guard self.now >= self.options.faultPhase else { return }
         let hasEnough = self.history.operations.count >= self.options.operations
         guard hasEnough || self.now >= 5 * self.options.faultPhase else { return }

@@ -100,8 +100,14 @@ package final class World {
             preconditionFailure("members 1 to \(members.count) have different ids")
         }
         for _ in members { _ = self.addNode(founding: founding, firstMembers: []) }
+        let last = self.nodes.count - 1
         for node in self.nodes {
-            self.queue.push(.start(Int32(node.place), life: 0), at: self.random.upTo(50_000_000))
+            self.network.links[Network.link(node.place, last)].bandwidth = self.options.bandwidth
+            let delay: Int64 = node.place == last && self.options.bandwidth > 0 ? 6_000_000_000 : 0
+            self.queue.push(
+                .start(Int32(node.place), life: 0),
+                at: delay + self.random.upTo(50_000_000)
+            )
         }
     }
 

@@ -96,6 +96,8 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     /// A snapshot is sent with the database as it was committed earlier. Caught by a member that
     /// stops.
     case snapshotBehindIndex = "snapshot-behind-index"
+    /// A leader compacts the entries that follow a snapshot in transit. Caught by the liveness of catch-up.
+    case logCompactedDuringCatchUp = "log-compacted-during-catch-up"
 
     // The keyspace.
 

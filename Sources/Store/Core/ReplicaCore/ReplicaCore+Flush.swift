@@ -22,6 +22,7 @@ extension ReplicaCore {
             self.doChores()
             self.snapshotStep()
             self.saveSnapshotIfDue()
+            self.trackCatchUp()
             self.sendSnapshots()
             self.startBatch()
             self.startHousekeeping()

@@ -12,6 +12,10 @@ extension ReplicaCore {
         guard self.snapshots.isWanted || self.snapshots.isWorthwhile else { return }
         self.snapshots.isWanted = false
         self.snapshots.isSaving = true
+        let overhead = Int(self.appliedIndex - self.snapshots.index) * LogRetention.entryOverhead
+        self.snapshots.retention.intervals.append(
+            (self.appliedIndex, self.snapshots.loggedBytes + overhead)
+        )
         self.snapshots.index = self.appliedIndex
         self.snapshots.loggedBytes = 0
         self.makeSnapshot(for: [])
@@ -72,11 +76,8 @@ extension ReplicaCore {
         self.raft.store.noteSnapshot(snapshot)
         // Who joins with the older program must not be sent the entry that set the newer version.
         let kept = self.cluster.downgrade.isEnabled ? 0 : self.options.snapshotCatchUp
-        let cut = max(
-            index - min(index, kept),
-            index >= self.snapshots.cut ? self.snapshots.cut : 0
-        )
-        if cut > 0 { self.raft.store.compact(to: cut) }
+        self.snapshots.retention.compactionIndex = index - min(index, kept)
+        self.compactLog()
     }
 
     /// Sends followers that need it the member as it is now, once the database says the same.

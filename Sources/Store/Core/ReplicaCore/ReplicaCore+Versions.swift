@@ -32,7 +32,9 @@ extension ReplicaCore {
         }
         self.out.events.append(.clusterVersion(version.description))
         // An older program, here or joining, must not come by the entry that set the newer version.
-        if self.cluster.downgrade.isEnabled { self.snapshots.isWanted = true }
+        if self.cluster.downgrade.isEnabled {
+            (self.snapshots.isWanted, self.snapshots.cut) = (true, entry.index)
+        }
     }
 
     // What the leader does by itself.

@@ -24,6 +24,10 @@ public struct ReplicaOptions: Sendable {
     public var snapshotCount: UInt64 = 10_000
     /// How many entries before a snapshot stay in memory for slow followers.
     public var snapshotCatchUp: UInt64 = 5_000
+    /// How many more bytes of entries may stay for a follower that catches up from a snapshot.
+    ///
+    /// The database's size is added: a link that is faster than the writes falls behind by less than that.
+    public var retainedBytesMax = 256 << 20
     /// How many snapshot files stay, and the log behind the oldest of them; `--max-snapshots`.
     public var snapshotsKept = 5
     /// How large a request may be, in bytes of its entry; `--max-request-bytes`.

@@ -62,7 +62,7 @@ struct SimShape: ParsableArguments {
             case .hazard: "Unscheduled faults"
             case .chore: "Admin operations"
             case .loss, .repetition, .reordering: "Message faults"
-            case .ambushes, .wedges, .regicide, .exile, .upgrades: "Targeted faults"
+            case .ambushes, .wedges, .regicide, .exile, .upgrades, .slowLink: "Targeted faults"
             }
         }
         return groups.sorted { $0.key < $1.key }

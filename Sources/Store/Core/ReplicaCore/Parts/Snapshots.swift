@@ -16,6 +16,7 @@ struct Snapshots<Store: Backend> {
     var cut: UInt64 = 0
     /// Raft's messages to followers that need one.
     var targets: [Message] = []
+    var retention = LogRetention()
 
     /// The received one that is being installed, and whether the shell was told.
     var installing: (snapshot: Snapshot, isTold: Bool)?

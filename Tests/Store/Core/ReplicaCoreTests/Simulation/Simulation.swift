@@ -33,6 +33,7 @@ final class Simulation {
         var sleeps = false
         /// The most steps of its disk that a member does in a turn.
         var workMax = 6
+        var retainedBytesMax = 256 << 20
     }
 
     var random: SeededRandom
@@ -109,6 +110,7 @@ final class Simulation {
         options.snapshotCount = self.settings.snapshotCount
         options.snapshotCatchUp = self.settings.snapshotCatchUp
         options.snapshotsKept = 2
+        options.retainedBytesMax = self.settings.retainedBytesMax
         options.quotaBytes = self.settings.quotaBytes
         options.commitTicks = self.settings.commitTicks
         options.leaseCheckpointTicks = self.settings.leaseCheckpointTicks
