@@ -52,7 +52,13 @@ struct Connection: Sendable {
             limit(.requestBytesMax), limit(.receivedBytesMax)
         )
         options.tls = try Self.tls(of: invocation, as: identity)
-        options.credentials = try Self.credentials(of: invocation, as: identity)
+        if identity.user.name == Option.user.name, invocation.api != .v2,
+            !invocation.text(.token).isEmpty
+        {
+            options.token = invocation.text(.token)
+        } else {
+            options.credentials = try Self.credentials(of: invocation, as: identity)
+        }
         self.options = options
         self.avoidsLeaderless = invocation.text(.consistency) != "s"
         if invocation.isOn(.debug) { Self.describe(invocation) }
@@ -180,7 +186,9 @@ struct Connection: Sendable {
 
     private static func describe(_ invocation: Invocation) {
         for option in Option.connection {
-            let isSecret = [Option.user.name, Option.password.name].contains(option.name)
+            let isSecret = [Option.user.name, Option.password.name, Option.token.name].contains(
+                option.name
+            )
             let value = invocation.list(option).joined(separator: ",")
             let shown = isSecret && !value.isEmpty ? "(given)" : value
             Console.note("\(LabState.variable(for: option.name))=\(shown)")

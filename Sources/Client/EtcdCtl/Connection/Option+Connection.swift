@@ -1,7 +1,7 @@
 /// Whom a command talks to, and how. The other names are those of etcdctl for API v2.
 extension Option {
     static let connection: [Option] = [
-        .endpoints, .cacert, .cert, .key, .user, .password, .commandTimeout, .dialTimeout,
+        .endpoints, .cacert, .cert, .key, .user, .password, .token, .commandTimeout, .dialTimeout,
         .keepaliveTime, .keepaliveTimeout, .requestBytesMax, .receivedBytesMax, .insecureTransport,
         .skipVerify, .discovery, .discoveryName, .insecureDiscovery, .debug,
     ]
@@ -33,6 +33,11 @@ extension Option {
         others: ["username", "u"]
     )
     static let password = Option("password", .text("PASSWORD"), "Password for authentication.")
+    static let token = Option(
+        "auth-jwt-token",
+        .text("TOKEN"),
+        "Token to use instead of --user and --password (API v3)."
+    )
     static let commandTimeout = Option(
         "command-timeout",
         .duration,

@@ -74,14 +74,10 @@ extension ReplicaCore {
     }
 
     private func send(_ messages: [Message]) {
-        guard messages.contains(where: { $0.type == .snap }) else {
-            self.out.messages.append(contentsOf: messages)
-            return
-        }
         for message in messages {
             if message.type == .snap {
                 self.snapshots.targets.append(message)
-            } else {
+            } else if !self.withholds(message) {
                 self.out.messages.append(message)
             }
         }

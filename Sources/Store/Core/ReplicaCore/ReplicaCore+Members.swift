@@ -226,13 +226,15 @@ extension ReplicaCore {
         }
         guard tick <= self.now, self.raft.leader != 0, self.appliedTerm > NewCluster.term
         else { return }
-        self.peers.publishTick = self.now + self.options.requestTicks
-        let request = ClusterModel.publication(
+        let attributes = MemberAttributes(name: published.name, clientURLs: published.clientURLs)
+        let request = ClusterMemberAttrSetRequest(memberID: self.id, memberAttributes: attributes)
+        let older = ClusterModel.publication(
             requestID: self.proposals.pending.nextID,
             member: self.id,
             name: published.name,
             clientURLs: published.clientURLs
         )
-        self.enqueue(Entry(data: request.encode()), nil, .plain)
+        guard self.proposeToCluster(.clusterMemberAttrSet(request), orV2: older) else { return }
+        self.peers.publishTick = self.now + self.options.requestTicks
     }
 }

@@ -53,9 +53,10 @@ extension ReplicaCore {
             downgrade: self.cluster.downgrade.goal
         )
         guard let version else { return }
-        self.leadership.hasSetVersion = true
-        let request = ClusterModel.versionRequest(requestID: self.proposals.pending.nextID, version)
-        self.enqueue(Entry(data: request.encode()), nil, .plain)
+        self.leadership.hasSetVersion = self.proposeToCluster(
+            .clusterVersionSet(ClusterVersionSetRequest(ver: version.description)),
+            orV2: ClusterModel.versionRequest(requestID: self.proposals.pending.nextID, version)
+        )
     }
 
     /// Ends a downgrade when every member runs the version it was for.
@@ -72,7 +73,7 @@ extension ReplicaCore {
     }
 
     /// The version of every member's program, nil for one that does not answer.
-    private var reportedVersions: [ClusterVersion?] {
+    var reportedVersions: [ClusterVersion?] {
         self.cluster.members.map { member in
             member.id == self.id
                 ? ClusterVersion(self.options.serverVersion)

@@ -99,6 +99,8 @@ public struct ReplicaOptions: Sendable {
     public var serverVersion = "3.6.0"
     /// Whether answers have the shape of etcd 3.6; otherwise of 3.5.
     public var answersAs36 = true
+    /// Whether AuthStatus needs no login, as in etcd 3.7.
+    public var isAuthStatusPublic = false
     /// Ticks between the leader's looks whether a downgrade is complete; 0 for none.
     public var downgradeCheckTicks: UInt64 = 50
 

@@ -145,7 +145,7 @@ package struct Migration {
     }
 
     private static let oldest = ClusterVersion(major: 3, minor: 4)
-    private static let newest = ClusterVersion(major: 3, minor: 6)
+    private static let newest = ClusterVersion.v37
 
     private static func check(
         _ version: ClusterVersion,

@@ -42,7 +42,9 @@ private enum SnapshotSaving {
             invocation.isGiven(.commandTimeout) ? invocation.duration(.commandTimeout) : .year
         let version = try await Failure.with(.interrupted) {
             try await Interruption.cancelling {
-                try await within(limit) { try await save(from: connection.client(), to: path) }
+                try await within(limit, status: .interrupted) {
+                    try await save(from: connection.client(), to: path)
+                }
             }
         }
         Console.print("Snapshot saved at \(path)")
@@ -86,20 +88,5 @@ private enum SnapshotSaving {
         }
         try file.commit()
         return version
-    }
-
-    private static func within(
-        _ limit: Duration,
-        _ body: @escaping @Sendable () async throws -> String
-    ) async throws -> String {
-        try await withThrowingTaskGroup { group in
-            group.addTask { try await body() }
-            group.addTask {
-                try await Task.sleep(for: limit)
-                throw Failure("context deadline exceeded", .interrupted)
-            }
-            defer { group.cancelAll() }
-            return try await group.next() ?? ""
-        }
     }
 }

@@ -11,7 +11,7 @@ extension Command {
         example: "get --prefix config/ --write-out table",
         options: [
             KeySpan.prefix, KeySpan.fromKey, Get.limit, Get.revision, Get.order, Get.sortBy,
-            Get.keysOnly, Get.valuesOnly, Get.countOnly, .consistency,
+            Get.keysOnly, Get.valuesOnly, Get.countOnly, Get.stream, .consistency,
         ] + Get.bounds.flatMap { [$0.min, $0.max] },
         run: Get.run
     )
@@ -40,6 +40,7 @@ enum Get {
         .boolean,
         "Print only the count; requires --write-out fields."
     )
+    static let stream = Option("stream", .boolean, "Use the RangeStream RPC of ternd and etcd 3.7.")
     static let bounds = [("create", "created"), ("mod", "last modified")].map { name, deed in
         (
             min: Option(
@@ -65,7 +66,13 @@ enum Get {
         guard !isValuesOnly || printer.form == .simple else {
             throw Failure.usage("print-value-only is only for `--write-out=simple`")
         }
-        var found = try await connection.client().range(request)
+        let client = try await connection.client()
+        var found =
+            invocation.isOn(self.stream)
+            ? try await within(invocation.duration(.commandTimeout)) {
+                try await self.streamed(request, from: client)
+            }
+            : try await client.range(request)
         if found.kvs.isEmpty, printer.form == .simple, request == RangeRequest(key: request.key),
             let value = await V2Glance(invocation, connection).value(
                 of: request.key,
@@ -83,6 +90,20 @@ enum Get {
             answer.table = self.table(response.kvs, isHex: printer.isHex)
         }
         try printer.show(answer)
+    }
+
+    /// Joins the chunks of a range; the last one has the header, `more` and `count`.
+    private static func streamed(
+        _ request: RangeRequest,
+        from client: EtcdClient
+    ) async throws -> RangeResponse {
+        var (last, pairs) = (RangeResponse(), [KeyValue]())
+        for try await chunk in try await client.rangeStream(request) {
+            last = chunk.rangeResponse ?? RangeResponse()
+            pairs += last.kvs
+        }
+        last.kvs = pairs
+        return last
     }
 
     static func request(_ invocation: Invocation) throws(Failure) -> RangeRequest {

@@ -57,7 +57,7 @@ public struct ClusterModel: Hashable, Sendable {
         else { return }
         throw ClusterError(
             "invalid downgrade; server version \(version) is lower than determined cluster"
-                + " version \(cluster)"
+                + " version \(cluster)" + cluster.compatibilityAdvice
         )
     }
 

@@ -7,6 +7,8 @@ public struct ClusterVersion: Comparable, Hashable, Sendable, CustomStringConver
 
     /// What a cluster starts as until its leader knows the version of every member.
     public static let least = ClusterVersion(major: 3, minor: 0)
+    package static let v36 = ClusterVersion(major: 3, minor: 6)
+    package static let v37 = ClusterVersion(major: 3, minor: 7)
 
     public init(major: UInt32, minor: UInt32, patch: UInt32 = 0) {
         self.major = major
@@ -32,6 +34,11 @@ public struct ClusterVersion: Comparable, Hashable, Sendable, CustomStringConver
 
     /// The version without its third number, as clusters have it.
     public var release: ClusterVersion { ClusterVersion(major: self.major, minor: self.minor) }
+
+    /// The end of the error for a member that is older than a cluster of this version.
+    package var compatibilityAdvice: String {
+        self.release == .v37 ? "; start with --compat-version 3.7" : ""
+    }
 
     /// The release before this one, which is as far as a downgrade goes.
     var previous: ClusterVersion? {

@@ -28,6 +28,11 @@ extension ReplicaLog {
         let isStrict = dropsKeys || version >= ClusterVersion(major: 3, minor: 6)
         var (last, isNeeded) = (self.snapshot.metadata, dropsKeys && !store.isUntouched)
         for entry in self.entries {
+            // etcd 3.7 cannot read those about the cluster either.
+            if version >= .v37, entry.isV2Request {
+                guard entry.index <= index else { throw ClusterError(Self.unsettled(entry.index)) }
+                isNeeded = true
+            }
             if entry.index <= index {
                 (last.index, last.term) = (entry.index, entry.term)
                 guard let request = keys.follow(entry, in: &cluster) else { continue }

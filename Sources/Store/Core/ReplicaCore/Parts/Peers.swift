@@ -6,6 +6,8 @@ struct Peers {
     var departing: [UInt64] = []
     /// When this member's name and URLs may be proposed (again); nil when the others know them.
     var publishTick: UInt64? = 0
+    /// Since which tick v2 requests are withheld from each peer of unknown version.
+    var withheldSince: [UInt64: UInt64] = [:]
 
     /// Whom this member reads from, and since which tick, in ascending order of ids.
     private var connections: [(id: UInt64, since: UInt64)] = []
@@ -26,6 +28,7 @@ struct Peers {
         guard !self.connections.contains(where: { $0.id == id }) else { return }
         let place = self.connections.firstIndex { $0.id > id } ?? self.connections.count
         self.connections.insert((id, now), at: place)
+        self.withheldSince[id] = nil
     }
 
     mutating func disconnect(_ id: UInt64) { self.connections.removeAll { $0.id == id } }

@@ -16,7 +16,10 @@ extension ReplicaCore {
         accounts request: AccountsRequest,
         by caller: Caller
     ) throws(EtcdError) {
-        try self.check(request, by: caller)
+        switch request {
+        case .authStatus where self.options.isAuthStatusPublic: break
+        default: try self.check(request, by: caller)
+        }
         if let answer = try self.permissions.accounts.answer(request, self.fullHeader) {
             let start = self.answers.bytes.count
             self.answers.raw(answer.span)

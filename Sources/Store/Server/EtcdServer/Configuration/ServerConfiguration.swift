@@ -5,7 +5,7 @@ import TLS
 package struct ServerConfiguration: Sendable {
     /// The version of etcd whose behaviour is shown where versions differ.
     package enum Compatibility: Sendable {
-        case v35, v36
+        case v35, v36, v37
     }
 
     /// Whether a member without data founds a cluster or joins one.
@@ -139,6 +139,7 @@ extension ServerConfiguration.Compatibility {
         switch self {
         case .v35: "3.5.30"
         case .v36: "3.6.14"
+        case .v37: "3.7.1"
         }
     }
 
@@ -146,6 +147,7 @@ extension ServerConfiguration.Compatibility {
         switch self {
         case .v35: "3.5.0"
         case .v36: "3.6.0"
+        case .v37: "3.7.0"
         }
     }
 
@@ -153,7 +155,7 @@ extension ServerConfiguration.Compatibility {
     var snapshotCount: UInt64 {
         switch self {
         case .v35: 100_000
-        case .v36: 10_000
+        case .v36, .v37: 10_000
         }
     }
 }

@@ -181,9 +181,11 @@ import Testing
         #expect(try isMarked())
         try await self.ternctl("\(migrate)=3.5 --force")
         #expect(try !isMarked())
-        try await self.ternctl("\(migrate)=3.7 --force")
+        try await self.ternctl("\(migrate)=3.7")
+        try await self.ternctl("util migrate --data-dir=n1.etcd --to=ternd")
+        try await self.ternctl("\(migrate)=3.8 --to=etcd --force")
         let later = try await self.ternctl("util migrate --data-dir=n1.etcd --to=ternd", status: 1)
-        #expect(later.errors.contains("has storage version 3.7.0"))
+        #expect(later.errors.contains("has storage version 3.8.0"))
         #expect(try Keeper(ofDatabase: self.member.database) == .etcd)
     }
 

@@ -1,4 +1,4 @@
-/// Every flag of etcd 3.5 and 3.6, and our own.
+/// Every flag of etcd 3.5 to 3.7, and our own.
 enum FlagTable {
     static let sections: [FlagSection] = [
         FlagSection(title: "Member", flags: Self.member),
@@ -633,7 +633,7 @@ enum FlagTable {
     static let program = [
         Flag(
             "compat-version",
-            .choice(["3.5", "3.6"]),
+            .choice(["3.5", "3.6", "3.7"]),
             "3.6",
             "etcd version to emulate where versions differ (ternd only)."
         ),

@@ -14,7 +14,7 @@ extension FlagValues {
     /// Refuses words that etcd 3.6 no longer takes where it is shown, as any bad value on a command
     /// line; a file may say them, and nobody listens.
     func refuseOldWords() throws(ProgramError) {
-        guard self.compatibility == .v36 else { return }
+        guard self.compatibility != .v35 else { return }
         for name in self.names {
             guard case .choice(let words, _)? = FlagTable.byName[name]?.kind,
                 !words.contains(self[name])

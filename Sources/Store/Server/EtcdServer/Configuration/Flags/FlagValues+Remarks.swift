@@ -21,8 +21,11 @@ extension FlagValues {
         if FlagTable.goneIn36.contains(name) {
             return "--\(name) is deprecated in 3.5 and removed in 3.6"
         }
-        guard self.compatibility == .v36 else { return nil }
-        let deprecated = "--\(name) is deprecated in v3.6 and will be decommissioned in v3.7."
+        guard self.compatibility != .v35 else { return nil }
+        let deprecated =
+            self.compatibility == .v37
+            ? "--\(name) was removed in etcd 3.7, but ternd accepts it."
+            : "--\(name) is deprecated in v3.6 and will be decommissioned in v3.7."
         if let new = FlagTable.graduated(name) { return "\(deprecated) Use '--\(new)' instead." }
         if let gate = FeatureGates.gate(insteadOf: name) {
             return "\(deprecated) Use '--feature-gates=\(gate)=\(self.boolean(name))' instead."

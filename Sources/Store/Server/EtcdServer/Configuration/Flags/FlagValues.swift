@@ -27,7 +27,11 @@ struct FlagValues: Sendable {
     }
 
     var compatibility: ServerConfiguration.Compatibility {
-        self["compat-version"] == "3.5" ? .v35 : .v36
+        switch self["compat-version"] {
+        case "3.5": .v35
+        case "3.7": .v37
+        default: .v36
+        }
     }
 
     func boolean(_ name: String) -> Bool {

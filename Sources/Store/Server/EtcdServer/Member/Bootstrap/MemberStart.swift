@@ -411,7 +411,8 @@ struct MemberStart {
             clientURLs: configuration.advertiseClientURLs.map(\.text)
         )
         options.serverVersion = configuration.compatibility.serverVersion
-        options.answersAs36 = configuration.compatibility == .v36
+        options.answersAs36 = configuration.compatibility != .v35
+        options.isAuthStatusPublic = configuration.compatibility == .v37
         return options
     }
 }

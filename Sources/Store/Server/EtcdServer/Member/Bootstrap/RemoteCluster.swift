@@ -91,6 +91,7 @@ struct RemoteCluster {
             throw ProgramError(
                 "incompatible with current running cluster: it has version \(answer.cluster), "
                     + "this member \(configuration.compatibility.serverVersion)"
+                    + cluster.compatibilityAdvice
             )
         }
     }
