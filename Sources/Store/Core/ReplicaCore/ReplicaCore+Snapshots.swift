@@ -6,6 +6,8 @@ extension ReplicaCore {
     /// Makes a snapshot when enough was applied since the last one.
     func saveSnapshotIfDue() {
         guard !self.snapshots.isSaving, self.replayed == nil else { return }
+        // An earlier snapshot would look like a restore; see `LogOrigin`.
+        guard self.appliedTerm > NewCluster.term else { return }
         let count = self.snapshots.isWanted ? 1 : self.options.snapshotCount
         guard self.appliedIndex >= self.snapshots.index + count else { return }
         guard !self.isInstallingSnapshot, self.snapshots.making == nil else { return }

@@ -44,6 +44,7 @@ import PlantedBugs
 /// which then lost its place may be lost with it, and ends soon with an unknown outcome.
 public final class ReplicaCore<Store: Backend> {
     let options: ReplicaOptions
+    let originAtStart: LogOrigin
     /// The keyspace: the shell seals and commits its `store`, and drains its `watchMessages`.
     public let keyspace: Keyspace<Store>
     var raft: RawNode<MemoryLog>
@@ -116,6 +117,7 @@ public final class ReplicaCore<Store: Backend> {
             )
         }
         self.options = options
+        self.originAtStart = log.origin
         self.keyspace = try Self.keyspace(of: store, options)
         do throws(ClusterError) {
             self.cluster = try ClusterModel(rows: store)

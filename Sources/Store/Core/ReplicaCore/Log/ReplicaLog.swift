@@ -59,12 +59,18 @@ public struct ReplicaLog: Sendable {
         self.entries.isEmpty && self.snapshotIndex == 0 && self.state == HardState()
     }
 
+    /// Only a restore saves a snapshot before the first leader's term.
+    public var origin: LogOrigin {
+        self.snapshot.metadata.term == NewCluster.term ? .restored : .empty
+    }
+
     /// The last entry that a founder wrote without having talked to anybody; nil once somebody else can
     /// have a part in the log.
     ///
     /// That is when a leader wrote to it. The only member of a cluster leads itself, and nobody else has a
     /// part before it adds somebody.
     public var lastFounding: UInt64? {
+        if self.origin == .restored, self.entries.isEmpty { return self.snapshotIndex }
         guard self.snapshotIndex == 0 else { return nil }
         let founding = self.entries.prefix { $0.term == NewCluster.term }
         let rest = self.entries.dropFirst(founding.count)

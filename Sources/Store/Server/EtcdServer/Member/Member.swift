@@ -109,7 +109,9 @@ final class Member {
         if case .signed(let signing) = parts.configuration.logins.tokens {
             self.signedTokens = try SignedTokens(signing)
         }
-        self.founding = parts.log.lastFounding.map { Founding(lastEntry: $0) }
+        self.founding = parts.log.lastFounding.map {
+            Founding(lastEntry: $0, origin: parts.log.origin)
+        }
         do {
             self.core = try ReplicaCore(
                 options: parts.options,

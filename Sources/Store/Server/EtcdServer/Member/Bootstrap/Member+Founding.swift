@@ -8,6 +8,7 @@ import ReplicaCore
 struct Founding {
     /// The last entry that founders write without having talked to each other.
     let lastEntry: UInt64
+    let origin: LogOrigin
     /// Who said that this member never started before.
     var heeded: Set<UInt64> = []
     /// What came from those who are being asked.
@@ -24,6 +25,8 @@ struct Founding {
 ///
 /// A member whose unit names nobody else asks as well, until it has added somebody: who speaks to it before
 /// knows it from a cluster that grew without this log.
+///
+/// The answer also keeps restored and empty members apart; see `LogOrigin`.
 extension Member {
     /// How many messages of one peer wait for its answer; raft repeats what is dropped.
     private static let heldMax = 64
@@ -66,19 +69,27 @@ extension Member {
                 on: loop
             )
         }.whenComplete { result in
-            let members = (try? result.get()).flatMap(PeerSurvey.members)
-            bound.value.heard(members, from: id)
+            bound.value.heard(try? result.get(), from: id)
         }
     }
 
-    private func heard(_ members: [ClusterMember]?, from id: UInt64) {
+    private func heard(_ response: HTTPResponse?, from id: UInt64) {
         let held = self.founding?.held.removeValue(forKey: id) ?? []
         self.endFounding()
-        if self.founding != nil {
+        if let origin = self.founding?.origin {
             // The next message asks again.
-            guard let members else { return }
+            guard let response, let members = PeerSurvey.members(response) else { return }
+            if let other = LogOrigin(response), other != origin {
+                // The empty member exits, unless its cluster already serves.
+                guard origin == .empty || members.contains(where: { !$0.clientURLs.isEmpty }) else {
+                    return
+                }
+                return self.fail(origin.mismatch(in: self.configuration.dataDirectory))
+            }
             let own = members.first { $0.id == self.core.id }
-            if let refusal = own.flatMap({ StartQuestions.refusal(of: $0, self.configuration) }) {
+            if origin == .empty,
+                let refusal = own.flatMap({ StartQuestions.refusal(of: $0, self.configuration) })
+            {
                 return self.fail(refusal)
             }
             self.founding?.heeded.insert(id)

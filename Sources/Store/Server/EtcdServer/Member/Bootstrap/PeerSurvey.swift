@@ -13,6 +13,7 @@ struct PeerSurvey {
         let members: [ClusterMember]
         /// See `TokenHash`.
         let tokenHash: String?
+        let origin: LogOrigin?
     }
 
     /// Those who answered, in the order in which they were named.
@@ -56,6 +57,12 @@ extension PeerSurvey.Answer {
             let id = response.header("X-Etcd-Cluster-ID").flatMap({ UInt64($0, radix: 16) })
         else { return nil }
         let tokenHash = response.header(TokenHash.header)
-        self.init(url: url, clusterID: id, members: members, tokenHash: tokenHash)
+        self.init(
+            url: url,
+            clusterID: id,
+            members: members,
+            tokenHash: tokenHash,
+            origin: LogOrigin(response)
+        )
     }
 }

@@ -50,7 +50,10 @@ struct StartQuestions {
                     throw ProgramError(refusal)
                 }
                 if founded == WALMetadata(nodeID: known.id, clusterID: answer.clusterID) {
-                    continue
+                    guard answer.origin == .restored else { continue }
+                    throw ProgramError(
+                        LogOrigin.empty.mismatch(in: self.configuration.dataDirectory)
+                    )
                 }
             }
             throw ProgramError(

@@ -102,6 +102,9 @@ struct PeerAdapter {
         if let hash = TokenHash.proven(by: self.member.core.id, self.member.configuration) {
             response.headers.append((TokenHash.header, hash))
         }
+        if let origin = self.member.core.logOrigin {
+            response.headers.append((LogOrigin.header, origin.rawValue))
+        }
         return response
     }
 
