@@ -44,10 +44,11 @@ public final class LMDBDatabase: Sendable {
 
     /// Opens the database at `path`, or makes an empty one when there is none.
     ///
-    /// A file of an earlier format is rewritten in the current one, as by `defragment`.
+    /// A file of an earlier format is rewritten in the current one, as by `defragment`, if `migrates`.
     public static func open(
         _ path: String,
-        _ options: LMDBOptions = LMDBOptions()
+        _ options: LMDBOptions = LMDBOptions(),
+        migrates: Bool = true
     ) throws(LMDBError) -> LMDBDatabase {
         let file = DatabaseFile(path: path)
         try file.inspect()
@@ -59,7 +60,7 @@ public final class LMDBDatabase: Sendable {
             return LMDBDatabase(file, options, try build.replace(file))
         }
         let database = try Self.open(inspected: path, options)
-        if database.current.environment.format != .current { try database.defragment() }
+        if migrates, database.hasEarlierFormat { try database.defragment() }
         return database
     }
 
@@ -131,6 +132,7 @@ public final class LMDBDatabase: Sendable {
         try LMDBSnapshot(self.current.environment)
     }
 
+    package var hasEarlierFormat: Bool { self.current.environment.format != .current }
     public var committedNumber: UInt64 { self.current.committed }
     /// The size of the file in bytes, as of the last commit.
     public var sizeOnDisk: Int { self.bytesOnDisk.load(ordering: .relaxed) }

@@ -41,6 +41,22 @@ import Testing
         #expect(try Files.list(directory.path) == ["db", "db-lock"])
     }
 
+    @Test func `format 1 takes commits, and an online defragmentation migrates it`() throws {
+        let directory = try TemporaryDirectory()
+        let database = try LMDBDatabase.open(Self.copySample(to: directory), migrates: false)
+        let store = try LMDBBackend(database)
+        for number in 1...3 as ClosedRange<UInt8> {
+            let row = [number]
+            store.put(.alarm, row.span, row.span)
+            let batch = store.seal()
+            if number == 2 { try database.defragment() }
+            try database.commit(batch)
+            store.committed(batch.number)
+            #expect(database.hasEarlierFormat == (number == 1))
+            #expect(store.rows(.alarm).map(\.value) == (1...number).map { [$0] })
+        }
+    }
+
     @Test func `no flipped bit changes the rows of a file that opens`() throws {
         let directory = try TemporaryDirectory()
         let path = try Self.copySample(to: directory)

@@ -24,7 +24,11 @@ struct MemberStart {
     func prepare() throws(ProgramError) -> MemberParts {
         do {
             let parts = try self.attempt()
-            self.defragmentIfWorthwhile(parts.database)
+            if parts.database.hasEarlierFormat {
+                try self.migrateFormat(parts.database)
+            } else {
+                self.defragmentIfWorthwhile(parts.database)
+            }
             return parts
         } catch let error as ProgramError {
             throw error
@@ -63,6 +67,38 @@ struct MemberStart {
         if let warning = FreeSpace.warning(bytes: free, data) { self.logger.warn(warning) }
         let start = try self.withInitialCluster()
         return self.configuration.clusterState == .existing ? try start.join() : try start.found()
+    }
+
+    /// Without room for a second copy, the member runs on the earlier format.
+    private func migrateFormat(_ database: LMDBDatabase) throws {
+        // The checksums add to the size, and the WAL needs room meanwhile.
+        let needed = database.sizeInUse + database.sizeInUse / 8 + FreeSpace.leastBytes
+        let free = try self.freeBytes()
+        if free >= needed {
+            self.logger.info(
+                "migrating the backend to format 2",
+                .number("bytes-in-use", database.sizeInUse)
+            )
+            do throws(LMDBError) {
+                try database.defragment()
+                return self.logger.info("migrated the backend to format 2")
+            } catch {
+                guard error.kind == .noSpace else { throw error }
+            }
+        }
+        self.logger.warn(
+            "not enough disk space to migrate the backend to format 2; it has no checksums "
+                + "until a restart or a defragmentation finds room",
+            .number("bytes-needed", needed),
+            .number("bytes-free", free)
+        )
+    }
+
+    /// The free space on the backend's disk.
+    private func freeBytes() throws -> Int {
+        try MemberDirectory.freeBytes(
+            dataDirectory: "\(self.configuration.dataDirectory)/member/snap"
+        )
     }
 
     /// A failure leaves the database as it was.
@@ -180,7 +216,7 @@ struct MemberStart {
         var log = ReplicaLog(recovered)
         let options = self.configuration.databaseOptions
         let database = try self.whenThereIsRoom {
-            try LMDBDatabase.open(directory.databasePath, options)
+            try LMDBDatabase.open(directory.databasePath, options, migrates: false)
         }
         try self.swapInReceived(log, directory, disk, database)
         let members = try log.members(over: try LMDBBackend(database))
@@ -244,14 +280,21 @@ struct MemberStart {
             databasePath: directory.databasePath,
             options: self.configuration.databaseOptions
         )
-        let build = try self.whenThereIsRoom { try received.build() }
+        let build = try self.whenThereIsRoom(for: Files.size(received.path) ?? 0) {
+            try received.build()
+        }
         try self.whenThereIsRoom { try database.install(build) }
         DiskWork.perform([.remove(file), .syncDirectory(file.directory)], disk, self.logger)
     }
 
     /// Repeats what a full disk keeps from being done, as a member does that runs: whoever ran before has
     /// promised to come back.
-    private func whenThereIsRoom<Value>(_ body: () throws -> Value) throws -> Value {
+    ///
+    /// After a failure it waits until `bytes` are free, since each attempt fills the disk.
+    private func whenThereIsRoom<Value>(
+        for bytes: Int = 0,
+        _ body: () throws -> Value
+    ) throws -> Value {
         var isTold = false
         while true {
             do {
@@ -266,7 +309,7 @@ struct MemberStart {
                     )
                 }
                 isTold = true
-                Pause.milliseconds(500)
+                repeat { Pause.milliseconds(500) } while try self.freeBytes() < bytes
             }
         }
     }
