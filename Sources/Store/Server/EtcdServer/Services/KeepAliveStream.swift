@@ -4,11 +4,17 @@ import NIOCore
 import ReplicaCore
 
 /// A stream of keep-alives: each is answered when the leader's leadership is confirmed.
+///
+/// Responses keep the order of the requests, although forwarded renewals finish in any order.
 final class KeepAliveStream: StreamHandler {
     private let member: Member
     private let stream: any StreamOutlet
     private var leaderBound: UInt64?
-    private var unanswered = 0
+    private var receivedCount = 0
+    private var answeredCount = 0
+    /// The results that wait for an earlier one, by the number of their request.
+    private var results: [Int: Result<[UInt8], GRPCError>] = [:]
+    private var unanswered: Int { self.receivedCount - self.answeredCount }
     private var hasEnded = false
 
     /// How many may be unanswered before the client has to wait.
@@ -28,10 +34,14 @@ final class KeepAliveStream: StreamHandler {
             self.stream.fail(error)
             return
         }
-        self.unanswered += 1
+        let number = self.receivedCount
+        self.receivedCount += 1
         if self.unanswered == Self.unansweredMax { self.stream.pauseReading() }
         self.member.askLeader(.keepAlive(request), by: self.member.caller(self.stream.context)) {
-            self.answer($0.mapError(self.member.status))
+            self.results[number] = $0.mapError(self.member.status)
+            while let result = self.results.removeValue(forKey: self.answeredCount) {
+                self.answer(result)
+            }
         }
     }
 
@@ -40,7 +50,7 @@ final class KeepAliveStream: StreamHandler {
         case .success(let bytes): self.stream.send(ByteBuffer(bytes: bytes))
         case .failure(let error): self.stream.fail(error)
         }
-        self.unanswered -= 1
+        self.answeredCount += 1
         if self.unanswered == Self.unansweredMax / 2 { self.stream.resumeReading() }
         self.finishIfDone()
     }

@@ -49,17 +49,16 @@ import Testing
             let next = try await successor.status().header?.memberID ?? 0
             let leader = try await EtcdMember.leader(of: fixture.members)
             try await leader.etcdctl.run(["move-leader", String(next, radix: 16)])
-            let ids = Array(-5...25 as ClosedRange<Int64>)
+            let ids = Array(-5...200 as ClosedRange<Int64>)
             for id in ids {
                 try await stream.send(ByteBuffer(bytes: LeaseKeepAliveRequest(id: id).encode()))
             }
-            var ttls: [Int64: Int64] = [:]
-            for _ in ids {
+            for id in ids {
                 let bytes = try #require(try await stream.next())
                 let kept = try LeaseKeepAliveResponse(decoding: Array(bytes.readableBytesView))
-                ttls[kept.id] = kept.ttl
+                try #require(kept.id == id)
+                #expect(kept.ttl == (granted.contains(id) ? 600 + id : 0))
             }
-            #expect(ids.map { ttls[$0] } == ids.map { granted.contains($0) ? 600 + $0 : 0 })
         }
         await connection.close()
     }
