@@ -61,6 +61,8 @@ import Testing
         #expect(try malformed.next() == "close 1000")
         let frames: [([UInt8], String)] = [
             ([0x81, 0], "close 1002"), ([0x80, 0x80, 0, 0, 0, 0], "close 1002"),
+            ([0xC1, 0x80, 0, 0, 0, 0], "close 1002"), ([0xA2, 0x80, 0, 0, 0, 0], "close 1002"),
+            ([0x99, 0x80, 0, 0, 0, 0], "close 1002"),
             ([0x81, 0xFF, 0, 0, 0, 0, 0x10, 0, 0, 0, 0, 0, 0, 0], "close 1009"),
         ]
         for (frame, answer) in frames {

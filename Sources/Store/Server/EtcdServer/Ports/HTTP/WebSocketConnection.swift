@@ -65,7 +65,10 @@ final class WebSocketConnection: ChannelInboundHandler, ResponseWriter {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let frame = Self.unwrapInboundIn(data)
-        guard frame.maskKey != nil else { return self.cancel(.protocolError) }
+        // No extension is negotiated that would define a reserved bit.
+        guard frame.maskKey != nil, !frame.rsv1, !frame.rsv2, !frame.rsv3 else {
+            return self.cancel(.protocolError)
+        }
         switch frame.opcode {
         case .text, .binary, .continuation:
             guard self.isReceivingMessage == (frame.opcode == .continuation) else {
