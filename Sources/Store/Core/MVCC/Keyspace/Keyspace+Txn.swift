@@ -81,27 +81,6 @@ extension Keyspace {
         )
     }
 
-    /// What earlier operations of a transaction do to keys that later ones keep something of.
-    struct TxnCheck {
-        var deletions: [(key: [UInt8], end: [UInt8], order: Int)] = []
-        var puts: [(key: [UInt8], order: Int)] = []
-        var order = 0
-
-        /// Whether a key lives after the operations so far; nil when none touched it.
-        func lives(_ key: [UInt8]) -> Bool? {
-            let deleted = self.deletions.last { Self.holds($0.key, $0.end, key) }?.order
-            let written = self.puts.last { $0.key == key }?.order
-            guard deleted != nil || written != nil else { return nil }
-            return (written ?? -1) > (deleted ?? -1)
-        }
-
-        private static func holds(_ start: [UInt8], _ end: [UInt8], _ key: [UInt8]) -> Bool {
-            guard !end.isEmpty else { return start == key }
-            guard !ByteOrder.precedes(key, start) else { return false }
-            return end == KeyRange.toTheLast || ByteOrder.precedes(key, end)
-        }
-    }
-
     /// Which branch each transaction takes, in the order in which they are met.
     private func decide(_ request: TxnRequest, _ path: inout [Bool]) {
         let succeeds = request.compare.allSatisfy { self.holds($0) }
@@ -120,13 +99,11 @@ extension Keyspace {
         let operations = path[step] ? request.success : request.failure
         step += 1
         for operation in operations {
-            check.order += 1
             switch operation.request {
             case .requestPut(let put)?:
                 try self.check(put, lives: check.lives(put.key))
-                check.puts.append((put.key, check.order))
-            case .requestDeleteRange(let deletion)?:
-                check.deletions.append((deletion.key, deletion.rangeEnd, check.order))
+                check.put(put.key)
+            case .requestDeleteRange(let deletion)?: check.delete(deletion.key, deletion.rangeEnd)
             case .requestTxn(let nested)?: try self.checkPuts(nested, path, &step, &check)
             case .requestRange?, nil: break
             }
