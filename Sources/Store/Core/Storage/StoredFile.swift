@@ -48,7 +48,8 @@ public enum StoredFile: Hashable, Sendable {
         let suffix = parts.dropFirst().joined(separator: ".")
         switch (directory, suffix, numbers.count) {
         case (.wal, "tmp", 1):
-            guard let number = Int(parts[0]), number >= 0 else { return nil }
+            // Both stores use only these two; another number is a user's file.
+            guard let number = Int(parts[0]), (0...1).contains(number) else { return nil }
             self = .spare(number)
         case (.snap, "snap.db", 1):
             guard let index = numbers[0] else { return nil }

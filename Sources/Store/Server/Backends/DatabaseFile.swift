@@ -101,7 +101,13 @@ struct DatabaseFile {
             let found = withUnsafePointer(to: &entry.pointee.d_name) {
                 $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
             }
-            if found.hasPrefix("\(name).tmp.") { leftovers.append("\(self.directory)/\(found)") }
+            guard found.hasPrefix("\(name).tmp.") else { continue }
+            let mark = found.dropFirst("\(name).tmp.".count).dropLast(
+                found.hasSuffix("-lock") ? 5 : 0
+            )
+            if mark == "new" || UInt64(mark) != nil {
+                leftovers.append("\(self.directory)/\(found)")
+            }
         }
         for path in leftovers { unlink(path) }
     }

@@ -35,6 +35,15 @@ struct RestoreSite {
         if let wal, Files.exists(wal), manifest?.covers(wal) != true {
             throw DataError("wal-dir \(GoValue.quoted(wal)) exists")
         }
+        // The staging path is emptied.
+        if let staging = self.separateWAL?.staging,
+            try Files.isLink(staging)
+                || Files.list(staging).contains(where: { StoredFile(name: $0, in: .wal) == nil })
+        {
+            throw DataError(
+                "\(GoValue.quoted(staging)) is not from an earlier restore; move it away"
+            )
+        }
     }
 
     private static func paths(ofWAL wal: String, in data: String) throws -> (String, String) {
