@@ -28,13 +28,14 @@ extension ClusterSpec {
             guard store.version != nil else { continue }
             var flags = member.extraFlags
             while !flags.isEmpty, seen.insert([store.binary] + flags.map(\.argument)).inserted {
-                let arguments = flags.map(\.argument) + ["--version"]
+                let given = flags.map(store.translated)
+                let arguments = given.map(\.argument) + ["--version"]
                 let output = try BriefCommand.output(of: store.binary, arguments)
                 guard StoreBinary.version(inOutput: output, of: store.kind) == nil else {
                     break
                 }
                 let line = output.split(separator: "\n").first.map(String.init) ?? ""
-                guard let refused = flags.firstIndex(where: { Self.names($0, line) }) else {
+                guard let refused = given.firstIndex(where: { Self.names($0, line) }) else {
                     let message = "\(store.binary) rejects these flags: \(line)"
                     problems.append(self.problem("store.flags", message))
                     break

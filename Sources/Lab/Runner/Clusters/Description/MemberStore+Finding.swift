@@ -43,7 +43,7 @@ extension MemberStore {
 
     /// The store's complaint about a member's flags; nil when it accepts them.
     package func objection(to member: ResolvedMember) throws -> String? {
-        let arguments = member.extraFlags.map(\.argument) + ["--version"]
+        let arguments = self.trialArguments(for: member)
         let output = try BriefCommand.output(of: self.binary, arguments)
         guard StoreBinary.version(inOutput: output, of: self.kind) == nil else { return nil }
         return String(output.prefix { !$0.isNewline })

@@ -140,7 +140,8 @@ package struct UnitRenderer: Sendable {
             ServerFlag("initial-cluster-token", self.cluster.token),
             ServerFlag("initial-cluster-state", state.rawValue),
         ]
-        let flags = (derived + self.cluster.securityFlags(of: member) + member.extraFlags).map {
+        let extra = member.extraFlags.map(self.cluster.store(of: member).translated)
+        let flags = (derived + self.cluster.securityFlags(of: member) + extra).map {
             UnitText.commandWord($0.argument)
         }
         // The executable's path is a word too, but `$` means nothing in it.

@@ -3,13 +3,9 @@ import Chaos
 import Clusters
 import EtcdAPI
 import Faults
-import FoundationEssentials
-import HTTP
-import NIOCore
-import NIOPosix
 
 extension ClusterAdmin {
-    /// The setting with which `ternd` reports an older version, and so keeps the cluster version down.
+    /// The setting with which `ternd` reports another version than 3.6.
     private static let compatibility = "compat-version"
 
     /// Throws unless a store can take the place of each of these members.
@@ -27,6 +23,13 @@ extension ClusterAdmin {
             do { try await self.host.copyProgram(of: changed, isTrial: true) } catch {
                 throw refusal("\(error)")
             }
+            if store.kind == .tern, let version = MinorVersion(changed.setting(Self.compatibility)),
+                version < current
+            {
+                throw refusal(
+                    "its \(Self.compatibility) is \(version), but the cluster is at version \(current)"
+                )
+            }
             guard store.kind == .etcd, let version = MinorVersion(store.version) else { continue }
             guard version >= current else {
                 let advice =
@@ -43,6 +46,9 @@ extension ClusterAdmin {
                 )
             }
             guard cluster.store(of: member).kind == .tern else { continue }
+            if version.minor >= 6, await self.hasV2Keys(member) {
+                throw refusal("etcd \(version) does not start with API v2 keys; delete them first")
+            }
             let ternctl = member.isLocal ? try Ternctl.path() : "ternctl"
             do { _ = try await self.host.files(of: member).run(ternctl, ["version"]) } catch {
                 throw refusal("converting its data needs ternctl on \(member.host)")
@@ -59,7 +65,7 @@ extension ClusterAdmin {
         do {
             _ = try await self.host.files(of: member).run(
                 store.binary,
-                member.extraFlags.map(\.argument) + ["--version"]
+                store.trialArguments(for: member)
             )
             return nil
         } catch {
@@ -105,7 +111,9 @@ extension ClusterAdmin {
         try await self.roster.update { $0.change(member.name) { $0 = changed } }
         let status = try await self.startAndCatchUp(changed)
         let name = ClusterText.store(store.kind, status.version)
-        return .result(member.name, "runs \(name) and has caught up")
+        let note =
+            try await self.awaitClusterVersion() ? "" : "; the cluster version has not risen yet"
+        return .result(member.name, "runs \(name) and has caught up\(note)")
     }
 
     /// Converts a stopped member's data for etcd.
@@ -135,6 +143,7 @@ extension ClusterAdmin {
     /// A member as it runs on another store.
     ///
     /// `ternd` takes over from etcd 3.4 or 3.5 reporting 3.5, which keeps the way back open.
+    /// From a cluster at 3.7 it takes over reporting that version.
     private static func member(
         _ member: ResolvedMember,
         of cluster: ResolvedCluster,
@@ -148,51 +157,13 @@ extension ClusterAdmin {
         if store.kind == .etcd {
             changed.extraFlags.removeAll { $0.name == Self.compatibility }
             changed.environment.removeAll { $0.name == variable }
-        } else if former.kind == .etcd, version?.minor ?? 6 < 6,
+        } else if former.kind == .etcd, let minor = version?.minor, minor != 6,
             member.setting(Self.compatibility) == nil
         {
-            changed.environment.append(EnvironmentVariable(variable, "3.5"))
+            changed.environment.append(EnvironmentVariable(variable, "3.\(max(5, minor))"))
         }
         changed.store = nil
         if cluster.store(of: changed) != store { changed.store = store }
         return changed
     }
-
-    /// The cluster version, as the leader's `/version` reports it.
-    private func clusterVersion() async throws -> MinorVersion {
-        struct Versions: Decodable {
-            var etcdcluster: String
-        }
-        return try await self.retry("get the cluster version", within: .seconds(5)) {
-            let leader = try await self.leader().member
-            let response = try? await HTTPClient.get(
-                leader.directClientURL,
-                path: "/version",
-                tls: self.clients.access.tls(of: leader, at: .client),
-                timeout: .seconds(2),
-                on: MultiThreadedEventLoopGroup.singleton.any()
-            ).get()
-            let versions = try? JSONDecoder().decode(
-                Versions.self,
-                from: Data(response?.body ?? [])
-            )
-            // A new cluster starts at 3.0, until its leader has collected the members' versions.
-            return MinorVersion(versions?.etcdcluster).flatMap { $0.minor > 0 ? $0 : nil }
-        }
-    }
-}
-
-/// An etcd 3 version without its patch level.
-struct MinorVersion: Comparable, CustomStringConvertible {
-    let minor: Int
-
-    init?(_ text: String?) {
-        let parts = (text ?? "").split(separator: ".")
-        guard parts.count >= 2, parts[0] == "3", let minor = Int(parts[1]) else { return nil }
-        self.minor = minor
-    }
-
-    var description: String { "3.\(self.minor)" }
-
-    static func < (left: Self, right: Self) -> Bool { left.minor < right.minor }
 }
