@@ -27,13 +27,13 @@ package enum HTTPDialer {
         on loop: any EventLoop,
         handler: some ChannelInboundHandler
     ) -> EventLoopFuture<any Channel> {
-        let bound = NIOLoopBound(handler, eventLoop: loop)
+        let bound = NIOLoopBound<any ChannelHandler>(handler, eventLoop: loop)
         let bootstrap = ClientBootstrap(group: loop)
             .connectTimeout(timeout)
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(.recvAllocator, value: Self.receiveBuffers)
             .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
+                DeferredPipeline.add(to: channel) { channel in
                     if url.isSecure {
                         let host = url.isUnix ? TLSHandler.host(ofSocket: url.path) : url.host
                         try channel.pipeline.syncOperations.addHandler(

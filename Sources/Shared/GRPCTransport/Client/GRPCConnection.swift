@@ -98,9 +98,12 @@ public final class GRPCConnection: Sendable {
         _ loop: any EventLoop,
         _ options: GRPCClientOptions
     ) async throws -> GRPCConnection {
-        let activity = ConnectionActivity()
-        let ready = loop.makePromise(of: Void.self)
-        let box = NIOLoopBoundBox<ClientHandler?>.makeEmptyBox(eventLoop: loop)
+        // Each address of a name is tried on a channel of its own.
+        typealias Attempt = (
+            channel: any Channel, handler: ClientHandler, ready: EventLoopFuture<Void>,
+            activity: ConnectionActivity
+        )
+        let attempts = NIOLoopBoundBox<[Attempt]?>.makeEmptyBox(eventLoop: loop)
         let giveUpAt = NIODeadline.now() + options.connectTimeout
         let bootstrap = try Self.bootstrap(loop, options).channelInitializer { channel in
             channel.eventLoop.makeCompletedFuture {
@@ -109,6 +112,7 @@ public final class GRPCConnection: Sendable {
                         TLSHandler(dialling: host, tls, protocols: ["h2"])
                     )
                 }
+                let (ready, activity) = (loop.makePromise(of: Void.self), ConnectionActivity())
                 let handler = ClientHandler(
                     loop: loop,
                     endpoint: endpoint,
@@ -116,30 +120,29 @@ public final class GRPCConnection: Sendable {
                     ready: ready,
                     draining: { activity.isActive.store(false, ordering: .releasing) }
                 )
-                box.value = handler
+                attempts.value =
+                    (attempts.value ?? []) + [(channel, handler, ready.futureResult, activity)]
                 try channel.pipeline.syncOperations.addHandler(handler)
             }
         }
-        let channel: any Channel
-        do {
-            channel = try await dial(bootstrap).get()
-        } catch {
-            ready.fail(error)
-            throw error
-        }
+        let (channel, handler, ready, activity) = try await dial(bootstrap).flatMapThrowing {
+            channel in
+            guard let attempt = attempts.value.take()?.first(where: { $0.channel === channel })
+            else { throw ChannelError.ioOnClosedChannel }
+            return (
+                channel, NIOLoopBound(attempt.handler, eventLoop: loop), attempt.ready,
+                attempt.activity
+            )
+        }.get()
         let timer = loop.scheduleTask(deadline: giveUpAt) {
-            box.value?.giveUpConnecting()
+            handler.value.giveUpConnecting()
         }
         defer { timer.cancel() }
         try await withTaskCancellationHandler {
-            try await ready.futureResult.get()
+            try await ready.get()
         } onCancel: {
             channel.close(promise: nil)
         }
-        let handler = try await loop.submit {
-            guard let handler = box.value else { throw ChannelError.ioOnClosedChannel }
-            return NIOLoopBound(handler, eventLoop: loop)
-        }.get()
         return GRPCConnection(
             channel: channel,
             handler: handler,

@@ -56,5 +56,11 @@ import Testing
             ])
             #expect(result.status == 0, "\(endpoint): \(result.errors)")
         }
+        // The same over HTTP/1.1: the first address of `localhost` refuses.
+        let listed = try await stage.run([
+            "ETCDCTL_API=2", BuiltTool.path("ternctl"), "--endpoints=http://localhost:12",
+            "--no-sync", "--command-timeout=60s", "ls",
+        ])
+        #expect(listed.status == 0, "\(listed.errors)")
     }
 }
