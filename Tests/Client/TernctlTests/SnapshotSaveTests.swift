@@ -48,4 +48,20 @@ import Testing
             )
         }
     }
+
+    @Test func `follows a link, and refuses a pipe`() async throws {
+        try await Session.withStore { session, _ in
+            try await session.expect(
+                #"""
+                \#(Self.begin)
+                $ ln -s b/s.db link; mkfifo pipe
+                $ ternctl snapshot save link > /dev/null; ternctl snapshot status b/s.db > /dev/null
+                $ ternctl snapshot save pipe 2>&1 | grep -c 'not a regular file'; stat -c %F link pipe
+                1
+                symbolic link
+                fifo
+                """#
+            )
+        }
+    }
 }

@@ -63,7 +63,10 @@ private enum SnapshotSaving {
 
     /// Returns the version of the stored form, which members tell from 3.6 on.
     private static func save(from client: EtcdClient, to path: String) async throws -> String {
-        let file = try PendingFile(path)
+        guard let target = try OutputFile.replaceablePath(path) else {
+            throw PlatformError("creating", path, reason: "it is not a regular file")
+        }
+        let file = try PendingFile(target)
         let progress = ProgressLine("fetching the snapshot")
         defer { progress.end() }
         let digest = Digest(.sha256)
