@@ -370,7 +370,11 @@ import Testing
             }
             try Files.makeDirectories("\(shared)/data/mine")
             #expect(try await shell.tern("up", "beside.yaml", with: dying).status == 3)
-            #expect(try Files.list(shared) == ["data", "logs", "notes", "supervisor.log"])
+            #expect(
+                try Files.list(shared) == [
+                    "data", "logs", "notes", "supervisor.log", "tern-start-failed",
+                ]
+            )
             #expect(try await shell.tern("up", "beside.yaml").status == 0)
             #expect(try await shell.tern("down", "-v").status == 0)
             #expect(try Files.list(shared) == ["data", "notes"])
