@@ -23,7 +23,7 @@ package struct OutageWords {
         switch fault.outcome {
         case .effective: fault.missedItsPoint ? "missed its point" : nil
         case _ where fault.isOperation: "failed"
-        case .ineffective: "did not take effect"
+        case .ineffective: fault.earlyEnd == nil ? "did not take effect" : "ended early"
         case .notHealed: "did not heal"
         }
     }

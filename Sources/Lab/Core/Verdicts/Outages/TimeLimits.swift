@@ -16,7 +16,8 @@ extension Expectations {
             && course.timeline.members.contains {
                 $0.spans.contains { $0.state == .unreachable }
             }
-        if course.delay?.complaint != nil || hasLostHost {
+        let hasUnknownEnd = course.faults.contains { $0.earlyEnd != nil }
+        if course.delay?.complaint != nil || hasLostHost || hasUnknownEnd {
             // The store cannot be held to times that were not its own.
             for index in timed.indices where timed[index].status == .violated {
                 timed[index].status = .inconclusive

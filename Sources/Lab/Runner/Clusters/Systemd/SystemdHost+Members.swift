@@ -38,6 +38,12 @@ extension SystemdHost: Host {
     }
 
     package func condition(of invocation: UnitInvocation) async -> UnitInvocation.Condition {
+        // systemd need not announce a thaw.
+        if let member = invocation.member, let (managed, site) = try? self.place(of: member),
+            (try? await self.tracker(of: member))?.state == .paused
+        {
+            try? await site.manager.refresh(managed.unit)
+        }
         guard let member = invocation.member, let tracker = try? await self.tracker(of: member),
             tracker.process?.start == invocation.start
         else { return .ended }

@@ -52,6 +52,11 @@ import Testing
             ssh host2 'nft flush ruleset; touch /var/lib/etcd/mine'
             exits 2 heal
             shows 'ENDED EARLY'
+            exits 0 pause n2
+            if ssh host2 'systemctl show -p FreezerState tern-lab-n2 | grep frozen && systemctl thaw tern-lab-n2'; then
+                exits 2 heal
+                shows 'n2 was resumed'
+            fi
             exits 0 down -v --yes
             [ "$(ssh host2 ls /var/lib/etcd)" = mine ]
             """#
