@@ -27,6 +27,7 @@ struct WatchTable {
         var unread = 0
         var isFull = false
         var owesProgress = false
+        var startRevision: Int64 = 0
         /// When the last message arrives at the member, and at the client.
         var lastRequest: Int64 = 0
         var lastResponse: Int64 = 0

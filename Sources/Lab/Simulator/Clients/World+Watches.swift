@@ -127,12 +127,18 @@ extension World {
                 return self.end(stream, because: EtcdError.notSupportedForLearner.message)
             }
             self.streams[stream].member = .has(life: node.life)
+            self.streams[stream].startRevision = creation.startRevision
             return core.watch(UInt64(stream), creation)
         }
         guard self.streams[stream].member == .has(life: node.life) else { return }
         switch request {
         case .cancelRequest(let cancel): core.cancelWatch(UInt64(stream), cancel.watchID)
-        case .progressRequest: core.requestProgress(UInt64(stream))
+        case .progressRequest:
+            // A member does not answer before it has reached the watch's start revision.
+            if self.streams[stream].startRevision > core.keyspace.currentRevision {
+                self.streams[stream].owesProgress = false
+            }
+            core.requestProgress(UInt64(stream))
         case .createRequest: break
         }
     }

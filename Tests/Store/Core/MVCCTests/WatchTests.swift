@@ -196,7 +196,9 @@ struct WatchTests {
         for _ in 0..<2 { pair.keyspace.advanceWatches(ticks: 20) }
         client.take(pair.keyspace, pair.model)
         for watcher in client.watched.values where watcher.cancelledBy == nil {
-            #expect(!watcher.request.progressNotify || !watcher.progress.isEmpty)
+            let start = watcher.request.startRevision
+            let isDue = watcher.request.progressNotify && start <= pair.model.current
+            #expect(!isDue || !watcher.progress.isEmpty)
         }
         for watcher in client.watched.values {
             client.expectComplete(watcher, upTo: pair.model.current, pair.model)
@@ -284,6 +286,21 @@ struct WatchTests {
         let told = Self.taken(keyspace)
         #expect(told.last?.watchID == -1 && told.last?.header?.revision == 6)
         #expect(told.dropLast().flatMap(\.events).count == 5)
+    }
+
+    @Test
+    func `no progress is reported below a watch's start revision`() throws {
+        let keyspace = Keyspace(MemoryBackend(), watches: WatchSettings(progressTicks: 1))
+        var request = WatchCreateRequest(key: Array("k".utf8), startRevision: 4)
+        request.progressNotify = true
+        keyspace.watch(1, request)
+        _ = Self.taken(keyspace)
+        for _ in 2...4 {
+            try Self.put(keyspace, "other")
+            keyspace.requestProgress(1)
+            keyspace.advanceWatches(ticks: 1)
+        }
+        #expect(Self.taken(keyspace).map { $0.header?.revision } == [4, 4])
     }
 
     @Test

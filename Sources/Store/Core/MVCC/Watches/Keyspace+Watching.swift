@@ -39,6 +39,7 @@ extension Keyspace {
             key: key,
             end: end,
             next: request.startRevision == 0 ? self.currentRevision + 1 : request.startRevision,
+            start: request.startRevision,
             skipsPuts: request.filters.contains(.noPut),
             skipsDeletions: request.filters.contains(.noDelete),
             wantsPrevious: request.prevKV,
@@ -125,7 +126,8 @@ extension Keyspace {
             let isAhead = PlantedBug.progressAheadOfEvents.isAlive && !watcher.isSynced
             if isAhead, !isBlocked { self.tell(watcher.stream, watcher.id) { _ in } }
             #endif
-            if !watcher.wasTold, watcher.isSynced, !isBlocked {
+            if !watcher.wasTold, watcher.isSynced, !isBlocked, watcher.start <= self.currentRevision
+            {
                 self.tell(watcher.stream, watcher.id) { _ in }
             }
             self.watches.watchers[slot]?.wasTold = false
@@ -165,6 +167,11 @@ extension Keyspace {
         self.watches.streams[stream]?.owesProgress = false
         // Without a watcher there is nothing to have come far.
         guard !known.watchers.isEmpty else { return }
+        // As in etcd, the request is dropped: a client would resume below its start revision.
+        let startsLater = known.watchers.values.contains {
+            self.watches.watchers[Int($0)]?.start ?? 0 > self.currentRevision
+        }
+        if startsLater { return }
         self.tell(stream, -1) { _ in }
     }
 

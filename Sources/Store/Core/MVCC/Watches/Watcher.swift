@@ -10,6 +10,8 @@ struct Watcher: Sendable {
     /// Invariant: everything before has been handed over, or does not concern it, and nothing from
     /// it on has: so that each event comes once, in order, also after the watcher fell behind.
     var next: Int64
+    /// The requested start revision, below which it gets no progress notification.
+    var start: Int64 = 0
     var skipsPuts: Bool
     var skipsDeletions: Bool
     var wantsPrevious: Bool
