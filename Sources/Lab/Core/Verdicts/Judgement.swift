@@ -84,7 +84,7 @@ package struct Judgement: Sendable {
         effort: Effort
     ) -> (CheckerResults, [RestoreOutcome]) {
         guard course.epochs.all.count > 1 else {
-            let leases = LeaseOptions(expectations, under: course.faults)
+            let leases = LeaseOptions(expectations, of: course.history)
             return (
                 CheckerResults(
                     of: course.history,

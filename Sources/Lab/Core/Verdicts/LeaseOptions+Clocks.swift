@@ -1,20 +1,29 @@
 import Checkers
 import Faults
+import Histories
 
 extension LeaseOptions {
     /// Allows for the expected drift and for the clock faults of a run.
     ///
-    /// Every member's clock counts, because the leader at a given moment is not known for certain.
-    init(_ expectations: Expectations, under faults: [FaultRecord]) {
+    /// Only the leader expires leases, so a member's clock counts only while it may lead.
+    init(_ expectations: Expectations, of history: History) {
         self.init()
         self.clockDriftMax = expectations.clockDriftMax
-        for fault in faults.sorted(by: { $0.requestedStart < $1.requestedStart }) {
+        let faults = history.faults.filter { $0.fault.clock != nil }
+        if faults.isEmpty { return }
+        let leaders = PossibleLeaders(of: history)
+        for fault in faults {
             guard let clock = fault.fault.clock else { continue }
             let start = fault.requestedStart
-            self.clockGains += [
-                ClockGain(during: start...max(start, fault.start), jump: clock.jump),
-                ClockGain(during: start...max(start, fault.end ?? .max), rate: clock.rate),
-            ]
+            let jump = start...max(start, fault.start)
+            if !leaders.periods(of: fault.resolved, within: jump).isEmpty {
+                self.clockGains.append(ClockGain(during: jump, jump: clock.jump))
+            }
+            self.clockGains += leaders.periods(
+                of: fault.resolved,
+                within: start...max(start, fault.end ?? .max)
+            ).map { ClockGain(during: $0, rate: clock.rate) }
         }
+        self.clockGains.sort { $0.time.lowerBound < $1.time.lowerBound }
     }
 }

@@ -35,8 +35,45 @@ import Verdicts
         )
     }
 
-    private static func findings(under fault: FaultRecord, goneAt end: Int64) -> [String] {
+    /// Each leader is given as the second of its observation, its name and its term.
+    private static let leaderships: [([(Int64, String, Int)], Bool)] = [
+        ([(1, "n1", 2)], true), ([(1, "n2", 2)], false),
+        ([(1, "n1", 2), (5, "n2", 3)], false), ([(1, "n2", 2), (14, "n3", 3)], false),
+        // n1 is observed late, has not yet stepped down, or may have led an unobserved term.
+        ([(1, "n2", 2), (14, "n1", 3)], true), ([(1, "n1", 2), (11, "n2", 3)], true),
+        ([(1, "n2", 2), (14, "n3", 4)], true),
+    ]
+
+    @Test(arguments: leaderships, ["clock n1 +1h", "clock n1 --rate 4"])
+    func `a clock fault excuses an early expiry only while its member may lead`(
+        leadership: (leaders: [(Int64, String, Int)], isExcused: Bool),
+        fault: String
+    ) throws {
+        let record = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: fault),
+            resolved: ["n1"],
+            requestedStart: 12 * Self.second,
+            requestedEnd: 30 * Self.second
+        )
+        let events = leadership.leaders.map { time, member, term in
+            LabEvent(
+                time: time * Self.second,
+                name: "leader",
+                fields: [.init("member", member), .init("term", "\(term)")]
+            )
+        }
+        let findings = Self.findings(under: record, goneAt: 18 * Self.second, events: events)
+        #expect(findings == (leadership.isExcused ? [] : ["lease-early-expiry"]))
+    }
+
+    private static func findings(
+        under fault: FaultRecord,
+        goneAt end: Int64,
+        events: [LabEvent] = []
+    ) -> [String] {
         var history = History()
+        history.events = events
         let member = history.member("n1")
         let calls = [
             (LeaseRequest(.grant, id: 1, ttl: 10), 10 * Self.second, Int64(10)),

@@ -1,6 +1,6 @@
 /// A clock fault that lets a member's leases expire sooner on the clients' clock.
 package struct ClockGain: Hashable, Sendable {
-    private let time: ClosedRange<Int64>
+    package let time: ClosedRange<Int64>
     private let jump: Int64
     private let rate: Double
 

@@ -46,7 +46,7 @@ extension CheckerResults {
         self.init(expectations, sweep: Self.counts(of: run.history))
         self.doubts = run.epochs.doubts
         for index in run.epochs.all.indices where run.epochs.isKnown(index) {
-            let leases = LeaseOptions(expectations, under: run.history.faults)
+            let leases = LeaseOptions(expectations, of: run.history)
             let epoch = EpochHistory(index, of: run, leases: leases)
             let results = CheckerResults(
                 of: epoch.history,
