@@ -67,6 +67,10 @@ private struct Accuser {
         case .watchResumable: self.watch("did not start at the requested revision")
         case .watchBookmarkable: self.watch("sent a progress notification ahead of its events")
         case .watchPrevious: self.watch("delivered a wrong previous key-value")
+        case .watchRevision: self.watch("reported a wrong revision")
+        case .wrongError: self.member("rejected \(self.request) with an error that did not apply")
+        case .leaseDiffers: self.member("returned wrong information about a lease")
+        case .lockDiffers: self.member("returned a wrong state of a lock or election")
         case .leaseEarly: Charge("A lease", "expired before its TTL had elapsed")
         case .leaseOutlived: Charge("A key", "outlived its lease")
         case .leaseSplit: Charge("The keys of a lease", "were not deleted atomically")
@@ -108,6 +112,7 @@ private struct Accuser {
 
     private func noun(_ operation: Operation) -> String {
         if operation.kind == .compaction { return "compaction" }
+        if operation.kind == .lease { return "lease request" }
         let steps = self.history.steps[operation.success]
         guard operation.compares.isEmpty, let first = steps.first else { return "transaction" }
         let isRead = steps.allSatisfy { if case .range = $0 { true } else { false } }

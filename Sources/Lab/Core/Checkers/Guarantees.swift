@@ -61,9 +61,11 @@ package struct Guarantees: Hashable, Sendable {
         return (report, swept.contradiction.map(revisions.expanded), guarantees)
     }
 
-    /// Adds the lock checker's verdict, which replaces the replay in a history with locks.
+    /// Adds the lock checker's verdict, which covers the keys that the sweep cannot replay.
     private func joined(_ sweep: SweepReport) -> SweepReport {
-        guard let lock = self.lock, sweep.verdict == .valid else { return sweep }
+        guard let lock = self.lock, !sweep.verdict.isInvalid, lock.verdict != .valid else {
+            return sweep
+        }
         var sweep = sweep
         sweep.verdict = lock.verdict
         return sweep

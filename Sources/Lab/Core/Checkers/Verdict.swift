@@ -5,6 +5,8 @@ public enum Verdict: Hashable, Sendable {
     case invalid(Violation)
     /// The checker could not tell within its bounds; never said when a violation is certain.
     case unknown(Undecided)
+
+    var isInvalid: Bool { if case .invalid = self { true } else { false } }
 }
 
 public struct Violation: Hashable, Sendable {
@@ -17,6 +19,8 @@ public struct Violation: Hashable, Sendable {
         case writeInThePast = "write-in-the-past"
         /// An answer that differs from what the writes up to its revision make of the store.
         case wrongAnswer = "wrong-answer"
+        /// An error that contradicts the store's state.
+        case wrongError = "wrong-error"
         /// An acknowledged write that later answers do not know.
         case lostWrite = "lost-write"
         /// A revision that no request in the history can have made.
@@ -44,6 +48,10 @@ public struct Violation: Hashable, Sendable {
         case watchBookmarkable = "watch-bookmarkable"
         /// A watch told something else of what was there before than what was there.
         case watchPrevious = "watch-prev-kv"
+        /// A watch message has a revision ahead of the store, or behind its own stream.
+        case watchRevision = "watch-revision"
+        /// A lease response has a wrong ID, TTL or key.
+        case leaseDiffers = "lease-differs"
         case leaseEarly = "lease-early-expiry"
         /// Something attached to a lease was there after the lease's end.
         case leaseOutlived = "lease-outlived"
@@ -59,6 +67,8 @@ public struct Violation: Hashable, Sendable {
         case lockOverlap = "lock-overlap"
         /// The fencing revisions of a lock or election did not rise.
         case lockFencing = "lock-fencing"
+        /// A response has a wrong key of a lock or election, or lacks the holder's.
+        case lockDiffers = "lock-differs"
     }
 
     public let kind: Kind

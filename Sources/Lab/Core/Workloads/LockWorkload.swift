@@ -149,6 +149,8 @@ public struct LockWorkload: Workload {
     }
 
     /// Writes the key that the lock protects, if the holder's key still exists.
+    ///
+    /// The previous value shows whether the last holder's write survived.
     private mutating func write(
         _ label: String,
         _ client: Int,
@@ -160,7 +162,7 @@ public struct LockWorkload: Workload {
             key: symbols.intern("resource/\(session.number)"),
             value: self.clients[client].value(symbols: &symbols),
             lease: 0,
-            wantsPrevious: false
+            wantsPrevious: true
         )
         let fence = Comparison(key: key, target: .createRevision, number: session.fence)
         let transaction = Transaction(compares: [fence], success: [put])

@@ -351,12 +351,14 @@ extension Violation.Kind {
         switch self {
         case .lostWrite: .acknowledgedWrites
         case .watchDiffers, .watchFilter, .watchOrdered, .watchUnique, .watchAtomic, .watchReliable,
-            .watchResumable, .watchBookmarkable, .watchPrevious:
+            .watchResumable, .watchBookmarkable, .watchPrevious, .watchRevision:
             .watches
-        case .leaseEarly, .leaseOutlived, .leaseSplit, .leaseRevived: .leases
+        case .leaseEarly, .leaseOutlived, .leaseSplit, .leaseRevived, .leaseDiffers: .leases
         case .answeredWithoutRight, .refusedDespiteRight: .rights
-        case .duplicateRevision, .staleRead, .writeInThePast, .wrongAnswer, .unexplainedRevision,
-            .neverWritten, .failedTookEffect, .duplicateExecution, .lockOverlap, .lockFencing:
+        case .duplicateRevision, .staleRead, .writeInThePast, .wrongAnswer, .wrongError,
+            .unexplainedRevision,
+            .neverWritten, .failedTookEffect, .duplicateExecution, .lockOverlap, .lockFencing,
+            .lockDiffers:
             .linearizability
         }
     }

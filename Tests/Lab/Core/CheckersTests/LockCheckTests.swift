@@ -188,7 +188,7 @@ private struct Election {
     }
 
     @Test(arguments: [100, 2_100])
-    func `the lock checker's verdict replaces the replay`(time: Int64) {
+    func `the lock checker's verdict is part of the sweep's`(time: Int64) {
         var election = Self.led()
         election.call(.campaign, 2, fence: 6, from: 30, to: time)
         election.write(2, fence: 6, revision: 9, from: 2_200, to: 2_210)

@@ -309,7 +309,8 @@ struct ModelRun {
             member: 0,
             watch: watch.number,
             kind: kind,
-            revision: kind == .broken ? 0 : self.store.revision,
+            revision: kind == .broken
+                ? 0 : events.last?.keyValue.modRevision ?? self.store.revision,
             events: events,
             compactRevision: compacted,
             at: self.tick()

@@ -11,8 +11,8 @@ public import Histories
 ///
 /// A lease that ends late breaks nothing. Times are those of the clients' one clock, and every bound
 /// is on the store's side: a time to live begins when its request was called, and a lease is gone
-/// when somebody has been told. What is left of leases by members that may be behind (their lists,
-/// remaining times, serializable reads) is no evidence.
+/// when somebody has been told. A TTL query shows whether a lease exists only once no member can lag
+/// (`MemberLag`). `LeaseResponses` checks the other fields.
 public enum LeaseCheck {
     public static func check(
         _ history: History,
@@ -44,11 +44,13 @@ public enum LeaseCheck {
             report.add(Self.doubt(undecided.sentence, undecided.operations))
         }
         let ends = LeaseEndings(of: history, swept.order)
+        let lag = MemberLag(of: history)
         for course in courses {
             var trial = LeaseTrial(
                 history: history,
                 course: course,
                 ending: ends.ending(of: course.lease),
+                lag: lag,
                 options: options
             )
             trial.run()
@@ -56,6 +58,7 @@ public enum LeaseCheck {
             report.judged += 1
             report.evidence += course.answers
         }
+        if let violation = LeaseResponses(of: history).violation { report.add(violation) }
         return report
     }
 

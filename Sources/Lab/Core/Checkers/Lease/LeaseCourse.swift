@@ -30,6 +30,8 @@ struct LeaseCourse: Sendable {
     var revocations: [OperationID] = []
     /// Answers that say that it is gone: revocations, keep-alives, refused puts.
     var farewells: [OperationID] = []
+    /// The TTL queries that found it, and those that did not; both may be stale.
+    var queries: (found: [OperationID], missed: [OperationID]) = ([], [])
     /// The answered writes that attached a key to it.
     var attachments: [OperationID] = []
     /// Current, linearizable answers that show a key attached to it.
@@ -51,13 +53,16 @@ struct LeaseCourse: Sendable {
             courses[position].answers += 1
             body(&courses[position])
         }
+        let notFound = Set(history.rejections.filter { $0.error == .leaseNotFound }.map(\.id))
         for (id, operation) in history.operations.enumerated() {
-            if let call = history.leaseCall(of: operation) {
+            if notFound.contains(id) {
+                let leases = history.requestedLeases(of: operation)
+                guard leases.count == 1, let lease = leases.first else { continue }
+                let isQuery = history.leaseCall(of: operation)?.request.action == .timeToLive
+                with(lease) { isQuery ? $0.queries.missed.append(id) : $0.farewells.append(id) }
+            } else if let call = history.leaseCall(of: operation) {
                 let lease = call.answer.map { $0.id == 0 ? call.request.id : $0.id }
                 with(lease ?? call.request.id) { $0.note(id, operation, call) }
-            } else if operation.outcome == .fail {
-                guard let lease = Self.refused(operation, history) else { continue }
-                with(lease) { $0.farewells.append(id) }
             } else if operation.isEvidence {
                 for position in Classification.branch(operation) {
                     guard case .put(_, _, let lease, _) = history.steps[position] else { continue }
@@ -77,7 +82,14 @@ struct LeaseCourse: Sendable {
 
     private mutating func note(_ id: OperationID, _ operation: Operation, _ call: LeaseCall) {
         switch call.request.action {
-        case .timeToLive, .list: return
+        case .list: return
+        case .timeToLive:
+            guard operation.outcome == .ok, let answer = call.answer else { return }
+            if answer.isNotFound {
+                self.queries.missed.append(id)
+            } else {
+                self.queries.found.append(id)
+            }
         case .revoke:
             if operation.outcome == .fail { return }
             self.revocations.append(id)
@@ -98,20 +110,6 @@ struct LeaseCourse: Sendable {
                 self.farewells.append(id)
             }
         }
-    }
-
-    /// The one lease that a request was refused for, because there was no such lease.
-    private static func refused(_ operation: Operation, _ history: History) -> Int64? {
-        guard history.labels[Int(operation.error)].contains("requested lease not found") else {
-            return nil
-        }
-        var leases = Set<Int64>()
-        for position in [operation.success, operation.failure].joined() {
-            if case .put(_, _, let lease, _) = history.steps[position], lease != 0 {
-                leases.insert(lease)
-            }
-        }
-        return leases.count == 1 ? leases.first : nil
     }
 
     /// The keys with leases that an answer shows as they were when it was given.

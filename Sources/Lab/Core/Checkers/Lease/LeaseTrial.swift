@@ -5,6 +5,7 @@ struct LeaseTrial {
     let history: History
     let course: LeaseCourse
     let ending: LeaseEndings.Ending?
+    let lag: MemberLag
     let options: LeaseOptions
     var report = GuaranteeReport()
 
@@ -31,13 +32,16 @@ struct LeaseTrial {
 
     /// The answers that say that it is gone, of those that cannot mean that it was not there yet.
     private var farewells: [OperationID] {
-        self.course.farewells.filter { id in
-            let call = self.history.operations[id].call
-            return self.course.revocations.contains(id)
-                || self.course.renewals.contains {
-                    self.history.operations[$0.operation].ret <= call
-                }
+        let granted = self.course.renewals.map { self.history.operations[$0.operation].ret }.min()
+        let queries = self.course.queries.missed.filter {
+            self.lag.isApplied(granted ?? .max, before: self.history.operations[$0].call)
         }
+        return queries
+            + self.course.farewells.filter { id in
+                let call = self.history.operations[id].call
+                return self.course.revocations.contains(id)
+                    || granted ?? .max <= call
+            }
     }
 
     private func mayBeRevoked(by time: Int64) -> Bool {
@@ -108,6 +112,7 @@ struct LeaseTrial {
         self.judgeReads(after: gone, witness, how)
         self.judgeAttachments(after: gone, witness, how)
         guard self.checks(.revival) else { return }
+        self.judgeLookups(after: gone, witness, how)
         for renewal in self.course.renewals where !renewal.isGrant && renewal.call > gone {
             self.violated(
                 .leaseRevived,
@@ -116,6 +121,25 @@ struct LeaseTrial {
                 witness: witness + [renewal.operation]
             )
         }
+    }
+
+    /// Revocations and TTL queries that found the lease after its end.
+    private mutating func judgeLookups(after gone: Int64, _ witness: [OperationID], _ how: String) {
+        let operations = self.history.operations
+        guard self.course.renewals.count(where: \.isGrant) <= 1 else { return }
+        let late =
+            self.course.revocations.first {
+                operations[$0].outcome == .ok && operations[$0].call > gone
+            }
+            ?? self.course.queries.found.first {
+                self.lag.isApplied(gone, before: operations[$0].call)
+            }
+        guard let late else { return }
+        self.violated(
+            .leaseDiffers,
+            "had ended according to \(how), but \(self.wording.name(late)) found it later",
+            witness: witness + [late]
+        )
     }
 
     private mutating func judgeReads(after gone: Int64, _ witness: [OperationID], _ how: String) {

@@ -28,7 +28,7 @@ public import Histories
 /// without touching the history's keys.
 ///
 /// The Lock and Election services write keys at revisions that their responses do not show. In a
-/// history that uses them only (1) and (3) are checked, and `LockCheck` takes the place of (2).
+/// history that uses them (2) covers the clients' keys, and `LockCheck` the services' keys.
 public enum RevisionSweep {
     public static func check(
         _ history: History,
@@ -54,9 +54,14 @@ public enum RevisionSweep {
         var sweep = Sweep(ended, classification, options)
         sweep.wantsOrder = isWanted
         var verdict = sweep.verdict()
-        if case .invalid = verdict, let cause = FailedWrites.violation(in: history) {
+        if verdict == .valid, !history.lockCalls.isEmpty {
+            let replayed = ClientKeys(of: history).sweep(options: options)
+            verdict = replayed.verdict
+            sweep.report.comparedKeyValues = replayed.comparedKeyValues
+        }
+        if verdict.isInvalid, let cause = FailedWrites.violation(in: history) {
             verdict = .invalid(cause)
-        } else if verdict == .valid, let violation = CompactedReads.violation(in: history) {
+        } else if !verdict.isInvalid, let violation = ErrorCheck.violation(in: history) {
             (verdict, sweep.order) = (.invalid(violation), nil)
         }
         sweep.report.verdict = verdict.without(operationsFrom: history.operations.count)

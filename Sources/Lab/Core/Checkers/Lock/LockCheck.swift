@@ -23,6 +23,11 @@ public enum LockCheck {
             rules.check(byName[name, default: []].sorted { $0.ret < $1.ret }, of: name)
         }
         var report = rules.report
+        if report.violations.isEmpty,
+            let violation = ServiceKeys(of: history, found.holds).violation
+        {
+            report.add(violation)
+        }
         report.judged = found.holds.count
         report.evidence = history.lockCalls.count { $0.answer != nil }
         report.note = rules.note

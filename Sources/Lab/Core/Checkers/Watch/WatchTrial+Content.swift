@@ -12,6 +12,14 @@ extension WatchTrial {
                 "delivered an unrequested previous key-value with \(self.text(event))"
             )
         }
+        if self.checks(.previous), let previous = event.previous, previous.key != event.keyValue.key
+        {
+            self.violated(
+                .watchPrevious,
+                message,
+                "reported \(self.wording.keyValue(previous)) as the state before \(self.text(event))"
+            )
+        }
         guard let order = self.order else { return }
         guard revision > 1, revision <= Int64(order.highest),
             let change = order.change(of: event.keyValue.key, at: Int(revision))
@@ -143,8 +151,7 @@ extension WatchTrial {
     /// Whether what was there right before a revision may have been compacted away.
     private func mayBeCompacted(before revision: Int64, _ message: Int) -> Bool {
         let time = self.history.watchBatches[message].time
-        return self.history.hasForeignWrites
-            || self.compactions.contains { $0.revision >= revision && $0.call <= time }
+        return self.compactions.mayReach(revision, by: time)
     }
 
     private static func agrees(_ got: KeyValue, _ state: KeyState) -> Bool {

@@ -12,8 +12,10 @@ struct WatchTrial {
     let opening: WatchOpening
     /// Its messages, as positions in `History.watchBatches`.
     let messages: [Int]
-    /// The requests for compactions that may have been done, with their calls.
-    let compactions: [(call: Int64, revision: Int64)]
+    let compactions: Compactions
+    /// Nil without an order of writes.
+    let bounds: RevisionBounds?
+    let applied: [Int16: RunningMaximum]
 
     var report = GuaranteeReport()
     let ranks: Range<Int>
@@ -51,9 +53,9 @@ struct WatchTrial {
         }
         let keySpace = KeySpace(of: history)
         let wording = Wording(history: history)
-        let compactions = history.operations.filter {
-            $0.kind == .compaction && $0.outcome != .fail
-        }.map { ($0.call, $0.argument) }
+        let compactions = Compactions(of: history)
+        let bounds = order == nil ? nil : RevisionBounds(of: history)
+        let applied = Self.appliedRevisions(in: history)
         return history.watches.map { opening in
             WatchTrial(
                 history: history,
@@ -64,6 +66,8 @@ struct WatchTrial {
                 opening: opening,
                 messages: messages[Name(process: opening.process, watch: opening.watch)] ?? [],
                 compactions: compactions,
+                bounds: bounds,
+                applied: applied,
                 ranks: keySpace.ranks(opening.key, to: opening.rangeEnd),
                 start: opening.startRevision == 0 ? nil : opening.startRevision,
                 covered: max(0, opening.startRevision) - 1
@@ -82,6 +86,7 @@ struct WatchTrial {
             case .cancelled: self.closed(position, batch)
             case .broken: break
             }
+            self.judgeHeader(batch, position)
         }
         // A message that was cut off is judged as far as it came.
         self.judgeEvents(isWhole: false)
@@ -173,6 +178,7 @@ extension WatchTrial {
                 "delivered \(self.text(event)), which its filter excludes"
             )
         }
+        self.adjustStart(toFirstEvent: revision)
         if self.checks(.notBeforeStart), let start = self.start, revision < start {
             self.violated(
                 .watchResumable,
@@ -291,14 +297,9 @@ extension WatchTrial {
     private mutating func closed(_ message: Int, _ batch: WatchBatch) {
         let compacted = batch.compactRevision
         guard compacted > 0, self.checks(.refusal) else { return }
-        let isRequested =
-            self.history.hasForeignWrites
-            || self.compactions.contains {
-                $0.revision == compacted && $0.call <= batch.time
-            }
         let told = min(self.last?.revision ?? 0, Int64.max - 1)
         let next = max(self.start ?? 0, told + 1)
-        if !isRequested {
+        if !self.compactions.mayEqual(compacted, by: batch.time) {
             self.violated(
                 .watchResumable,
                 message,

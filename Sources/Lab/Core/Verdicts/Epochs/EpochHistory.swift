@@ -28,7 +28,10 @@ struct EpochHistory: Sendable {
         self.run = run
         self.map = RevisionMap(lineage.map(\.origin.restore))
         self.backups = run.backups(leadingTo: index)
-        self.history.events = []
+        self.history.events.removeAll { $0.name != "leader" }
+        if Compactions(of: run.history).hasUnrecorded {
+            self.history.header.insert(Compactions.automatic, at: 0)
+        }
         for id in run.history.operations.indices { self.adjust(id) }
         self.selectWatches()
         for (epoch, origin) in lineage { self.addRestore(origin, at: run.epochs[epoch].start) }
@@ -44,6 +47,9 @@ struct EpochHistory: Sendable {
         guard let epoch = self.run.placement.operations[id] else {
             return self.adjustUnplaced(id, operation)
         }
+        if operation.outcome == .fail, self.namesSkippedRevision(operation) {
+            self.history.operations[id].error = 0
+        }
         guard epoch != self.index else { return }
         // The permissions of an earlier epoch's request were checked in that epoch.
         self.history.operations[id].user = 0
@@ -51,6 +57,13 @@ struct EpochHistory: Sendable {
         case .included: break
         case .excluded: self.erase(id)
         case .unknown: self.forgetOutcome(id)
+        }
+    }
+
+    /// Without the skipped revisions, a correct error for such a request would look wrong.
+    private func namesSkippedRevision(_ operation: Operation) -> Bool {
+        self.run.history.requestedRevisions(of: operation).contains {
+            self.map.skips(from: $0, through: $0 &+ 1)
         }
     }
 
@@ -181,7 +194,7 @@ struct EpochHistory: Sendable {
         for message in own where opening.startRevision > 0 {
             let compacted = self.history.watchBatches[message].compactRevision
             guard opening.startRevision < compacted,
-                self.map.skips(from: opening.startRevision, through: compacted)
+                self.map.skips(from: compacted - 1, through: compacted)
             else { continue }
             self.history.watchBatches[message].compactRevision = 0
         }

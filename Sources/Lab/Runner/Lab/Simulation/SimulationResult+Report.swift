@@ -1,4 +1,5 @@
 import Basics
+import Checkers
 package import Histories
 import Platform
 package import Reports
@@ -48,6 +49,7 @@ extension SimulationResult {
             .init("workload", self.options.workload.kind.rawValue),
             .init("command", SimulationText.command(self.options.seed, arguments)),
             .init("lab", Release.text),
+            Compactions.field(retentions: []),
             self.expectations.field,
         ]
         return history

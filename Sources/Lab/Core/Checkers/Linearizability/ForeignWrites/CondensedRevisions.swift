@@ -17,7 +17,7 @@ struct CondensedRevisions {
 
     init(of history: History) {
         self.history = history
-        // A history with locks is not replayed.
+        // A history with locks is condensed once `ClientKeys` has removed them.
         guard history.hasForeignWrites, history.lockCalls.isEmpty,
             let real = Self.kept(of: history)
         else { return }
