@@ -87,11 +87,11 @@ package enum BuiltTool {
         Files.parent(of: Files.parent(of: Files.parent(of: #filePath)))
     }
 
-    /// A Python with grpcio and jsonschema, as scripts/prepare makes it.
-    package static func python() throws -> String {
+    /// A Python of scripts/prepare: by default the one with grpcio and jsonschema.
+    package static func python(environment: String = "venv") throws -> String {
         let home = Environment.get("HOME") ?? "/root"
         let cache = Environment.get("XDG_CACHE_HOME") ?? "\(home)/.cache"
-        let path = "\(cache)/tern/venv/bin/python"
+        let path = "\(cache)/tern/\(environment)/bin/python"
         guard Executables.find(path) != nil else {
             throw FixtureError("\(path) is missing: run scripts/prepare")
         }

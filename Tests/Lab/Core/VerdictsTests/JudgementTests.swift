@@ -117,12 +117,15 @@ private struct Sketch {
     @Test func `a run in which nothing is wrong holds`() {
         let verdict = Sketch.healthy.verdict()
         #expect(verdict.status == .holds)
-        #expect(verdict.results.map(\.name) == ["linearizable", "lostAcks"])
+        #expect(verdict.results.map(\.name) == ["linearizable", "lostAcks", "agreement"])
         #expect(
             verdict.sentence
-                == "Holds: 2 of 2 expectations met in 2 operations. No fault was injected."
+                == "Holds: 3 of 3 expectations met in 2 operations. No fault was injected."
         )
-        #expect(verdict.results[0].line == "  ok   linearizable: expected yes, observed yes")
+        #expect(
+            verdict.results[0].line
+                == "  ok   linearizable: expected yes, observed yes (1 read, 1 write)"
+        )
     }
 
     @Test func `a stale read violates, unless nothing was promised`() {

@@ -9,6 +9,13 @@ extension Expectations {
         if let limit = self.newLeaderWithin { timed.append(Self.newLeader(limit, course, samples)) }
         if let limit = self.writeOutage { timed.append(Self.outage(limit, course, samples)) }
         timed += self.percentiles.map { $0.result(of: samples) }
+        // Through endpoints, the time without a quorum is unknown and cannot be subtracted.
+        for index in timed.indices
+        where course.availability != nil && timed[index].status == .violated {
+            timed[index].status = .inconclusive
+            timed[index].sentence =
+                timed[index].statement + " The lab cannot tell whether the cluster had a quorum."
+        }
         if let limit = self.failedRequests { timed.append(limit.result(of: course.failedRequests)) }
         // Through endpoints, an unreachable member is a finding and not a failure of the lab.
         let hasLostHost =

@@ -31,14 +31,11 @@ extension Experiment {
         }
         self.expectations.agreement = false
         guard !hasUnits else { return notes }
-        if self.expectations.newLeaderWithin != nil || self.expectations.writeOutage != nil {
-            notes.append(
-                "elections and outages are measured but have no limit, because the faults are unknown"
-            )
+        if self.expectations.newLeaderWithin != nil {
+            notes.append("elections are measured but have no limit, because the faults are unknown")
         }
         self.expectations.newLeaderWithin = nil
-        self.expectations.writeOutage = nil
-        self.expectations.percentiles = []
+        self.expectations.percentiles.removeAll { $0.subject == .newLeaderWithin }
         return notes
     }
 
