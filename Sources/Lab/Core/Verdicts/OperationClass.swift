@@ -20,6 +20,14 @@ extension History {
         return operation.isSerializable ? .serializableRead : .read
     }
 
+    /// The start of the error of a request that the lab itself refused.
+    package static let notSent = "not sent: "
+
+    /// Whether the request never left, and so says nothing about the store.
+    func wasWithheld(_ operation: Operation) -> Bool {
+        operation.outcome == .fail && self.labels[Int(operation.error)].hasPrefix(Self.notSent)
+    }
+
     /// Whether an operation was acknowledged and created a revision.
     func wrote(_ operation: Operation) -> Bool {
         guard operation.outcome == .ok else { return false }

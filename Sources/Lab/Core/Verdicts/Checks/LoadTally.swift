@@ -57,6 +57,7 @@ struct LoadTally {
         }
         for operation in history.operations where operation.process < History.firstFinalReadProcess
         {
+            guard !history.wasWithheld(operation) else { continue }
             let isOK = operation.outcome == .ok
             self.actions[Int(operation.label)].add(
                 operation,

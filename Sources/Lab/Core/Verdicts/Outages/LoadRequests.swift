@@ -18,7 +18,7 @@ struct LoadRequests: Sendable {
     ]
 
     /// In order of their calls.
-    let operations: ArraySlice<Operation>
+    let operations: [Operation]
     /// The last call, or the time until which every member had a request to answer.
     let end: Int64
     private let history: History
@@ -28,7 +28,9 @@ struct LoadRequests: Sendable {
     init(of history: History, _ timeline: RunTimeline, until duration: Int64) {
         let limit = timeline.loadEnd
         self.history = history
-        self.operations = history.operations.prefix { $0.call < limit }
+        self.operations = history.operations.prefix { $0.call < limit }.filter {
+            !history.wasWithheld($0)
+        }
         self.isAnswer = history.labels.map { label in Self.answers.contains { label.hasSuffix($0) }
         }
         var ends: [Int16: Int64] = [:]

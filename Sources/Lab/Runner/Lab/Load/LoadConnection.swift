@@ -1,3 +1,4 @@
+import Verdicts
 import EtcdAPI
 import EtcdClient
 import Histories
@@ -99,7 +100,10 @@ struct LoadConnection: Sendable {
         _ body: () async throws -> Reply
     ) async throws(Failure) -> Reply {
         guard self.space?.admit(bytes) != false else {
-            throw Failure(outcome: .fail, label: "not sent: the run has reached its space limit")
+            throw Failure(
+                outcome: .fail,
+                label: History.notSent + "the run has reached its space limit"
+            )
         }
         do throws(Failure) {
             return try await Self.sending(body)
@@ -115,7 +119,7 @@ struct LoadConnection: Sendable {
         do {
             return try await body()
         } catch let refusal as Namespace.Refusal {
-            throw Failure(outcome: .fail, label: "not sent: \(refusal.reason)")
+            throw Failure(outcome: .fail, label: History.notSent + refusal.reason)
         } catch let error as EtcdClientError {
             throw Failure(outcome: Outcome(error), label: error.label, cause: error)
         } catch {
