@@ -22,7 +22,12 @@ struct LockAndElectionTests {
             )
         }
         // The waiting key was put before the wait: the request may still get the lock.
-        #expect(error?.code == .deadlineExceeded && error?.outcome == .unknown)
+        #expect(error?.outcome == .unknown)
+        // etcd has the same deadline, and reports it in its own way if its timer fires first.
+        #expect(
+            error?.code == .deadlineExceeded || error?.message == "context deadline exceeded",
+            "\(error.debugDescription)"
+        )
 
         let waiting = Task { try await client.lock(LockRequest(name: name, lease: two)) }
         _ = try await client.unlock(UnlockRequest(key: held.key))

@@ -31,7 +31,7 @@ import Verdicts
         #expect(try #require(verdict.restores.first).lostWrites == lost)
         #expect(
             verdict.sentence
-                == "Holds: 4 of 4 expectations met in 8 operations. No fault was injected."
+                == "Holds: 2 of 2 expectations met in 8 operations. No fault was injected."
                 + " The restore rolled back 2 acknowledged writes, which is not a violation."
                 + " Service resumed 4.00 ms after the restore."
         )
@@ -248,7 +248,9 @@ import Verdicts
         self.run.store.compacted = 3
         var watch = self.run.watch(from: 2)
         self.run.deliver(to: &watch)
-        #expect(self.run.judgement.status == (isInBackup ? .holds : .violated))
+        let verdict = self.run.judgement
+        #expect(verdict.status == (isInBackup ? .inconclusive : .violated))
+        #expect(verdict.doubts.allSatisfy { $0.hasPrefix("No watch received an event") })
     }
 
     @Test(arguments: [false, true])

@@ -392,8 +392,7 @@ private struct Sketch {
         var expectations = Expectations()
         expectations.newLeaderWithin = 5 * Self.second
         let verdict = Self.history(successor: successor).verdict(expectations)
-        let result = try #require(verdict.results.last)
-        #expect(result.name == "newLeaderWithin")
+        let result = try #require(verdict.results.first { $0.name == "newLeaderWithin" })
         #expect(result.status == status)
         #expect(result.observed == observed)
     }
@@ -414,7 +413,9 @@ private struct Sketch {
             requestedEnd: 30 * Self.second
         )
         sketch.event("fault", record.fields(phase: .healed), at: 30 * Self.second)
-        let result = try #require(sketch.verdict(expectations).results.last)
+        let result = try #require(
+            sketch.verdict(expectations).results.first { $0.name == "newLeaderWithin" }
+        )
         #expect(result.status == .violated)
         #expect(result.observed == observed)
     }
@@ -479,8 +480,8 @@ private struct Sketch {
                 == "Inconclusive: The test harness delayed link n1>n2 by 450 ms at 1.500 s."
         )
         #expect(
-            verdict.results.last?.detail
-                == "The election after kill @leader → n1 took 650ms. The limit is 200ms."
+            verdict.results.first { $0.name == "newLeaderWithin" }?.detail
+                == "The election at 1.000 s lasted 650ms. The limit is 200ms. The fault was kill @leader → n1."
                 + " Harness delays account for 450 ms of it."
         )
     }
@@ -500,7 +501,9 @@ private struct Sketch {
         sketch.event("fault", record.fields(phase: .healed), at: 1_500_000_000)
         let delay = LabDelay(place: "client c1", time: 1_500_000_000, length: 400_000_000)
         sketch.history.events.append(delay.event)
-        let result = try #require(sketch.verdict(expectations).results.last)
+        let result = try #require(
+            sketch.verdict(expectations).results.first { $0.name == "newLeaderWithin" }
+        )
         #expect(result.observed == "450ms")
         #expect(result.status == .violated)
     }

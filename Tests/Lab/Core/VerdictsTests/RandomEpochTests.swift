@@ -153,8 +153,12 @@ private struct RandomRun {
         for seed in Array(UInt64(1)...150) + [1_558] {
             let random = RandomRun(seed: seed)
             let verdict = random.run.judgement
+            let history = verdict.course.history
+            let hasIdleWatches = !history.watches.isEmpty && history.watchEvents.isEmpty
             #expect(
-                verdict.status == .holds,
+                hasIdleWatches
+                    ? verdict.sentence == "Inconclusive: No watch received an event."
+                    : verdict.status == .holds,
                 "seed \(seed): \(verdict.sentence) \(verdict.evidence)"
             )
             #expect(verdict.restores.map(\.lostWrites) == random.lostWrites, "seed \(seed)")

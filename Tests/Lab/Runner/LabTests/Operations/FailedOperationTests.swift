@@ -30,7 +30,7 @@ import Testing
             #expect(try await shell.tern("restore", "ops.yaml").status == 64)
             try await shell.succeed("stop", "n1")
             let data = "\(shell.directory.dataPath)/n1"
-            let lock = try FileLock.take("\(data)/mine")
+            let lock = try FileLock.take("\(data)/member/wal/mine")
             #expect(try await shell.tern("restore", "first.db").errors.contains("is in use"))
             withExtendedLifetime(lock) {}
             try #require(
@@ -110,18 +110,11 @@ import Testing
             try await shell.up(members: "1")
             try await shell.succeed("backup", "first.db")
             try await shell.ternctl("put", "key", "second")
-            // Even root cannot delete a directory by a path longer than PATH_MAX.
-            let half = String(repeating: "/" + String(repeating: "d", count: 200), count: 12)
-            let (outer, inner) = ("\(shell.directory.dataPath)/n1\(half)", shell.path("inner"))
-            for path in [outer, inner + half] {
-                try FileManager.default.createDirectory(
-                    atPath: path,
-                    withIntermediateDirectories: true
-                )
-            }
-            try #require(rename(inner, "\(outer)/inner") == 0)
+            // The lab neither refuses nor deletes this entry, so the restored directory cannot move in.
+            let obstacle = "\(shell.directory.dataPath)/n1/lost+found"
+            try Files.makeDirectories(obstacle)
             let failed = try await shell.tern("restore", "first.db")
-            try #require(rename("\(outer)/inner", inner) == 0)
+            try Files.remove(obstacle)
             #expect(failed.status == 3, "\(failed.errors)")
             #expect(try await shell.tern("start", "n1").errors.contains("restore"))
             try await shell.succeed("down")
