@@ -15,7 +15,10 @@ import Testing
     @Test func `only the store's files are deleted from a data and a WAL directory`() async throws {
         try await Shell.use { shell in
             let root = shell.scratch.path
-            try self.plant(["disk/member/a.py", "disk/fixtures/b.json", "wal/mine.tmp"], in: shell)
+            try self.plant(
+                ["disk/member/a.py", "disk/fixtures/client/key.pem", "wal/mine.tmp"],
+                in: shell
+            )
             try shell.write(
                 Self.head
                     + "members: [{name: n1, dataDirectory: disk, flags: {wal-dir: \(root)/wal}}]",
@@ -33,7 +36,7 @@ import Testing
             let down = try await shell.succeed("down", "-v")
             #expect(down.output.contains("other files in \(root)/disk"))
             #expect(try Files.list("\(root)/disk/member") == ["a.py"])
-            #expect(try Files.list("\(root)/disk/fixtures") == ["b.json"])
+            #expect(try Files.list("\(root)/disk/fixtures/client") == ["key.pem"])
             #expect(try Files.list("\(root)/wal") == ["mine.tmp"])
         }
     }

@@ -6,13 +6,16 @@ package struct StoreDirectory: Sendable {
     /// The subdirectories that hold these entries, innermost first.
     private let parents: [String]
 
-    package init(data path: String) {
-        self.path = path
+    init(dataOf member: ResolvedMember) {
+        // Without automatic TLS, files of these names are the user's.
+        let fixtures = [(MemberPort.client, "fixtures/client"), (.peer, "fixtures/peer")].filter {
+            member.signsItself($0.0)
+        }.map(\.1)
+        self.path = member.dataDirectory
         self.entries =
             ["snap", "wal", "wal.tmp", "wal.broken.*", "corrupted-by-tern"].map { "member/\($0)" }
-            + ["client", "peer"].flatMap { ["fixtures/\($0)/cert.pem", "fixtures/\($0)/key.pem"] }
-            + ["half-restored"]
-        self.parents = ["member", "fixtures/client", "fixtures/peer", "fixtures"]
+            + fixtures.flatMap { ["\($0)/cert.pem", "\($0)/key.pem"] } + ["half-restored"]
+        self.parents = ["member"] + fixtures + (fixtures.isEmpty ? [] : ["fixtures"])
     }
 
     package init(wal path: String) {
@@ -39,8 +42,8 @@ package struct StoreDirectory: Sendable {
     package func otherFiles(on files: any HostFiles) async throws -> [String] {
         let find =
             ["find", ".", "-mindepth", "1"]
-            + self.parents.flatMap { ["-path", "./\($0)", "-o"] }
-            + (self.entries + ["lost+found"]).flatMap { ["-path", "./\($0)", "-prune", "-o"] }
+            + self.parents.flatMap { ["-path", "./\($0)", "-type", "d", "-o"] }
+            + self.entries.flatMap { ["-path", "./\($0)", "-prune", "-o"] }
             + ["-prune", "-print0"]
         return try await self.run(ShellWord.line(find), on: files).split(separator: "\0")
             .map { self.path + $0.dropFirst() }.sorted()
@@ -56,7 +59,7 @@ extension ResolvedCluster {
     /// A member's directories, with the WAL first because it may be inside the data directory.
     package func storeDirectories(of member: ResolvedMember) -> [StoreDirectory] {
         (self.walDirectory(of: member).map { [StoreDirectory(wal: $0)] } ?? [])
-            + [StoreDirectory(data: member.dataDirectory)]
+            + [StoreDirectory(dataOf: member)]
     }
 
     /// The paths in a member's directories that are not the store's.

@@ -30,6 +30,9 @@ import Testing
             #expect(try await shell.tern("restore", "ops.yaml").status == 64)
             try await shell.succeed("stop", "n1")
             let data = "\(shell.directory.dataPath)/n1"
+            try Files.makeDirectories("\(data)/lost+found")
+            #expect(try await shell.tern("restore", "first.db").status == 64)
+            try Files.remove("\(data)/lost+found")
             let lock = try FileLock.take("\(data)/member/wal/mine")
             #expect(try await shell.tern("restore", "first.db").errors.contains("is in use"))
             withExtendedLifetime(lock) {}
@@ -107,12 +110,30 @@ import Testing
         async throws
     {
         try await Shell.use { shell in
-            try await shell.up(members: "1")
+            // A file that appears after the checks keeps the restored directory from moving in.
+            let obstacle = "\(shell.directory.dataPath)/n1/late"
+            let script = """
+                #!/bin/sh
+                case "$*" in *restore*) touch "\(obstacle)" ;; esac
+                exec "\(try BuiltTool.path("ternctl"))" "$@"
+                """
+            try Files.writeAtomically(Array(script.utf8), to: shell.path("ternctl"), mode: 0o755)
+            try shell.writeCluster(members: "1")
+            // tern uses the ternctl beside it.
+            try FileManager.default.copyItem(
+                atPath: BuiltTool.path("tern"),
+                toPath: shell.path("tern")
+            )
+            let up = try await BuiltTool.run(
+                shell.path("tern"),
+                ["up", "ops.yaml"],
+                environment: shell.environment,
+                directory: shell.scratch.path
+            )
+            try #require(up.status == 0, "\(up.errors)")
+            try await shell.ternctl("put", "key", "first")
             try await shell.succeed("backup", "first.db")
             try await shell.ternctl("put", "key", "second")
-            // The lab neither refuses nor deletes this entry, so the restored directory cannot move in.
-            let obstacle = "\(shell.directory.dataPath)/n1/lost+found"
-            try Files.makeDirectories(obstacle)
             let failed = try await shell.tern("restore", "first.db")
             try Files.remove(obstacle)
             #expect(failed.status == 3, "\(failed.errors)")
