@@ -1,3 +1,4 @@
+import NIOCore
 import Verdicts
 import EtcdAPI
 import EtcdClient
@@ -82,6 +83,9 @@ struct LoadConnection: Sendable {
         }
         return Watch(stream: stream, namespace: self.namespace)
     }
+
+    /// Connects and logs in; the first request repeats whatever has failed.
+    func open() async { _ = try? await self.client.status(timeout: .seconds(5)) }
 
     func status() async throws(EtcdClientError) -> StatusResponse { try await self.client.status() }
 

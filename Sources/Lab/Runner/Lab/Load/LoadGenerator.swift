@@ -11,6 +11,9 @@ actor LoadGenerator {
     /// Those to a former member stay open, because watches may still use them.
     private var clients: [LoadClient] = []
 
+    /// The clients that `prepare` has connected, until the load takes them.
+    private var prepared: [Int: (address: String, client: LoadClient)] = [:]
+
     /// `users` are those of the workload, which must exist before it runs.
     init(
         _ experiment: Experiment,
@@ -22,6 +25,20 @@ actor LoadGenerator {
         self.target = target
         self.recorder = recorder
         self.users = users
+    }
+
+    /// Connects and logs in, so that the time for it does not count as an outage.
+    func prepare() async {
+        await withDiscardingTaskGroup { group in
+            for number in 0..<self.experiment.clients {
+                guard let route = self.route(of: number) else { continue }
+                let client = self.connect(number, to: route, watches: LoadWatches())
+                self.prepared[number] = (route.address, client)
+                for store in [client.store] + client.users.values {
+                    group.addTask { await store.open() }
+                }
+            }
+        }
     }
 
     /// Works from `start` to `end`, nanoseconds of the run's clock, or until the board shows a
@@ -39,7 +56,7 @@ actor LoadGenerator {
     }
 
     private nonisolated func run(client number: Int, _ pace: LoadPace, _ board: RunBoard) async {
-        let watches = LoadWatches()
+        let watches = await self.watches(of: number)
         var process: Int32? = Int32(number)
         var version = self.target.version
         while let first = process, let route = self.route(of: number) {
@@ -52,11 +69,18 @@ actor LoadGenerator {
         }
     }
 
+    private func watches(of number: Int) -> LoadWatches {
+        self.prepared[number]?.client.watches ?? LoadWatches()
+    }
+
     private nonisolated func route(of number: Int) -> LoadRoute? {
         self.target.route(ofClient: number, pinning: self.experiment.pinning)
     }
 
     private func connect(_ number: Int, to route: LoadRoute, watches: LoadWatches) -> LoadClient {
+        if let ready = self.prepared.removeValue(forKey: number), ready.address == route.address {
+            return ready.client
+        }
         let client = LoadClient(
             number: number,
             clients: self.experiment.clients,

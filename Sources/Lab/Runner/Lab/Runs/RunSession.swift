@@ -133,6 +133,7 @@ struct RunSession: Sendable {
 
     /// Runs the load, with the online check, the progress line and the faults, if there are any.
     func work(_ load: LoadGenerator, _ nemesis: NemesisDriver? = nil) async throws {
+        await load.prepare()
         self.enter(.load)
         let start = self.recorder.clock.now
         let end = start + self.experiment.duration
