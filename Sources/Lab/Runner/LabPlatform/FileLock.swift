@@ -17,7 +17,7 @@ package final class FileLock: Sendable {
         close(self.descriptor)
     }
 
-    /// Whether the previous holder has deleted the file, so that this lock excludes nobody.
+    /// Whether the previous holder has deleted the file, so that this lock has no effect.
     package var isDeleted: Bool {
         var status = stat()
         return fstat(self.descriptor, &status) == 0 && status.st_nlink == 0

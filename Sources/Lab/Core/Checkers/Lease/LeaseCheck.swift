@@ -11,7 +11,7 @@ public import Histories
 ///
 /// A lease that ends late breaks nothing. Times are those of the clients' one clock, and every bound
 /// is on the store's side: a time to live begins when its request was called, and a lease is gone
-/// when somebody has been told. A TTL query shows whether a lease exists only once no member can lag
+/// when a response has shown its end. A TTL query shows whether a lease exists only once no member can lag
 /// (`MemberLag`). `LeaseResponses` checks the other fields.
 public enum LeaseCheck {
     public static func check(

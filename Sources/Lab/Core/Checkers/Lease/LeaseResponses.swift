@@ -3,7 +3,7 @@ import Histories
 /// Checks the fields of lease responses by rules that also hold for a lagging member.
 struct LeaseResponses {
     private let history: History
-    /// The grant requests for each ID; 0 stands for an ID that the store chose and nobody learned.
+    /// The grant requests for each ID; 0 stands for a store-chosen ID whose response was lost.
     private var grants: [Int64: [Operation]] = [:]
     /// The first invocation that may have attached each key to each lease.
     private var attachments: [Int64: [Symbol: Int64]] = [:]

@@ -1,3 +1,4 @@
+import Checkers
 import Histories
 
 /// Counts the requests of the workload by kind, without the lab's own.
@@ -32,10 +33,6 @@ struct LoadTally {
         }
     }
 
-    /// Errors that a sound store gives to some requests of the workloads.
-    private static let answers = [
-        "compacted", "future revision", "lease not found", "permission denied", "election: ",
-    ]
     /// Fewer requests of one action may all have met a fault.
     private static let attemptsMin = 10
 
@@ -49,9 +46,7 @@ struct LoadTally {
 
     init(of history: History) {
         self.actions = Array(repeating: Requests(), count: history.labels.count)
-        let isAnswer = history.labels.map { label in
-            AccessChange.isAbsence(label) || Self.answers.contains { label.contains($0) }
-        }
+        let isAnswer = history.expectedErrors
         func hasPut(_ steps: Range<Int>) -> Bool {
             history.steps[steps].contains { if case .put = $0 { true } else { false } }
         }
@@ -61,7 +56,7 @@ struct LoadTally {
             let isOK = operation.outcome == .ok
             self.actions[Int(operation.label)].add(
                 operation,
-                isServed: isOK || isAnswer[Int(operation.error)]
+                isServed: isOK || isAnswer[Int(operation.error)] || history.isDenied(operation)
             )
             switch history.operationClass(operation) {
             case .read, .serializableRead: self.reads.add(operation, isServed: isOK)

@@ -8,15 +8,6 @@ struct LoadRequests: Sendable {
     /// The lab's request timeout.
     private static let timeout: Int64 = 1_000_000_000
 
-    /// The endings of etcd's errors that answer a request, and that workloads provoke in a healthy cluster.
-    private static let answers = [
-        "required revision has been compacted", "required revision is a future revision",
-        "requested lease not found", "lease already exists", "key not found",
-        "revision of auth store is old", "permission is not granted to the role",
-        "role is not granted to the user", "election: not leader", "election: no leader",
-        "session is expired",
-    ]
-
     /// In order of their calls.
     let operations: [Operation]
     /// The last call, or the time until which every member had a request to answer.
@@ -31,8 +22,7 @@ struct LoadRequests: Sendable {
         self.operations = history.operations.prefix { $0.call < limit }.filter {
             !history.wasWithheld($0)
         }
-        self.isAnswer = history.labels.map { label in Self.answers.contains { label.hasSuffix($0) }
-        }
+        self.isAnswer = history.expectedErrors
         var ends: [Int16: Int64] = [:]
         for operation in self.operations {
             ends[operation.member] = max(
@@ -60,6 +50,17 @@ struct LoadRequests: Sendable {
 }
 
 extension History {
+    /// For each label, whether it is an error that the workloads provoke in a healthy cluster.
+    var expectedErrors: [Bool] {
+        let endings =
+            StoreError.allCases.map(\.rawValue) + [
+                "key not found", "revision of auth store is old", "session is expired",
+            ]
+        return self.labels.map {
+            AccessChange.isAbsence($0) || endings.contains(where: $0.hasSuffix)
+        }
+    }
+
     /// Whether a request waits for another client, and so may time out in a healthy cluster.
     func mayBlock(_ operation: Operation) -> Bool {
         self.lockCall(of: operation)?.action.acquires ?? false

@@ -124,8 +124,9 @@ extension Expectations {
         var isOver = true
     }
 
-    /// The wait that a promise is judged by: the worst one that was too long by the store's own doing,
-    /// else the worst of all, with what of it was the lab's where that made it too long.
+    /// The worst wait that exceeds the limit without harness delays, or else the worst of all.
+    ///
+    /// `excuse` is the harness delay that took it over the limit.
     private static func worst(
         of waits: [Wait],
         _ limit: Int64,
@@ -159,12 +160,12 @@ extension Expectations {
 }
 
 extension ExpectationResult {
-    /// The same result; where nobody can say whether the store or the lab was too slow, inconclusive.
+    /// The result as inconclusive if harness delays may have caused the violation.
     fileprivate func excused(by share: LabLateness.Share?) -> ExpectationResult {
         guard let share else { return self }
         var result = self
         result.status = .inconclusive
-        // A delay that makes the whole run doubtful is told there.
+        // A delay that makes the whole run doubtful is reported separately.
         if share.longest.complaint == nil { result.sentence = share.longest.sentence }
         result.detail += " Harness delays account for \(Figures.duration(share.length)) of it."
         return result

@@ -27,6 +27,4 @@ package struct RunScript: Hashable, Sendable {
         self.members = self.schedule.roster(from: members).names
     }
 
-    /// Whether the history has a restore, which needs history format 3.
-
 }
