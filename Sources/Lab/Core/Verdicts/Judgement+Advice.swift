@@ -25,8 +25,7 @@ extension Judgement {
             ]
         }
         return [
-            "Next: look for errors in the report and in the members' logs. If there are none, repeat"
-                + " the run with a longer --duration."
+            "Next: remove the cause and repeat the run. The report lists the clients' errors."
         ]
     }
 
