@@ -57,16 +57,29 @@ import Verdicts
         return leaders
     }
 
-    @Test func `election times agree with the simulator's`() {
+    @Test func `election times agree with the simulator's`() throws {
         var elections = 0
         for seed in 1...Self.seeds {
             let run = PolledRun(Self.options(seed), tail: 8_000 * Self.millisecond)
             let leaders = Self.leaders(in: run.truth)
             let course = RunCourse(of: run.polled)
-            for election in course.elections {
-                guard let new = leaders.first(where: { $0.term == election.term }) else { continue }
+            for election in course.elections where election.term != nil {
+                let new = try #require(leaders.first { $0.term == election.term }, "seed \(seed)")
                 let delay = election.time.upperBound - new.time.lowerBound
-                #expect(new.member == election.newLeader && delay >= 0, "seed \(seed): \(election)")
+                #expect(
+                    new.member == election.newLeader && (0...Self.tolerance).contains(delay),
+                    "seed \(seed): \(election)"
+                )
+                let served = run.truth.operations.filter {
+                    $0.call > election.time.lowerBound + Self.tolerance
+                        && $0.ret < new.time.lowerBound && run.truth.acknowledges($0, as: .write)
+                }
+                // A leader that thaws may serve a few requests before it is deposed.
+                let service = (served.last?.call ?? 0) - (served.first?.ret ?? 0)
+                #expect(
+                    service < 100 * Self.millisecond,
+                    "seed \(seed): \(election) starts too early"
+                )
             }
             for outage in course.outages {
                 let fault = course.faults[outage.fault]
@@ -99,7 +112,12 @@ import Verdicts
             start <= old.time.upperBound, fault.hit.contains(old.member)
         else {
             // A fault on other members can depose a leader too.
-            let isDeposed = outage.vacancy.map { $0.upperBound >= fault.requestedStart }
+            let isDeposed = outage.vacancy.map { vacancy in
+                leaders.contains {
+                    $0.time.upperBound <= vacancy.upperBound
+                        && $0.time.upperBound + Self.tolerance >= vacancy.lowerBound
+                }
+            }
             #expect(isDeposed ?? (outage.leadership == .notHit), note)
             return false
         }
@@ -111,6 +129,7 @@ import Verdicts
                 fault.fault.kind != .kill
                 && course.elections.contains {
                     $0.oldLeader == old.member
+                        && ($0.fault != nil || $0.time.lowerBound > outage.window.upperBound)
                         && $0.time.lowerBound - Self.tolerance <= old.time.upperBound
                         && $0.time.upperBound >= start
                 }
@@ -156,7 +175,7 @@ import Verdicts
         switch fault.fault.kind {
         case .kill, .restart: #expect(loss <= fault.start, note)
         case .pause, .isolate:
-            let outlasts = stepDown - (fault.end ?? stepDown) > 900 * Self.millisecond
+            let outlasts = stepDown - (fault.end ?? stepDown) > 100 * Self.millisecond
             #expect(loss <= fault.start || outlasts && isObserved, note)
         default: #expect(loss <= fault.start || isObserved, note)
         }

@@ -1,5 +1,6 @@
+import Faults
 /// A limit on a percentile of the election times or write outages of a run, or of a set of runs.
-package struct PercentileLimit: Sendable, Hashable, Codable {
+package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
     package enum Subject: String, Sendable, Codable, CaseIterable {
         case newLeaderWithin, writeOutage
     }
@@ -9,12 +10,20 @@ package struct PercentileLimit: Sendable, Hashable, Codable {
         package var length: Int64
         /// Whether its end was observed; otherwise the length is a lower bound.
         var isOver: Bool
+        /// True for an election that a restore overlaps.
+        var isCutShort: Bool?
         /// The part of it in which the lab itself was late.
         package var harnessDelay: Int64
 
-        package init(_ length: Int64, isOver: Bool = true, harnessDelay: Int64 = 0) {
+        package init(
+            _ length: Int64,
+            isOver: Bool = true,
+            isCutShort: Bool = false,
+            harnessDelay: Int64 = 0
+        ) {
             self.length = length
             self.isOver = isOver
+            self.isCutShort = isCutShort ? true : nil
             self.harnessDelay = harnessDelay
         }
     }
@@ -39,27 +48,41 @@ package struct PercentileLimit: Sendable, Hashable, Codable {
 
     package var name: String { "\(self.subject.rawValue).p\(self.percent)" }
 
-    /// The result is inconclusive if it depends on harness delays, or on the real lengths of unfinished waits.
+    var expected: String { "at most \(SpanText.print(self.limit))" }
+
+    /// The result for the pooled samples of a set.
     package func result(of samples: TimeSamples) -> ExpectationResult {
-        var result = samples.result(named: self.name, self.subject, limit: self.limit)
-        let waits = samples[self.subject]
-        guard !waits.isEmpty, result.status == .holds else { return result }
-        result.status = .inconclusive
-        func percentile(_ length: (Wait) -> Int64) -> Int64 {
-            waits.map(length).sorted().percentile(self.percent)
+        self.check(samples).result(named: self.name, expected: self.expected)
+    }
+
+    func check(_ course: RunCourse) -> CheckResult {
+        self.check(TimeSamples(of: course)).doubted(course.quorumDoubt ?? course.harnessDoubt())
+    }
+
+    /// The result is undecided if it depends on harness delays, or on the real lengths of unfinished waits.
+    private func check(_ samples: TimeSamples) -> CheckResult {
+        samples.check(self.subject, limit: self.limit) { waits, evidence in
+            func percentile(_ length: (Wait) -> Int64) -> Int64 {
+                waits.map(length).sorted().percentile(self.percent)
+            }
+            let least = percentile(\.length)
+            let most = percentile { $0.isOver ? $0.length : .max }
+            let observed = "\(least == most ? "" : "at least ")\(Figures.duration(least))"
+            if most <= self.limit { return .met(evidence, observed: observed) }
+            if percentile({ $0.length &- $0.harnessDelay }) > self.limit {
+                return .violated(
+                    "\(self.name): expected \(self.expected), observed \(observed).",
+                    witness: "",
+                    observed: observed,
+                    evidence: evidence
+                )
+            }
+            return .undecided(
+                "",
+                observed: least > self.limit ? "\(observed), with harness delays" : observed,
+                evidence: evidence
+            )
         }
-        let observed = percentile(\.length)
-        let most = percentile { $0.isOver ? $0.length : .max }
-        result.observed =
-            "\(observed == most ? "" : "at least ")\(Figures.duration(observed))"
-        if most <= self.limit {
-            result.status = .holds
-        } else if percentile({ $0.length &- $0.harnessDelay }) > self.limit {
-            result.status = .violated
-        } else if observed > self.limit {
-            result.observed += ", with harness delays"
-        }
-        return result
     }
 
 }

@@ -82,7 +82,7 @@ extension RunReport {
             id: "failed-requests",
             title: "Failed requests",
             lead:
-                "The share of requests that failed or timed out, in all and at each member. A client sends nothing while it waits for a timeout.",
+                "The share of requests that failed or timed out, in all and at each member. A request that times out also stands for those that its client could not send meanwhile.",
             heads: ["Failed requests", "All"],
             members: members,
             rows: periods.filter { $1.total.failed > 0 }.map { title, counts in

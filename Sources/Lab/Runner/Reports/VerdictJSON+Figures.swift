@@ -39,7 +39,10 @@ extension VerdictJSON {
 
     static func failures(_ failures: FailedRequests) -> JSONText {
         func fields(_ count: RequestCount) -> Fields {
-            [("requests", .integer(count.requests)), ("failed", .integer(count.failed))]
+            [
+                ("requests", .integer(count.requests)), ("failed", .integer(count.failed)),
+                ("time", .optional(count.time)), ("failedTime", .optional(count.failedTime)),
+            ]
         }
         let members = failures.members.sorted { $0.key < $1.key }.map {
             ($0.key, JSONText.object(fields($0.value)))
@@ -69,6 +72,7 @@ extension VerdictJSON {
             ("from", .integer(election.time.lowerBound)),
             ("to", .integer(election.time.upperBound)),
             ("length", election.isCutShort ? .null : .integer(election.length)),
+            ("lengthMin", .integer(election.length)),
             ("ended", .boolean(election.newLeader != nil)),
             ("oldLeader", .string(election.oldLeader)),
             ("newLeader", election.newLeader.map { .string($0) } ?? .null),

@@ -235,17 +235,21 @@ enum VerdictJSON {
         case .notHit: .object([("leaderHit", .boolean(false))])
         case .kept(let member):
             .object([
-                ("leaderHit", .boolean(true)), ("changed", .boolean(false)),
-                ("leader", .string(member)),
+                ("leaderHit", .boolean(true)), ("changed", .boolean(outage.sharedElection != nil)),
+                (
+                    "leader",
+                    (outage.sharedElection.map(\.newLeader) ?? member).map { .string($0) } ?? .null
+                ),
             ])
         case .lost(let after):
             .object([
-                ("leaderHit", .boolean(true)), ("changed", .boolean(true)), ("leader", .null),
+                ("leaderHit", .boolean(outage.hasHitLeader)), ("changed", .boolean(true)),
+                ("leader", .null),
                 ("timeWithoutLeader", outage.isElectionCutShort ? .null : .integer(after)),
             ])
         case .changed(let after, let member, let term):
             .object([
-                ("leaderHit", .boolean(true)), ("changed", .boolean(true)),
+                ("leaderHit", .boolean(outage.hasHitLeader)), ("changed", .boolean(true)),
                 ("leader", .string(member)),
                 ("term", .integer(term)),
                 ("timeToNewLeader", outage.isElectionCutShort ? .null : .integer(after)),

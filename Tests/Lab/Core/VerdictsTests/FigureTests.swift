@@ -12,7 +12,7 @@ private struct Run {
         case write(term: Int64 = 2, after: Int64 = 1)
         case emptyDelete(after: Int64 = 1)
         case error(String)
-        case timeout
+        case timeout, unsent
     }
 
     static let millisecond: Int64 = 1_000_000
@@ -30,7 +30,8 @@ private struct Run {
         }
     }
 
-    private mutating func request(_ reply: Reply, to member: Int16, at call: Int64) {
+    mutating func request(_ reply: Reply, to member: Int16, at call: Int64) {
+        if case .unsent = reply { return }
         let key = self.history.symbols.intern("a")
         var step = Step.put(key: key, value: key, lease: 0, wantsPrevious: false)
         if case .emptyDelete = reply {
@@ -52,6 +53,7 @@ private struct Run {
             self.history.complete(id, with: answer, at: call + wait * Self.millisecond)
         }
         switch reply {
+        case .unsent: break
         case .write(let term, let wait): answer(term, wait)
         case .emptyDelete(let wait): answer(2, wait)
         case .error(let text):
@@ -160,6 +162,10 @@ private struct Run {
             period.contains(time) ? .emptyDelete(after: time == 5_000 ? 400 : 1) : .write()
         }
         #expect(slowOnce.gaps == [400])
+        let brief = Run { time, _ in
+            (3_000..<4_000).contains(time) ? .emptyDelete(after: time == 3_440 ? 120 : 1) : .write()
+        }
+        #expect(brief.gaps.allSatisfy { $0 <= 120 })
     }
 
     @Test(arguments: ["writeOutage=1s", "writeOutage.p90=1s"])
@@ -173,6 +179,47 @@ private struct Run {
             try Run { time, _ in time < 18_000 ? .write() : .timeout }.result(limit).status
                 == .violated
         )
+    }
+
+    @Test(arguments: [(Int64(20_100), RunStatus.holds), (48_000, .inconclusive)])
+    func `an outage that outlasts the load may last until the next write`(
+        write: Int64,
+        status: RunStatus
+    ) throws {
+        var run = Run { time, _ in time < 18_000 ? .write() : .timeout }
+        run.event("phase", [("name", "final")], at: write)
+        run.request(.write(), to: 0, at: write * Run.millisecond)
+        let result = try run.result("writeOutage=4s")
+        #expect(result.status == status)
+    }
+
+    @Test(arguments: [
+        "key not found", "session is expired", "revision of auth store is old",
+        "lease already exists",
+    ])
+    func `an error that cannot answer a put is a failure`(error: String) {
+        #expect(
+            Run { time, _ in (8_000..<16_000).contains(time) ? .error(error) : .write() }.gaps == [
+                8_020
+            ]
+        )
+    }
+
+    @Test func `a member that hangs fails its share, although its clients send less`() throws {
+        var run = Run { time, member in
+            member != 3 || !(6_000..<12_000).contains(time)
+                ? .write() : time % 600 == 40 ? .timeout : .unsent
+        }
+        try run.fault("isolate n3", ["n3>n1", "n3>n2"], 6_000..<12_000)
+        let total = run.course.outages[0].failedRequests.total
+        #expect(total.failed == 10 && total.requests == 210 && total.text == "33.3%")
+    }
+
+    @Test func `an election without an end is undecided within its limit`() throws {
+        var run = Run { time, _ in time < 18_000 ? .write() : .timeout }
+        try run.fault("kill n1", ["n1"], 18_000..<20_000)
+        run.leads("", 2, at: 18_000)
+        #expect(try run.result("newLeaderWithin=8s").status == .inconclusive)
     }
 
     @Test func `a short wait is an outage if it exceeds the limit`() throws {

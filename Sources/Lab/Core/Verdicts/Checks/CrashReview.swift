@@ -10,6 +10,9 @@ struct CrashReview {
     /// How long a process may take to end after a signal, in nanoseconds.
     private static let signalGrace: Int64 = 30_000_000_000
 
+    /// The signals that end neither store: SIGPIPE, SIGCHLD to SIGURG, and SIGWINCH.
+    private static let harmlessSignals: Set<Int32> = [13, 17, 18, 19, 20, 21, 22, 23, 28]
+
     private(set) var outcome = CheckOutcome()
     /// The panics and fatal signals that are no violation.
     private(set) var remarks: [String] = []
@@ -79,7 +82,8 @@ struct CrashReview {
             return "the run saw no exit that belongs to it"
         }
         if let sent = crash.sent, sent.time >= time - Self.signalGrace,
-            crash.fatalSignal == nil || ![2, 15].contains(sent.signal)
+            !Self.harmlessSignals.contains(sent.signal),
+            crash.fatalSignal == nil || crash.signal == sent.signal
         {
             return "it was ending after signal \(sent.signal)"
         }

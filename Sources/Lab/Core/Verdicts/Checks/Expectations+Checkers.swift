@@ -5,21 +5,21 @@ extension Expectations {
     func results(of checks: CheckerResults, course: RunCourse) -> [ExpectationResult] {
         let load = LoadTally(of: course.history)
         let reports = checks.reports
-        let first: [(any Checker)?] = [
+        var checkers: [(any Checker)?] = [
             self.linearizable ? OrderChecker(checks: checks, load: load) : nil,
             self.watch ? WatchChecker(report: reports["watch"]) : nil,
             self.lease ? LeaseChecker(report: reports["lease"], load: load) : nil,
             self.users ? PermissionChecker(report: reports["users"]) : nil,
             self.lostAcks.map { LostWriteChecker(limit: $0, lost: checks.lost, load: load) },
+            self.exitStatus.map { ExitChecker(status: $0) },
+            self.exclusive ? course.program.exclusivity : nil,
+            self.newLeaderWithin.map { TimeLimit(subject: .newLeaderWithin, limit: $0) },
+            self.writeOutage.map { TimeLimit(subject: .writeOutage, limit: $0) },
         ]
-        var results = first.compactMap { $0?.result(of: course) }
-        if let status = self.exitStatus {
-            results.append(course.program.result(exitStatus: status))
-        }
-        if self.exclusive { results.append(course.program.exclusivity.result) }
-        let last: [(any Checker)?] = [
-            self.agreement ? AgreementChecker() : nil, self.progress ? ProgressChecker() : nil,
-        ]
-        return results + self.limitResults(of: course) + last.compactMap { $0?.result(of: course) }
+        for limit in self.percentiles { checkers.append(limit) }
+        checkers.append(self.failedRequests)
+        if self.agreement { checkers.append(AgreementChecker()) }
+        if self.progress { checkers.append(ProgressChecker()) }
+        return checkers.compactMap { $0?.result(of: course) }
     }
 }

@@ -46,7 +46,7 @@ struct LoadTally {
 
     init(of history: History) {
         self.actions = Array(repeating: Requests(), count: history.labels.count)
-        let isAnswer = history.expectedErrors
+        let expectedErrors = ExpectedErrors(in: history)
         func hasPut(_ steps: Range<Int>) -> Bool {
             history.steps[steps].contains { if case .put = $0 { true } else { false } }
         }
@@ -56,7 +56,7 @@ struct LoadTally {
             let isOK = operation.outcome == .ok
             self.actions[Int(operation.label)].add(
                 operation,
-                isServed: isOK || isAnswer[Int(operation.error)] || history.isDenied(operation)
+                isServed: isOK || expectedErrors.answers(operation) || history.isDenied(operation)
             )
             switch history.operationClass(operation) {
             case .read, .serializableRead: self.reads.add(operation, isServed: isOK)

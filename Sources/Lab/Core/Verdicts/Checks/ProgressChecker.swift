@@ -32,6 +32,15 @@ struct ProgressChecker: Checker {
                     + " \(members.joined(separator: ", ")) did not deliver the last write"
             )
         }
+        let watched = progress.watches.filter { $0.due != nil || $0.isBehind }.map {
+            Int($0.opening.member)
+        }
+        let unwatched = progress.writers.filter {
+            !watched.contains(history.members.firstIndex(of: $0) ?? -1)
+        }
+        if !history.watches.isEmpty, !plan.needsOnlyOne, !unwatched.isEmpty {
+            missing.append("no watch stayed open through \(unwatched.joined(separator: ", "))")
+        }
         let alive = progress.leases.intersection(progress.survivors ?? [])
         if !alive.isEmpty {
             missing.append("\(Figures.quantity(alive.count, "abandoned lease")) did not expire")

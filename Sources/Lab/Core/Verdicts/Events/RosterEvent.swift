@@ -2,7 +2,7 @@ package import Histories
 
 /// The event `roster`: the members of the cluster from this time on.
 ///
-///     "n1":"voter tern 0.1.0","n4":"learner etcd 3.5.16"
+///     "n1":"voter tern 3.6.14","n4":"learner etcd 3.5.16"
 package struct RosterEvent: RunEvent, Hashable {
     package struct Entry: Sendable, Hashable {
         package var member: String

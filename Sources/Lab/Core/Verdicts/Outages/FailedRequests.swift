@@ -5,9 +5,17 @@ import Histories
 package struct RequestCount: Sendable, Hashable, Codable {
     package var requests = 0
     package var failed = 0
+    /// The sum of the requests' weights, in nanoseconds; see `RequestIndex`.
+    package var time: Int64?
+    package var failedTime: Int64?
 
-    /// From 0 to 1.
-    package var share: Double { Double(self.failed) / Double(max(1, self.requests)) }
+    /// The weighted share of the failed requests, from 0 to 1.
+    package var share: Double {
+        guard let time = self.time, time > 0 else {
+            return Double(self.failed) / Double(max(1, self.requests))
+        }
+        return Double(self.failedTime ?? 0) / Double(time)
+    }
 
     /// The share as `33.3%`, or a dash without requests.
     package var text: String {
@@ -19,8 +27,11 @@ package struct RequestCount: Sendable, Hashable, Codable {
 
 extension Sequence<RequestCount> {
     package var sum: RequestCount {
-        self.reduce(RequestCount()) {
-            RequestCount(requests: $0.requests &+ $1.requests, failed: $0.failed &+ $1.failed)
+        self.reduce(into: RequestCount()) { sum, count in
+            sum.requests &+= count.requests
+            sum.failed &+= count.failed
+            sum.time = (sum.time ?? 0) &+ (count.time ?? 0)
+            sum.failedTime = (sum.failedTime ?? 0) &+ (count.failedTime ?? 0)
         }
     }
 }
@@ -34,23 +45,59 @@ package struct FailedRequests: Sendable, Hashable {
 }
 
 /// Counts the failed requests of any period of the load.
+///
+/// A waiting client sends nothing, so a plain count would hide a member that hangs (coordinated omission).
+/// Each request is therefore weighted by the time until its member's next request.
 struct RequestIndex {
-    /// For each member, the times of the calls, ascending.
-    private var calls: [String: (all: [Int64], failed: [Int64])] = [:]
+    /// The times of some calls, ascending, and the running sums of their weights.
+    private struct Calls {
+        var times: [Int64] = []
+        var sums: [Int64] = [0]
+
+        mutating func add(_ time: Int64, weight: Int64) {
+            self.sums.append(self.sums[self.times.count] + weight)
+            self.times.append(time)
+        }
+
+        func weight(in time: Range<Int64>) -> Int64 {
+            self.sums[self.times.countInFront { $0 < time.upperBound }]
+                - self.sums[self.times.countInFront { $0 < time.lowerBound }]
+        }
+    }
+
+    /// Twice the request timeout. A member that gets no request for longer has no waiting client.
+    private static let weightMax: Int64 = 2_000_000_000
+
+    private var calls: [String: (all: Calls, failed: Calls)] = [:]
 
     init(_ requests: LoadRequests, in history: History) {
-        for operation in requests.operations where !operation.isOpen && !history.mayBlock(operation)
-        {
-            let member = operation.member < 0 ? "" : history.members[Int(operation.member)]
-            self.calls[member, default: ([], [])].all.append(operation.call)
-            if requests.hasFailed(operation) { self.calls[member]?.failed.append(operation.call) }
+        for (member, own) in Dictionary(grouping: requests.operations, by: \.member) {
+            var (all, failed) = (Calls(), Calls())
+            var weight: Int64 = 1
+            for (index, operation) in own.enumerated() {
+                // The last request has the weight of the one before.
+                if index + 1 < own.count {
+                    weight = max(1, min(Self.weightMax, own[index + 1].call - operation.call))
+                }
+                if operation.isOpen || operation.outcome == .info && history.mayBlock(operation) {
+                    continue
+                }
+                all.add(operation.call, weight: weight)
+                if requests.hasFailed(operation) { failed.add(operation.call, weight: weight) }
+            }
+            self.calls[member < 0 ? "" : history.members[Int(member)]] = (all, failed)
         }
     }
 
     func failures(calledIn time: Range<Int64>) -> FailedRequests {
         FailedRequests(
             members: self.calls.mapValues {
-                RequestCount(requests: $0.all.count(in: time), failed: $0.failed.count(in: time))
+                RequestCount(
+                    requests: $0.all.times.count(in: time),
+                    failed: $0.failed.times.count(in: time),
+                    time: $0.all.weight(in: time),
+                    failedTime: $0.failed.weight(in: time)
+                )
             }
         )
     }

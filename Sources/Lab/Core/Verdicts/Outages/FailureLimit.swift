@@ -1,5 +1,5 @@
 /// A limit on the share of the load's requests that fail or time out.
-package struct FailureLimit: Sendable, Hashable, CustomStringConvertible {
+package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertible {
     /// As it was written, such as `2.5%`.
     package let description: String
     private let partsPerMillion: Int
@@ -12,28 +12,31 @@ package struct FailureLimit: Sendable, Hashable, CustomStringConvertible {
         self.partsPerMillion = Int((percent * 10_000).rounded())
     }
 
-    func result(of failures: FailedRequests) -> ExpectationResult {
-        let total = failures.total
-        var result = ExpectationResult(
-            name: "failedRequests",
-            expected: "at most \(self)",
+    var name: String { "failedRequests" }
+    var expected: String { "at most \(self)" }
+
+    func check(_ course: RunCourse) -> CheckResult {
+        let total = course.failedRequests.total
+        let evidence = [
+            Evidence(
+                total.requests,
+                "request",
+                ifNone: "The load completed no request, so failures cannot be counted."
+            ),
+            Evidence(total.failed, "failure"),
+        ]
+        guard total.share > Double(self.partsPerMillion) / 1e6 else {
+            return .met(evidence, observed: total.text)
+        }
+        let members = course.failedRequests.members.filter {
+            $0.value.failed > 0 && !$0.key.isEmpty
+        }
+        .sorted { $0.key < $1.key }.map { ", \($0.value.text) at \($0.key)" }
+        return .violated(
+            "Too many requests failed or timed out.",
+            witness: "The share was \(total.text) in all\(members.joined()). The limit is \(self).",
             observed: total.text,
-            status: .holds,
-            evidence:
-                "\(Figures.count(total.failed)) of \(Figures.quantity(total.requests, "request"))"
-        )
-        if total.requests == 0 {
-            return result.undecided("The load completed no request, so failures cannot be counted.")
-        }
-        guard total.failed * 1_000_000 > self.partsPerMillion * total.requests else {
-            return result
-        }
-        let members = failures.members.filter { $0.value.failed > 0 && !$0.key.isEmpty }
-            .sorted { $0.key < $1.key }.map { ", \($0.value.text) at \($0.key)" }
-        result.status = .violated
-        result.sentence = "Too many requests failed or timed out."
-        result.detail =
-            "The share was \(total.text) in all\(members.joined()). The limit is \(self)."
-        return result
+            evidence: evidence
+        ).doubted(course.harnessDoubt())
     }
 }

@@ -37,6 +37,10 @@ package struct FaultOutage: Sendable, Hashable {
     package var window: Range<Int64>
     /// Who led when it began, and what became of it.
     package var leadership: Leadership
+    /// Whether the leader was among its targets; a fault on a follower can cause an election too.
+    package var hasHitLeader = false
+    /// The election of another fault that replaced the leader which this one hit.
+    package var sharedElection: Election?
     /// When it was that nobody led because of it, `leadership` tells for how long; nil where the leader
     /// stayed.
     package var vacancy: Range<Int64>?

@@ -181,7 +181,9 @@ struct Leaderships {
         let hasServed = self.lastServed[leader.term].map { $0 >= start } ?? true
         let hits = self.hits[leader.member] ?? []
         let nextHit = hits[hits.countInFront { $0 < time.upperBound }...].first ?? .max
-        let hasOutlasted = last - time.upperBound >= Self.survivalMin || nextHit <= last
+        let hasOutlasted =
+            last - time.upperBound >= Self.survivalMin || nextHit <= last
+            || self.lastServed[leader.term] ?? .min >= time.upperBound + LoadRequests.waitMin
         return last == self.end || hasServed && hasOutlasted ? nil : start
     }
 

@@ -13,8 +13,7 @@ struct LoadRequests: Sendable {
     /// The last call, or the time until which every member had a request to answer.
     let end: Int64
     private let history: History
-    /// Indexed by label.
-    private let isAnswer: [Bool]
+    private let expectedErrors: ExpectedErrors
 
     init(of history: History, _ timeline: RunTimeline, until duration: Int64) {
         let limit = timeline.loadEnd
@@ -22,7 +21,7 @@ struct LoadRequests: Sendable {
         self.operations = history.operations.prefix { $0.call < limit }.filter {
             !history.wasWithheld($0)
         }
-        self.isAnswer = history.expectedErrors
+        self.expectedErrors = ExpectedErrors(in: history)
         var ends: [Int16: Int64] = [:]
         for operation in self.operations {
             ends[operation.member] = max(
@@ -44,23 +43,12 @@ struct LoadRequests: Sendable {
 
     /// Whether a request timed out, or got an error other than an answer.
     func hasFailed(_ operation: Operation) -> Bool {
-        operation.outcome != .ok && !self.isAnswer[Int(operation.error)]
+        operation.outcome != .ok && !self.expectedErrors.answers(operation)
             && !self.history.isDenied(operation)
     }
 }
 
 extension History {
-    /// For each label, whether it is an error that the workloads provoke in a healthy cluster.
-    var expectedErrors: [Bool] {
-        let endings =
-            StoreError.allCases.map(\.rawValue) + [
-                "key not found", "revision of auth store is old", "session is expired",
-            ]
-        return self.labels.map {
-            AccessChange.isAbsence($0) || endings.contains(where: $0.hasSuffix)
-        }
-    }
-
     /// Whether a request waits for another client, and so may time out in a healthy cluster.
     func mayBlock(_ operation: Operation) -> Bool {
         self.lockCall(of: operation)?.action.acquires ?? false

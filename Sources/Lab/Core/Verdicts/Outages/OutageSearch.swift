@@ -16,6 +16,8 @@ struct OutageSearch: Sendable {
         var time: Range<Int64>
         var member: Int16
         var hasFailed: Bool
+        /// Whether it could have ended the gap, unlike a read or a failed compare between writes.
+        var isDirect: Bool
         /// False if the history has no time for its end.
         var hasEnd: Bool
     }
@@ -114,7 +116,8 @@ struct OutageSearch: Sendable {
         self.requests.operations.compactMap { operation in
             let time = LoadRequests.time(of: operation)
             guard operation.outcome != .ok || time.count >= self.waitMin,
-                !self.history.mayBlock(operation)
+                operation.outcome == .fail && self.requests.hasFailed(operation)
+                    || !self.history.mayBlock(operation)
             else { return nil }
             let isOwn = self.history.operationClass(operation) == wanted
             guard isOwn || wanted != .serializableRead else { return nil }
@@ -122,6 +125,8 @@ struct OutageSearch: Sendable {
                 time: time,
                 member: operation.member,
                 hasFailed: (isOwn || wanted == .write) && self.requests.hasFailed(operation),
+                isDirect: operation.outcome == .ok
+                    ? self.history.acknowledges(operation, as: wanted) : isOwn,
                 hasEnd: operation.ret != .max
             )
         }
@@ -129,12 +134,16 @@ struct OutageSearch: Sendable {
 
     /// The parts of a gap in which clients waited; usually the whole gap, or nothing.
     ///
-    /// Nothing but an acknowledgement separates two failures.
+    /// Nothing but an acknowledgement separates two failures of the wanted class.
     private func periods(of waits: [Wait], in gap: Range<Int64>) -> [Range<Int64>] {
-        let lastFailure = waits.last(where: \.hasFailed)?.time.lowerBound ?? .min
+        let lastFailure = waits.last { $0.hasFailed && $0.isDirect }?.time.lowerBound ?? .min
+        let isIndirect = !waits.contains { $0.isDirect || $0.hasFailed }
         var periods: [Range<Int64>] = []
         for wait in waits {
-            let end = max(wait.time.upperBound, wait.hasFailed ? lastFailure : .min)
+            let end = max(
+                wait.time.upperBound,
+                wait.hasFailed && wait.isDirect ? lastFailure : .min
+            )
             var time = (wait.time.lowerBound..<end).clamped(to: gap)
             if let last = periods.last, time.lowerBound - last.upperBound <= Self.idleMax {
                 time = periods.removeLast().lowerBound..<max(last.upperBound, time.upperBound)
@@ -142,8 +151,9 @@ struct OutageSearch: Sendable {
             periods.append(time)
         }
         return periods.compactMap { time in
-            let start = time.lowerBound - gap.lowerBound <= Self.idleMax ? gap : time
-            let end = gap.upperBound - time.upperBound <= Self.idleMax ? gap : time
+            let idleMax = isIndirect ? min(Self.idleMax, Int64(time.count)) : Self.idleMax
+            let start = time.lowerBound - gap.lowerBound <= idleMax ? gap : time
+            let end = gap.upperBound - time.upperBound <= idleMax ? gap : time
             return end.upperBound - time.lowerBound >= self.waitMin
                 ? start.lowerBound..<end.upperBound : nil
         }

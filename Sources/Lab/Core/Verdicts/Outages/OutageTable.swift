@@ -46,6 +46,18 @@ struct OutageTable {
         return course.faults.enumerated().map { index, fault in
             var row = self.row(of: index, elections: elections[index] ?? [])
             let window = row.window
+            switch row.leadership {
+            case .notHit: break
+            case .kept(let member):
+                row.hasHitLeader = true
+                row.sharedElection = course.elections.overlapping(window).first {
+                    $0.oldLeader == member
+                }
+            case .changed, .lost:
+                row.hasHitLeader =
+                    fault.isLeaderTransfer
+                    || elections[index, default: []].contains { fault.hit.contains($0.oldLeader) }
+            }
             func longest(_ own: [Outage]?, _ answers: Acknowledgements) -> Outage? {
                 let start = fault.isRestore ? window.upperBound : .min
                 return own?.map { $0.suffix(from: start) }.longest

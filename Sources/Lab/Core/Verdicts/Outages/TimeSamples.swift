@@ -1,5 +1,3 @@
-import Faults
-
 /// The elections and write outages of one or more runs, each as one sample.
 package struct TimeSamples: Sendable, Codable {
     package var elections: [PercentileLimit.Wait]
@@ -32,10 +30,11 @@ package struct TimeSamples: Sendable, Codable {
 
     init(of course: RunCourse) {
         self.init(
-            elections: course.elections.filter { !$0.isCutShort }.map {
+            elections: course.elections.map {
                 .init(
                     $0.length,
-                    isOver: $0.newLeader != nil,
+                    isOver: $0.newLeader != nil && !$0.isCutShort,
+                    isCutShort: $0.isCutShort,
                     harnessDelay: course.harnessDelay(in: $0.time)
                 )
             },
@@ -51,48 +50,40 @@ package struct TimeSamples: Sendable, Codable {
         )
     }
 
-    subscript(subject: PercentileLimit.Subject) -> [PercentileLimit.Wait] {
-        subject == .writeOutage ? self.writeOutages : self.elections
-    }
-
-    /// The result of a limit with its evidence, before any sample is compared with it.
-    func result(
-        named name: String,
+    /// The result of a limit; `compare` decides it if there are samples.
+    func check(
         _ subject: PercentileLimit.Subject,
-        limit: Int64
-    ) -> ExpectationResult {
-        var result = ExpectationResult(
-            name: name,
-            expected: "at most \(SpanText.print(limit))",
-            observed: "none",
-            status: .holds
-        )
+        limit: Int64,
+        compare: ([PercentileLimit.Wait], [Evidence]) -> CheckResult
+    ) -> CheckResult {
         switch subject {
         case .writeOutage:
-            let writes = self.writes.map { "\(Figures.quantity($0, "write")), " } ?? ""
-            result.evidence = writes + Figures.quantity(self.writeOutages.count, "outage")
-            guard self.writes ?? self.writeOutages.count > 0 else {
-                return result.undecided(
-                    "No write was acknowledged, so write outages cannot be measured."
+            let waits = self.writeOutages
+            let evidence =
+                (self.writes.map { [Evidence($0, "write")] } ?? []) + [
+                    Evidence(waits.count, "outage")
+                ]
+            guard evidence[0].count > 0 else {
+                return .undecided(
+                    "No write was acknowledged, so write outages cannot be measured.",
+                    observed: "unknown"
                 )
             }
+            return waits.isEmpty ? .met(evidence, observed: "none") : compare(waits, evidence)
         case .newLeaderWithin:
-            result.evidence = Figures.quantity(self.elections.count, "election")
             guard self.hasObservedLeader else {
-                return result.undecided("No leader was observed, so elections cannot be timed.")
+                return .undecided(
+                    "No leader was observed, so elections cannot be timed.",
+                    observed: "unknown"
+                )
             }
-            if self.elections.isEmpty {
-                (result.observed, result.isApplicable) = ("no leader change", false)
-            }
+            // An election that a restore cut short counts only if it was too long already.
+            let waits = self.elections.filter { $0.isCutShort != true || $0.length > limit }
+            guard waits.isEmpty else { return compare(waits, [Evidence(waits.count, "election")]) }
+            return .notApplicable(
+                self.elections.isEmpty ? "no leader change" : "no election could be timed"
+            )
         }
-        return result
-    }
-}
-
-extension RunCourse {
-    /// The part of a period in which there was a quorum and the lab itself was late, in nanoseconds.
-    package func harnessDelay(in time: Range<Int64>) -> Int64 {
-        self.lateness.share(of: self.majority.pieces(of: time))?.length ?? 0
     }
 }
 

@@ -5,7 +5,7 @@ package import Faults
 ///
 /// Sequence numbers order actions exactly, and fencing tokens order claims. Without numbers, an event
 /// lies in an interval that ends with the arrival of its line, and only disjoint intervals are ordered.
-package struct ExclusivityCheck: Sendable {
+package struct ExclusivityCheck: Checker, Sendable {
     package struct Action: Sendable, Hashable {
         package var claim: ProgramEvent
         package var act: ProgramEvent
@@ -62,22 +62,22 @@ package struct ExclusivityCheck: Sendable {
         )
     }
 
+    var name: String { "exclusive" }
+
     package var result: ExpectationResult {
-        var result = ExpectationResult(
-            name: "exclusive",
-            expected: "yes",
-            observed: "yes",
-            status: .holds
-        )
+        self.outcome.result(named: self.name, expected: self.expected)
+    }
+
+    func check(_: RunCourse) -> CheckResult { self.outcome }
+
+    private var outcome: CheckResult {
+        let evidence = [
+            Evidence(self.counts.actions, "action"), Evidence(self.counts.claims, "claim"),
+        ]
         if let finding = self.finding {
-            (result.status, result.observed) = (.violated, "no")
-            (result.sentence, result.detail) = (finding.sentence, finding.detail)
-        } else if let doubt = self.doubts.first {
-            (result.status, result.observed, result.sentence) = (.inconclusive, "undecided", doubt)
+            return .violated(finding.sentence, witness: finding.detail, evidence: evidence)
         }
-        result.evidence =
-            "\(Figures.quantity(self.counts.actions, "action")), \(Figures.quantity(self.counts.claims, "claim"))"
-        return result
+        return self.doubts.first.map { .undecided($0, evidence: evidence) } ?? .met(evidence)
     }
 
     private mutating func check(_ name: String, _ lines: [ProgramEvent], _ delays: [Delay]) {

@@ -43,12 +43,14 @@ package struct MemberOutput {
 
     /// Adds the first fatal error, or else the last lines, to a crash; returns the output after them.
     @discardableResult
-    func describe(_ crash: inout MemberCrash) -> MemberOutput {
+    func describe(_ crash: inout MemberCrash, hasSeveralProcesses: Bool = false) -> MemberOutput {
         func first(of marks: [String]) -> Int? {
             marks.compactMap { self.bytes.range(of: Data($0.utf8))?.lowerBound }.min()
         }
         var rest = self
-        let panic = first(of: Self.panicMarks)
+        var panic = first(of: Self.panicMarks)
+        // No runtime ends a panic with status 1, so that panic belongs to a later process.
+        if hasSeveralProcesses, crash.exitStatus == 1 { panic = nil }
         let lines: ArraySlice<Data>
         if let mark = panic ?? first(of: Self.fatalMarks) {
             let start = self.bytes[...mark].lastIndex(of: Self.newline) ?? self.bytes.startIndex

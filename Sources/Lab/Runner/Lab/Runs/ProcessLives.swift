@@ -60,7 +60,7 @@ package struct ProcessLives {
                 log.part(from: life.start?.logOffset ?? 0, to: end).describe(&crash)
                 rest = log.part(from: end)
             } else if crash.hasFailed {
-                rest = rest.describe(&crash)
+                rest = rest.describe(&crash, hasSeveralProcesses: true)
             }
             if crash.hasFailed || crash.isPanic { crashes.append((exit.time - origin, crash)) }
         }

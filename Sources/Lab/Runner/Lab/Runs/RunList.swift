@@ -18,7 +18,7 @@ package struct RunSummary: Codable, Sendable, Hashable {
     ///
     /// A set lists the different values of its runs, here and below.
     package var store = ""
-    /// The version of the lab, which is also that of `ternd`.
+    /// The version of the lab.
     package var lab: String?
     package var cluster = ""
     package var flags: [String: String] = [:]

@@ -143,8 +143,10 @@ struct Mutator {
         func mutant(_ change: String, _ edits: @escaping () -> [Int: [JSONValue]]) -> Mutant {
             Mutant(kind: "\(message.kind) message \(change)", line: line, edits: edits)
         }
+        // Later events prove that the watch was still open.
+        let isInner = message.kind == "watch.events" && stream.contains { $0.kind == message.kind }
         var mutants = [
-            mutant("dropped") { [line: []] },
+            mutant(isInner ? "skipped" : "dropped") { [line: []] },
             mutant("repeated") { [line: [value, value]] },
         ]
         // Each missing response is an unknown outcome, and many of those make the search slow.

@@ -1,0 +1,31 @@
+import Checkers
+import Histories
+
+/// The errors that the workloads provoke in a healthy cluster.
+struct ExpectedErrors: Sendable {
+    /// For each label, the kinds of request that it can answer.
+    private let kinds: [[OperationKind]]
+
+    init(in history: History) {
+        let changesPermissions = !history.accessChanges.isEmpty
+        self.kinds = history.labels.map { text in
+            if AccessChange.isAbsence(text) { return [.access] }
+            if text.hasSuffix("session is expired") { return [.lock] }
+            if text.hasSuffix("revision of auth store is old"), changesPermissions {
+                return [.transaction, .compaction, .lease, .access]
+            }
+            return switch StoreError.allCases.first(where: { text.hasSuffix($0.rawValue) }) {
+            case .compacted, .futureRevision: [.transaction, .compaction, .lock]
+            case .leaseNotFound: [.transaction, .lease, .lock]
+            case .leaseExists: [.lease]
+            case .notLeader, .noLeader: [.lock]
+            case nil: []
+            }
+        }
+    }
+
+    /// Whether an operation's error is an answer, and not a failure.
+    func answers(_ operation: Operation) -> Bool {
+        self.kinds[Int(operation.error)].contains(operation.kind)
+    }
+}
