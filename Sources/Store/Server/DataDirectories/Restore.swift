@@ -36,7 +36,8 @@ package struct Restore: Sendable {
         let urls = try MemberURL.list(self.peerURLs).get()
         let cluster = try InitialCluster(parsing: self.initialCluster)
         try cluster.check(self.name, advertising: urls)
-        let (metadata, members) = cluster.identified(self.name, token: self.clusterToken)
+        let (derived, members) = cluster.identified(self.name, token: self.clusterToken)
+        var metadata = derived
         let data = self.dataDirectory.isEmpty ? "\(self.name).etcd" : self.dataDirectory
         let site = try RestoreSite(data, wal: self.walDirectory.isEmpty ? nil : self.walDirectory)
 
@@ -58,6 +59,8 @@ package struct Restore: Sendable {
             if !wasMarked { try checkHash() }
             var rows = backup.rows
             if self.revisionBump > 0 { _ = try RevisionBump.apply(self.revisionBump, to: &rows) }
+            metadata.clusterID =
+                Self.distinctClusterID(of: members.map(\.id), &rows) ?? derived.clusterID
             var steps: [DiskStep] = []
             try ReplicaLog.restore(metadata, members: members, rows: &rows, into: &steps)
             try rows.write(to: directory.databasePath) { try progress((1 + 4 * $0) / 5) }
@@ -69,5 +72,20 @@ package struct Restore: Sendable {
             memberID: metadata.nodeID,
             clusterID: metadata.clusterID
         )
+    }
+
+    /// A cluster ID that depends on the restored revision, if the members keep the IDs of the backup.
+    ///
+    /// With etcd's ID, a member that kept its old log or got another backup would join and serve other data.
+    private static func distinctClusterID(
+        of members: [UInt64],
+        _ rows: inout DatabaseRows
+    ) -> UInt64? {
+        let keepsID = members.contains { id in
+            let key = Array(String(id, radix: 16).utf8)
+            return rows.read(.members, key.span) { _ in }
+        }
+        guard keepsID, members.count > 1 else { return nil }
+        return Identity.cluster(members + [UInt64(clamping: RevisionBump.latest(in: &rows))])
     }
 }

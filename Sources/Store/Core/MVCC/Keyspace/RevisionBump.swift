@@ -8,6 +8,21 @@ package enum RevisionBump {
         _ amount: UInt64,
         to store: inout Store
     ) throws(RowFault) -> Int64 {
+        let latest = self.latest(in: &store)
+        // Half of what can be counted is left for the store's life.
+        guard let step = Int64(exactly: amount), step <= StoredRow.revisionMax / 2 - latest else {
+            throw RowFault(
+                "revision \(latest) cannot be raised by \(amount): the result is too large"
+            )
+        }
+        let key = RevisionKey.encode(Revision(latest + step))
+        store.put(.key, key.span, [UInt8]().span)
+        store.put(.meta, CompactionRows.scheduledKey.span, key.span)
+        return latest + step
+    }
+
+    /// The store's revision, from all of its rows.
+    package static func latest<Store: Backend>(in store: inout Store) -> Int64 {
         var latest: Int64 = 0
         store.scan(.key, from: [UInt8]().span) { key, _ in
             latest = max(latest, RevisionKey.parse(key)?.revision.main ?? 0)
@@ -19,15 +34,6 @@ package enum RevisionBump {
                 latest = max(latest, (try? CompactionRows.revision($0)) ?? 0)
             }
         }
-        // Half of what can be counted is left for the store's life.
-        guard let step = Int64(exactly: amount), step <= StoredRow.revisionMax / 2 - latest else {
-            throw RowFault(
-                "revision \(latest) cannot be raised by \(amount): the result is too large"
-            )
-        }
-        let key = RevisionKey.encode(Revision(latest + step))
-        store.put(.key, key.span, [UInt8]().span)
-        store.put(.meta, CompactionRows.scheduledKey.span, key.span)
-        return latest + step
+        return latest
     }
 }
