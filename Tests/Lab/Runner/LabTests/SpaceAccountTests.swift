@@ -32,4 +32,13 @@ import Testing
             #expect(admitted == expected)
         }
     }
+
+    @Test func `the default quota is assumed where none is reported`() {
+        var status = StatusResponse()
+        status.dbSize = 2_000 << 20
+        #expect(
+            SpaceAccount([status], budget: nil).limit == .quota(size: 2_000 << 20, quota: 2 << 30)
+        )
+        #expect(SpaceAccount([status], budget: 1 << 20).limit == nil)
+    }
 }

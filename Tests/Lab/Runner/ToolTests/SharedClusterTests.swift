@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 /// A run with `--endpoints` leaves the cluster usable for its owner.
@@ -44,6 +45,22 @@ import Testing
                 exits 3 run small.yaml --endpoints "$ETCDCTL_ENDPOINTS"
                 grep -o 'ternctl --.*' out | env -u ETCDCTL_ENDPOINTS sh -e
                 ternctl put mine 1
+                """#
+        )
+    }
+
+    @Test func `a run behind grpc-proxy deletes its keys`() async throws {
+        try await TestBed.unprivileged.run(
+            Self.prelude + #"""
+                exits 0 up one --store etcd
+                eval "$(tern env)"
+                proxy=127.0.0.1:\#(try FreePorts.pick(1)[0])
+                etcd grpc-proxy start --endpoints "${ETCDCTL_ENDPOINTS#http://}" --listen-addr $proxy 2>proxy.log &
+                trap "kill $!; tern down -v" EXIT
+                await env ETCDCTL_ENDPOINTS=$proxy ternctl get ready
+                load 'workload: {kind: lease}' 'rate: 60' >lease.yaml
+                tern run lease.yaml --endpoints http://$proxy --duration 2s >out 2>&1 || [ $? -le 2 ]
+                if has_keys || shows 'could not be'; then false; fi
                 """#
         )
     }

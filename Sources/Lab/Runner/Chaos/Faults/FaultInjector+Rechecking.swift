@@ -20,8 +20,9 @@ extension FaultInjector {
         self.fault(fault.id)?.holds(member) != true
             || self.records.contains { other in
                 let restarts =
-                    other.fault.keepsDown || other.fault.kind == .restart
-                    || other.fault.operation != nil
+                    other.fault.keepsDown
+                    || [.kill, .powerLoss, .restart, .add, .replace, .restore, .upgrade, .corrupt]
+                        .contains(other.fault.kind)
                 return restarts && other.id != fault.id && other.resolved.contains(member)
                     && other.end ?? .max >= fault.record.requestedStart
             }

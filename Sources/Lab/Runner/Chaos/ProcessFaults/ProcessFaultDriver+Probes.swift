@@ -12,14 +12,15 @@ extension ProcessFaultDriver {
     func recheck(_ fault: ActiveFault) async -> [String] {
         if case .signal = self.effect, !fault.holdsDown { return [] }
         let isPause = self.effect == .freeze
+        let hasWatchdog = await self.units.mayHaveWatchdog
         // A clock fault resumes a paused process for a moment.
         return await fault.members(throughout: self.limits.silence) { [processes] member in
             guard let process = try? await self.units.invocation(of: member),
-                (process == processes[member]) == isPause,
+                process == processes[member] ? isPause : !isPause || !hasWatchdog,
                 await self.units.condition(of: process) == .running
             else { return false }
             return await !self.injector.mayHaveRevived(member, during: fault)
-        }.map { "\($0) was \(isPause ? "resumed" : "started") outside the lab" }
+        }.map { "\($0) was \(isPause ? "resumed or restarted" : "started") outside the lab" }
     }
 
     func look(

@@ -7,6 +7,8 @@ package protocol UnitControl: Sendable {
     func condition(of invocation: UnitInvocation) async -> UnitInvocation.Condition
     /// The state of a member that has no process and gets none by itself, such as `stopped`; otherwise nil.
     func absence(of member: String) async throws -> String?
+    /// Whether a watchdog may restart a paused member.
+    var mayHaveWatchdog: Bool { get async }
     /// Starts a member, unless it has a process.
     func start(_ member: String) async throws
     /// Stops a member gracefully and keeps it down.
@@ -21,6 +23,8 @@ package protocol UnitControl: Sendable {
 }
 
 extension UnitControl {
+    package var mayHaveWatchdog: Bool { false }
+
     /// Members that end with the lab need no deadline.
     package func setDeadline(for member: String, staysDown: Bool) async throws {}
 }

@@ -31,6 +31,8 @@ package struct PendingOperation: Codable, Hashable, Sendable {
     package var formerID: UInt64?
     /// The store revision of the backup that is restored.
     package var backupRevision: Int64?
+    /// The cluster version before an upgrade.
+    package var clusterVersion: String?
     /// The store that members are upgraded to.
     package var store: MemberStore?
 

@@ -209,13 +209,15 @@ package struct HostSurvey: Sendable {
             )
         }
         guard let version = self.version(of: unit) else {
-            let found =
-                "\(store.binary) is missing or is not \(store.kind == .etcd ? "etcd" : "ternd")"
+            let line = unit.versionText.prefix { !$0.isNewline }.prefix(300)
+            let lacksLibrary = line.contains(".so")
             return self.finding(
                 unit.member.name,
                 .fail,
-                found,
-                "correct store.binary, or set copyBinary: true"
+                "\(store.binary) does not run as \(store.kind == .etcd ? "etcd" : "ternd"): \(line.isEmpty ? "--version prints nothing" : line)",
+                lacksLibrary
+                    ? "install or upgrade that library on the host"
+                    : "correct store.binary, or set copyBinary: true"
             )
         }
         guard store.version ?? version == version else {

@@ -47,7 +47,21 @@ extension SystemdHost: Host {
         guard let member = invocation.member, let tracker = try? await self.tracker(of: member),
             tracker.process?.start == invocation.start
         else { return .ended }
+        // Without a freezer the member was sent SIGSTOP, and systemd does not notice a SIGCONT.
+        if tracker.isSuspended, let pid = tracker.process?.pid,
+            let site = try? self.place(of: member).1,
+            let state = try? await site.manager.shell.run(
+                "grep ^State: /proc/\(pid)/status",
+                for: "reading a process's state"
+            )
+        {
+            return state.contains("stop") ? .frozen : .running
+        }
         return tracker.state == .paused ? .frozen : .running
+    }
+
+    package var mayHaveWatchdog: Bool {
+        self.cluster.systemd.watchdogMilliseconds != nil || self.cluster.hasForeignUnits
     }
 
     package func absence(of member: String) async throws -> String? {

@@ -277,14 +277,17 @@ package struct ClusterDown: Sendable {
         _ result: inout Result
     ) throws {
         guard Files.exists(directory.path) else { return }
+        let cluster = try? directory.cluster()
+        let members = cluster.map { ($0.members + $0.original.members).map(\.name) } ?? []
         for part in directory.parts where !keepsLogs || !directory.logs.contains(part) {
-            // The members' data is gone; what else lies beside it elsewhere is somebody's own.
-            let isShared = part == directory.dataPath && !self.catalog.owns(directory)
-            if isShared, (try? Files.list(part).isEmpty) != true { continue }
-            try Files.remove(part)
+            try self.catalog.owns(directory)
+                ? Files.remove(part) : directory.removeOwn(part, members: members)
         }
         if keepsLogs, !self.catalog.owns(directory), directory.logs.contains(where: Files.exists) {
-            try Files.writeAtomically([], to: directory.failurePath)
+            try Files.writeAtomically(
+                members.joined(separator: "\n").utf8,
+                to: directory.failurePath
+            )
         }
         guard try Files.list(directory.path).isEmpty else { return }
         try Files.remove(directory.path)

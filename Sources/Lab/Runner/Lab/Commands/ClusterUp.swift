@@ -75,7 +75,11 @@ package struct ClusterUp: Sendable {
         if !self.catalog.owns(directory) { try directory.checkIsOwn() }
         var hadData = Files.exists(directory.clusterPath)
         // What an attempt before this one left to be read would be taken for this one's.
-        if !hadData { for path in directory.logs { try Files.remove(path) } }
+        if !hadData {
+            for path in directory.logs {
+                try self.catalog.owns(directory) ? Files.remove(path) : directory.removeOwn(path)
+            }
+        }
         // Rendered units write data here without a record of the cluster.
         hadData = hadData || self.catalog.owns(directory) && Files.exists(directory.dataPath)
         hadData = hadData || Files.exists(directory.secretsPath)

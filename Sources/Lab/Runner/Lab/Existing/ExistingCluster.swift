@@ -18,6 +18,13 @@ package struct EndpointSettings: Sendable {
     /// What these settings secure, in the words of a report, such as `mutual TLS`.
     package var security: [String] = []
 
+    /// The options that `ternctl` needs to log in likewise.
+    var credentialArguments: [String] {
+        zip(self.arguments, self.arguments.dropFirst()).flatMap {
+            ["--cacert", "--cert", "--key", "--user"].contains($0) ? [$0, $1] : []
+        } + self.arguments.filter { $0 == "--insecure-skip-tls-verify" }
+    }
+
     package init(endpoints: [String], parent: String) {
         self.endpoints = endpoints
         self.parent = parent

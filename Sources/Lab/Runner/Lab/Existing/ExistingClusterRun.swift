@@ -39,7 +39,7 @@ package struct ExistingClusterRun: Sendable {
             preconditionFailure("a run needs endpoints or units")
         }
         var cluster = try await ExistingCluster(settings)
-        self.space = try SpaceGuard(cluster.entries, budget: options.writeBudget)
+        self.space = try SpaceGuard(cluster, settings, budget: options.writeBudget)
         cluster.space = self.space
         let reachable = cluster.routes.map(\.name)
         if let unknown = experiment.pinning?.first(where: { !reachable.contains($0) }) {

@@ -19,10 +19,19 @@ final class SpaceGuard: Sendable {
     private let ternctl: String
 
     /// Throws if the cluster has no room for a run.
-    init(_ entries: [ExistingCluster.Entry], budget: Int?) throws {
-        self.account = Mutex(SpaceAccount(entries.map(\.status), budget: budget))
+    init(_ cluster: ExistingCluster, _ settings: EndpointSettings, budget: Int?) throws {
+        let entries = cluster.entries
+        // Any member can raise the alarm, and the lab asks only the given endpoints.
+        let asked = entries.map { $0.status?.header?.memberID }
+        let seesAll =
+            !cluster.members.isEmpty && cluster.members.allSatisfy { asked.contains($0.id) }
+        self.account = Mutex(
+            SpaceAccount(entries.map(\.status) + (seesAll ? [] : [nil]), budget: budget)
+        )
         let endpoints = entries.map { "\($0.endpoint)" }.joined(separator: ",")
-        self.ternctl = ShellWord.line(["ternctl", "--endpoints", endpoints])
+        self.ternctl = ShellWord.line(
+            ["ternctl", "--endpoints", endpoints] + settings.credentialArguments
+        )
         if let (reason, advice) = self.problem {
             throw ExistingCluster.Unusable(description: "\(reason); \(advice)", exitCode: 3)
         }
@@ -91,7 +100,7 @@ final class SpaceGuard: Sendable {
         case .quota(let size, let quota):
             return (
                 "more writes could fill the cluster's quota of \(Figures.bytes(quota)), of which \(Figures.bytes(size)) are used",
-                "compact and defragment the cluster, or raise its quota"
+                "compact and defragment the cluster, or raise its quota; before etcd 3.6 the default quota is assumed, unless --write-budget is given"
             )
         case .alarm:
             let commands = [

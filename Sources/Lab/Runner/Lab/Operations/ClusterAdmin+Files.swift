@@ -5,8 +5,16 @@ import Platform
 extension ClusterAdmin {
     /// Discards a member's data and WAL, and returns the place of its data if that is kept.
     func wipe(_ member: ResolvedMember) async throws -> String? {
+        let cluster = await self.roster.cluster
+        guard cluster.protectsData else {
+            // The WAL comes first, because it may lie in the data directory.
+            for directory in cluster.storeDirectories(of: member) {
+                try await self.discard(directory.path, of: member)
+            }
+            return nil
+        }
         var places: [String?] = []
-        for path in await self.roster.cluster.storage(of: member) {
+        for path in cluster.storage(of: member) {
             places.append(try await self.discard(path, of: member))
         }
         return places.first ?? nil

@@ -47,7 +47,9 @@ extension ClusterAdmin {
             }
             guard cluster.store(of: member).kind == .tern else { continue }
             if version.minor >= 6, await self.hasV2Keys(member) {
-                throw refusal("etcd \(version) does not start with API v2 keys; delete them first")
+                throw refusal(
+                    "etcd \(version) does not start with API v2 keys or users; delete them first"
+                )
             }
             let ternctl = member.isLocal ? try Ternctl.path() : "ternctl"
             do { _ = try await self.host.files(of: member).run(ternctl, ["version"]) } catch {
@@ -99,7 +101,8 @@ extension ClusterAdmin {
                 try await self.requireQuorum(without: member.name)
             }
         }
-        let version = try? await self.clusterVersion()
+        // A resumed upgrade may have no leader to ask.
+        let version = (try? await self.clusterVersion()) ?? MinorVersion(pending.clusterVersion)
         await self.injector.claim(member.name, for: self.faultID)
         try await self.host.stop(member.name)
         let cluster = await self.roster.cluster

@@ -31,16 +31,16 @@ extension ClusterAdmin {
         // The leader checks every four seconds.
         let deadline = ContinuousClock.now + .seconds(20)
         repeat {
-            var answers: [Versions] = []
+            var answers: [Versions?] = []
             for member in await self.roster.cluster.members {
                 // No rise is due while a member is down.
-                guard let versions: Versions = await self.get("/version", from: member) else {
-                    return true
-                }
-                answers.append(versions)
+                guard let process = try? await self.host.invocation(of: member.name),
+                    await self.host.condition(of: process) == .running
+                else { return true }
+                answers.append(await self.get("/version", from: member))
             }
-            let lowest = answers.compactMap { MinorVersion($0.etcdserver)?.minor }.min() ?? 0
-            if answers.allSatisfy({ MinorVersion($0.etcdcluster)?.minor ?? 0 >= lowest }) {
+            let lowest = answers.compactMap { MinorVersion($0?.etcdserver)?.minor }.min() ?? 0
+            if answers.allSatisfy({ MinorVersion($0?.etcdcluster)?.minor ?? -1 >= lowest }) {
                 return true
             }
             try await Task.sleep(for: .milliseconds(100))
@@ -48,12 +48,21 @@ extension ClusterAdmin {
         return false
     }
 
-    /// Whether a member shows API v2 keys without a login.
+    /// Whether a member has API v2 keys or users.
     func hasV2Keys(_ member: ResolvedMember) async -> Bool {
         struct Node: Decodable { var nodes: [Node]? }
         struct Listing: Decodable { var node: Node }
         let listing: Listing? = await self.get("/v2/keys/", from: member)
-        return listing?.node.nodes?.isEmpty == false
+        struct Auth: Decodable {
+            var enabled: Bool?
+            var users: [Node]?
+        }
+        let (state, users): (Auth?, Auth?) = (
+            await self.get("/v2/auth/enable", from: member),
+            await self.get("/v2/auth/users", from: member)
+        )
+        return listing?.node.nodes?.isEmpty == false || state?.enabled == true
+            || users?.users?.isEmpty == false
     }
 
     private func get<Body: Decodable>(_ path: String, from member: ResolvedMember) async -> Body? {

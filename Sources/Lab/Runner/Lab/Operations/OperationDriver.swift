@@ -72,6 +72,7 @@ actor OperationDriver: FaultDriver {
             pending.members =
                 pending.members.filter { $0 != leader } + pending.members.filter { $0 == leader }
             pending.store = self.store
+            pending.clusterVersion = "\(try await self.admin.clusterVersion())"
         case .restore(let file, let bump):
             let revision = try await self.admin.revision(ofBackup: file)
             // An empty store is at revision 1, but etcd's bump counts from its newest key.

@@ -10,7 +10,7 @@ enum Ternctl {
             .first
         guard let found else {
             throw ControlError(
-                "ternctl is neither beside tern nor in PATH; scripts/build builds it"
+                "ternctl is neither beside tern nor in PATH; install it in the same directory as tern"
             )
         }
         return found

@@ -97,10 +97,13 @@ package struct ClusterCatalog: Sendable {
         let place = self.directory(of: name)
         guard place.path != directory.path else { return }
         try Files.makeDirectories(self.root)
-        if Files.isLink(place.path) { try Files.remove(place.path) }
+        let former = try? Files.destination(ofLink: place.path)
+        if former != nil, former == directory.path || !Files.exists(place.clusterPath) {
+            try Files.remove(place.path)
+        }
         guard !Files.exists(place.path) else {
             throw ControlError(
-                "cluster \(name) already exists in \(place.path); remove it with"
+                "cluster \(name) already exists in \(former ?? place.path); remove it with"
                     + " tern down \(name) -v, or choose another name"
             )
         }

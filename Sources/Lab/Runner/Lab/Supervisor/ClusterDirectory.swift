@@ -57,7 +57,7 @@ package struct ClusterDirectory: Hashable, Sendable {
     var cleanupPath: String { "\(self.path)/cleanup-pending" }
     /// Exists once the user has allowed faults on an installed cluster.
     var consentPath: String { "\(self.path)/faults-allowed" }
-    /// Marks the logs of a failed first start as the lab's, in a directory that the user has named.
+    /// Names the members whose logs a failed first start has left, in a directory that the user has named.
     var failurePath: String { "\(self.path)/tern-start-failed" }
     var runtimePath: String { "\(self.path)/notify" }
 
@@ -83,9 +83,28 @@ package struct ClusterDirectory: Hashable, Sendable {
         guard let taken = places.first(where: Files.exists) else { return }
         throw ControlError(
             "\(taken) already exists and was not created by tern up, which needs this"
-                + " path; set stateDirectory to another directory",
+                + " path; set stateDirectory to another directory, or delete it if an earlier cluster left it",
             exitCode: 64
         )
+    }
+
+    /// Removes one of the parts, except for the files that others have put into it.
+    func removeOwn(_ part: String, members: [String] = []) throws {
+        guard [self.unitsPath, self.logsPath, self.dataPath].contains(part) else {
+            return try Files.remove(part)
+        }
+        let failed = ((try? Files.readText(self.failurePath)) ?? "").split(separator: "\n").map(
+            String.init
+        )
+        let logs = (members + failed).flatMap { ["\($0).log", "\($0).log.1"] }
+        for name in (try? Files.list(part)) ?? [] {
+            // `tern add` numbers its members, and they may have been removed since.
+            let isLog = logs.contains(name) || name.wholeMatch(of: /n\d+\.log(\.1)?/) != nil
+            if part == self.logsPath && isLog || part == self.unitsPath && name.hasPrefix("tern-") {
+                try Files.remove("\(part)/\(name)")
+            }
+        }
+        if (try? Files.list(part).isEmpty) == true { try Files.remove(part) }
     }
 
     package var client: ControlClient { ControlClient(path: self.controlPath) }
@@ -99,7 +118,7 @@ package struct ClusterDirectory: Hashable, Sendable {
     package func prepare(_ cluster: ResolvedCluster, source: String) throws {
         try Files.makeDirectories(self.path)
         try ClusterSecrets(cluster).prepare()
-        try Files.remove(self.unitsPath)
+        try self.removeOwn(self.unitsPath)
         try self.writeUnits(of: cluster, source: source)
         try self.write(cluster, to: self.clusterPath)
     }

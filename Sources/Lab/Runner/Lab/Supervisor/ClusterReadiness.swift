@@ -81,7 +81,7 @@ package struct ClusterReadiness: Sendable {
                             now.members[index].process.lastExit = nil
                         }
                     }
-                    throw Self.late(now, missing.sorted(), limit, advice)
+                    throw Self.late(now, cluster, missing.sorted(), limit, advice)
                 }
                 missing.remove(ready)
             }
@@ -190,18 +190,28 @@ package struct ClusterReadiness: Sendable {
 
     private static func late(
         _ status: ClusterStatus,
+        _ cluster: ResolvedCluster,
         _ missing: [String],
         _ limit: Duration,
         _ advice: String
     ) -> ControlError {
         let names = missing.joined(separator: ", ")
         let quorum = status.members.count / 2 + 1
+        // A running member that the lab cannot reach may still be part of a quorum.
+        let silent = status.members.filter {
+            missing.contains($0.process.member) && $0.process.pid != nil
+                && $0.observation?.isReachable == false
+        }
+        let remote = silent.first { cluster[$0.process.member]?.isLocal == false }
+        let hint = remote.map {
+            "; \($0.process.member) is running but does not answer at \($0.clientURL), so check the firewalls with tern doctor \(status.name)"
+        }
         let problem =
-            status.members.count - missing.count < quorum
+            remote == nil && status.members.count - missing.count < quorum
             ? "cluster \(status.name) has no quorum" : "not all members are ready"
         return ControlError(
             "\(problem) after \(limit.components.seconds) s: no linearizable read through \(names)"
-                + self.reasons(status, among: missing, otherwise: advice)
+                + self.reasons(status, among: missing, otherwise: hint ?? advice)
         )
     }
 
