@@ -26,6 +26,11 @@
 #define ARCHITECTURE 0
 #endif
 
+// Linux 5.19 added this flag. An older kernel rejects it at run time.
+#ifndef SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
+#define SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV (1UL << 5)
+#endif
+
 #define COUNT(array) (sizeof(array) / sizeof *(array))
 
 static const unsigned syncs[] = {SYS_fsync, SYS_fdatasync};

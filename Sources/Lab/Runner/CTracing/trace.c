@@ -3,9 +3,11 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/user.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 static int set_debug_register(int32_t thread, size_t number, uint64_t value) {
 #ifdef __x86_64__
@@ -47,6 +49,24 @@ int tern_trace_set_breakpoint(int32_t thread, uint64_t address) {
     int error = set_debug_register(thread, 0, address);
     // Bit 0 of DR7 enables DR0 as an instruction breakpoint.
     return error != 0 ? error : set_debug_register(thread, 7, 1);
+}
+
+int tern_trace_check(void) {
+    pid_t parent = getpid(), child = fork();
+    if (child < 0) return errno;
+    if (child == 0) {
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        while (getppid() == parent) pause();
+        _exit(0);
+    }
+    int error = tern_trace_attach(child);
+    if (error == 0) {
+        TEMP_FAILURE_RETRY(waitpid(child, NULL, 0));
+        error = tern_trace_set_breakpoint(child, (uint64_t)tern_trace_check);
+    }
+    kill(child, SIGKILL);
+    TEMP_FAILURE_RETRY(waitpid(child, NULL, 0));
+    return error;
 }
 
 void tern_trace_continue(int32_t thread, int32_t signal) {

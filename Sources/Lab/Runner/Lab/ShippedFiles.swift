@@ -1,3 +1,4 @@
+import Basics
 import Platform
 
 /// The clusters and experiments that are found by name.
@@ -6,14 +7,16 @@ package enum ShippedFiles {
     package static let directory = "clusters"
 
     /// Where named files may stand, the nearest first: in the working directory, and in the checkout
-    /// that this program was built in or the tree that it was installed with.
+    /// that this program was built in or the tree that it was installed with. Without either, the embedded
+    /// copies are unpacked.
     ///
     /// - Parameter executable: The program; this process's own file, behind all links, unless told.
     /// - Returns: Paths that need not exist.
     package static func directories(executable: String? = nil) -> [String] {
         let program = executable ?? (try? Executables.current()) ?? ""
         let shipped = [Self.checkout(of: program), Self.installed(with: program)]
-        return [Self.directory] + shipped.compactMap(\.self)
+            .compactMap(\.self)
+        return [Self.directory] + (shipped.isEmpty && executable == nil ? Self.unpacked : shipped)
     }
 
     /// The file `name` means in `subdirectory` of those directories; nil when there is none.
@@ -35,6 +38,26 @@ package enum ShippedFiles {
             (try? Files.list("\(directory)/\(subdirectory)")) ?? []
         }
         return Set(files.filter { $0.hasSuffix(".yaml") }.map { String($0.dropLast(5)) }).sorted()
+    }
+
+    /// The directory with the embedded files; empty if none is writable.
+    ///
+    /// They become real files, because stored runs and units refer to them by path.
+    private static let unpacked: [String] = {
+        for root in [Files.parent(of: LabState.root()), ".tern"] {
+            let directory = "\(root)/shipped/\(Release.number)"
+            if (try? Self.unpack(into: directory)) != nil { return [directory] }
+        }
+        return []
+    }()
+
+    private static func unpack(into directory: String) throws {
+        for (name, text) in Self.embedded {
+            let path = "\(directory)/\(name)"
+            guard (try? Files.readText(path)) != text else { continue }
+            try Files.makeDirectories(Files.parent(of: path))
+            try Files.writeAtomically(text.utf8, to: path)
+        }
     }
 
     /// The directory of a program in PREFIX/bin, whether that is /usr or an unpacked archive.

@@ -20,7 +20,7 @@ enum ReportFacts {
             Fact(name: "seed", value: String(details.seed)),
             Fact(
                 name: "store",
-                value: StoreName.text(details.store, release: details.lab),
+                value: StoreName.text(details.store),
                 note: RunDetails.words(of: details.flags).joined(separator: "; ")
             ),
             Fact(name: "security", value: details.security),

@@ -62,29 +62,28 @@ struct ELFImage {
         }
     }
 
-    func section(endingIn suffix: String) throws -> Section? {
+    func sections(endingIn suffix: String) throws -> [Section] {
         let headers = try self.sectionHeaders
         let namesHeader =
             try headers.lowerBound + self.number(at: 62, bytes: 2) * Self.sectionHeaderBytes
-        for header in stride(
+        return try stride(
             from: headers.lowerBound,
             to: headers.upperBound,
             by: Self.sectionHeaderBytes
-        ) {
+        ).compactMap { header in
             let name = try self.number(at: namesHeader + 24) + self.number(at: header, bytes: 4)
-            guard try self.string(at: name).hasSuffix(suffix) else { continue }
+            guard try self.string(at: name).hasSuffix(suffix) else { return nil }
             let offset = try self.number(at: header + 24)
             return try Section(
                 address: self.number(at: header + 16),
                 bytes: offset..<offset + self.number(at: header + 32)
             )
         }
-        return nil
     }
 
     func address(ofSymbol name: String) throws -> Int? {
-        guard let symbols = try self.section(endingIn: ".dynsym")?.bytes,
-            let names = try self.section(endingIn: ".dynstr")?.bytes.lowerBound
+        guard let symbols = try self.sections(endingIn: ".dynsym").first?.bytes,
+            let names = try self.sections(endingIn: ".dynstr").first?.bytes.lowerBound
         else { return nil }
         return try stride(from: symbols.lowerBound, to: symbols.upperBound, by: Self.symbolBytes)
             .first { try self.string(at: names + self.number(at: $0, bytes: 4)) == name }

@@ -18,6 +18,8 @@ package struct GoFunctions: Sendable {
         package let address: Int
     }
 
+    private static let magics = [0xFFFF_FFFA, 0xFFFF_FFF0, 0xFFFF_FFF1]
+
     /// The functions by the part of their name after the last dot.
     private var functions: [String: [Function]] = [:]
 
@@ -34,10 +36,10 @@ package struct GoFunctions: Sendable {
         let image = ELFImage(
             data: try Data(contentsOf: URL(filePath: file), options: .alwaysMapped)
         )
-        guard let section = try image.section(endingIn: ".gopclntab") else { return nil }
+        guard let section = try Self.table(in: image) else { return nil }
         let table = section.bytes.lowerBound
         let magic = try image.number(at: table, bytes: 4)
-        guard [0xFFFF_FFFA, 0xFFFF_FFF0, 0xFFFF_FFF1].contains(magic) else { return nil }
+        guard Self.magics.contains(magic) else { return nil }
         let isAbsolute = magic == 0xFFFF_FFFA
         let (width, namesWord) = isAbsolute ? (8, 3) : (4, 4)
         let names = try image.number(at: table + 8 * namesWord)
@@ -57,6 +59,26 @@ package struct GoFunctions: Sendable {
                 Function(name: name, address: address)
             )
         }
+    }
+
+    /// In a position-independent program, the system linker merges the table into `.data.rel.ro`.
+    private static func table(in image: ELFImage) throws -> ELFImage.Section? {
+        if let own = try image.sections(endingIn: ".gopclntab").first { return own }
+        for section in try image.sections(endingIn: ".data.rel.ro") {
+            for magic in Self.magics {
+                // The magic, two zeros, and x86-64's smallest instruction and pointer sizes.
+                let head = withUnsafeBytes(of: 0x0801_0000 << 32 | magic) { Data($0) }
+                let bytes = section.bytes.clamped(to: image.data.indices)
+                guard let start = image.data.range(of: head, in: bytes)?.lowerBound else {
+                    continue
+                }
+                return ELFImage.Section(
+                    address: section.address + start - bytes.lowerBound,
+                    bytes: start..<bytes.upperBound
+                )
+            }
+        }
+        return nil
     }
 
     /// Go 1.26 leaves the start out of the table's header.

@@ -13,11 +13,21 @@ package struct TracedProcess: Sendable {
     /// The reason why this machine allows neither breakpoints nor clock faults; nil if there is none.
     package static var obstacle: String? {
         #if arch(x86_64)
-        self.isPermitted ? nil : "kernel.yama.ptrace_scope forbids tracing the members"
+        self.isPermitted
+            ? nil : "kernel.yama.ptrace_scope forbids tracing the members; set it to 1 with sysctl"
         #else
         "clock faults and crash points in functions need x86-64"
         #endif
     }
+
+    /// The reason why a trial breakpoint failed; nil if it was set.
+    package static let breakpointObstacle: String? = {
+        if let obstacle = Self.obstacle { return obstacle }
+        let code = tern_trace_check()
+        guard code != 0 else { return nil }
+        return
+            "ptrace cannot set a breakpoint (\(String(cString: strerror(code)))); allow it in the container's or service's seccomp profile"
+    }()
 
     /// Whether Yama lets this process trace its children.
     package static var isPermitted: Bool {

@@ -36,9 +36,9 @@ struct DoctorCommand: AsyncParsableCommand {
         }
         let findings =
             if let cluster, cluster.usesSystemd {
-                try await HostSurvey.all(of: cluster).flatMap(\.findings)
+                try await Doctor.examineHosts(of: cluster)
             } else {
-                Doctor.examine()
+                await Doctor.examine()
             }
         switch self.options.output {
         case .text: print(Screen.output.table(Doctor.text(findings)), terminator: "")

@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "CPlatform.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -14,6 +15,9 @@
 
 enum { INHERITED_MAX = 8, GROUPS_MAX = 1024 };
 
+/// P_PIDFD, which glibc names only from 2.36.
+enum { WAIT_FOR_PIDFD = 3 };
+
 int tern_become_subreaper(void) {
     return prctl(PR_SET_CHILD_SUBREAPER, 1) == 0 ? 0 : errno;
 }
@@ -24,6 +28,28 @@ int tern_pipe(int ends[2]) {
 
 static int open_pidfd(pid_t pid) {
     return (int)syscall(SYS_pidfd_open, pid, 0);
+}
+
+/// Closes every descriptor from `first` on.
+static int close_from(int first) {
+    if (close_range((unsigned)first, ~0U, 0) == 0) return 0;
+    // close_range needs Linux 5.9, and older container profiles deny it.
+    int directory = open("/proc/self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (directory < 0) return -1;
+    _Alignas(struct dirent64) char entries[4096];
+    ssize_t length;
+    while ((length = getdents64(directory, entries, sizeof entries)) > 0) {
+        for (ssize_t offset = 0; offset < length;) {
+            struct dirent64 *entry = (struct dirent64 *)(entries + offset);
+            offset += entry->d_reclen;
+            int descriptor = 0;
+            for (char *digit = entry->d_name; *digit >= '0'; digit++)
+                descriptor = 10 * descriptor + *digit - '0';
+            if (descriptor >= first && descriptor != directory) close(descriptor);
+        }
+    }
+    close(directory);
+    return (int)length;
 }
 
 /// Ends the child: between fork and exec it may only call what is safe in a signal handler.
@@ -75,7 +101,7 @@ static int arrange_descriptors(const struct tern_spawn_plan *plan, int report) {
         if (dup3(lifted[target], target, flags) < 0)
             give_up(lifted_report, TERN_SPAWN_DESCRIPTORS);
     }
-    if (close_range((unsigned)count, ~0U, 0) != 0) give_up(count - 1, TERN_SPAWN_DESCRIPTORS);
+    if (close_from(count) != 0) give_up(count - 1, TERN_SPAWN_DESCRIPTORS);
     return count - 1;
 }
 
@@ -181,7 +207,7 @@ static int reap(idtype_t kind, id_t id, int flags, struct tern_exit *ended) {
 }
 
 int tern_reap(int pidfd, struct tern_exit *ended) {
-    return reap(P_PIDFD, (id_t)pidfd, 0, ended);
+    return reap((idtype_t)WAIT_FOR_PIDFD, (id_t)pidfd, 0, ended);
 }
 
 int tern_reap_pid(pid_t pid, struct tern_exit *ended) {
@@ -249,7 +275,7 @@ __attribute__((noreturn)) static void guard(int lifeline) {
     int kept = fcntl(lifeline, F_DUPFD, 3);
     dup2(kept, 3);
     for (int target = 0; target < 3; target++) dup2(null, target);
-    close_range(4, ~0U, 0);
+    close_from(4);
     if (chdir("/") != 0) _exit(1);
     struct groups groups;
     memset(&groups, 0, sizeof groups);

@@ -49,7 +49,7 @@ import Verdicts
         let text = self.report.text(as: form)
         for shown in [
             "client c5 → n1", "deadline exceeded (reported by the client)", "resource exhausted",
-            "ternd 0.1.0 (as etcd 3.6.14)", "1 more error type",
+            "ternd (as etcd 3.6.14)", "1 more error type",
             form == .html ? "write &quot;a&quot; = &quot;1.2&quot;" : #"write "a" = "1.2""#,
         ] {
             #expect(text.contains(shown), "no \(shown)")
@@ -121,18 +121,15 @@ import Verdicts
     }
 
     @Test(arguments: [
-        ("tern 3.6.14", "Tern 0.2.0", "ternd 0.2.0 (as etcd 3.6.14)", "ternd 0.2.0"),
-        ("tern 3.6.14", "", "ternd (as etcd 3.6.14)", "ternd"),
-        ("tern", "Tern 0.2.0", "ternd 0.2.0", "ternd 0.2.0"),
-        ("etcd 3.5.16", "Tern 0.2.0", "etcd 3.5.16", "etcd 3.5.16"),
+        ("tern 3.6.14", "ternd (as etcd 3.6.14)", "ternd"), ("tern", "ternd", "ternd"),
+        ("etcd 3.5.16", "etcd 3.5.16", "etcd 3.5.16"),
     ])
     func `a store has a long and a short name`(
         _ recorded: String,
-        _ release: String,
         _ long: String,
         _ short: String
     ) {
-        #expect(StoreName.text(recorded, release: release) == long)
-        #expect(StoreName.text(recorded, release: release, short: true) == short)
+        #expect(StoreName.text(recorded) == long)
+        #expect(StoreName.text(recorded, short: true) == short)
     }
 }

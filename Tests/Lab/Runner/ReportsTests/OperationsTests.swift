@@ -74,7 +74,7 @@ import Verdicts
         let text = self.report.text(as: .html)
         let shown = [
             "n3 was not a member for 10.8 s", "n4: learner, etcd 3.5.16",
-            "n2: ternd 0.1.0 (as etcd 3.6.14)", #"class="epoch""#, #"class="operation""#,
+            "n2: ternd (as etcd 3.6.14)", #"class="epoch""#, #"class="operation""#,
         ]
         for part in shown { #expect(text.contains(part), "no \(part)") }
         #expect(!DemoRun.report(.holds).text(as: .html).contains(#"class="absent""#))

@@ -30,6 +30,9 @@ int tern_trace_next(struct tern_trace_stop *stop);
 /// Sets the breakpoint of a stopped thread.
 int tern_trace_set_breakpoint(int32_t thread, uint64_t address);
 
+/// Tries a breakpoint on a short-lived child.
+int tern_trace_check(void);
+
 void tern_trace_continue(int32_t thread, int32_t signal);
 
 /// Clears the breakpoint of a stopped thread, and lets it run untraced.

@@ -58,10 +58,10 @@ struct CrashPointFinder: Sendable {
     }
 
     private func address(of name: String) throws -> Int {
-        if let obstacle = TracedProcess.obstacle { throw self.refusal(obstacle) }
+        if let obstacle = TracedProcess.breakpointObstacle { throw self.refusal(obstacle) }
         guard let matches = self.functions?.matching(name) else {
             throw self.refusal(
-                "\(self.member) does not run a program of Go 1.16 or newer; use a file call such as sync:*.wal"
+                "the program of \(self.member) has no function table of Go 1.16 or newer; use a file call such as sync:*.wal"
             )
         }
         guard let match = matches.first else {

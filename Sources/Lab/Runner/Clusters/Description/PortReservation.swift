@@ -44,7 +44,9 @@ package final class PortReservation: Sendable {
         }
         throw ClustersError(
             operation,
-            "no free block is left from 20000 to 31999; set ports.client and ports.peer"
+            Ports.isFree(0)
+                ? "no free block is left from 20000 to 31999; set ports.client and ports.peer"
+                : "127.0.0.1 cannot be bound; give the interface lo that address"
         )
     }
 

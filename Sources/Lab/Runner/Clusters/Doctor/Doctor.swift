@@ -35,11 +35,11 @@ package enum Doctor {
     /// Looks at everything; `environment` is where executables and directories are looked up.
     package static func examine(
         environment: [String: String] = Environment.all()
-    ) -> [Finding] {
+    ) async -> [Finding] {
         [
             Self.store(.etcd, environment), Self.store(.tern, environment),
             Self.stateDirectory(environment), Self.ports(),
-            Self.loopback(), Self.openFiles(), Self.kernel(), Self.processTable(),
+            Self.loopback(), Self.openFiles(), await Self.kernel(), Self.processTable(),
             Self.userNamespaces(environment), Self.cgroup(), Self.systemd(environment),
             Self.networkNamespaces(),
             Self.faults(
@@ -48,7 +48,11 @@ package enum Doctor {
                 "seccomp user notification works"
             ),
             Self.faults("clock faults", ProcessClock.obstacle, "the vDSO can be patched"),
-            Self.faults("crash points", TracedProcess.obstacle, "tracing members is permitted"),
+            Self.faults(
+                "crash points",
+                TracedProcess.breakpointObstacle,
+                "hardware breakpoints work"
+            ),
         ]
     }
 
@@ -106,7 +110,7 @@ extension Doctor {
         )
         do throws(ClustersError) {
             let found = try StoreBinary.find(kind, asWritten: nil, in: search)
-            let store = StoreName.text("\(kind.rawValue) \(found.version)", release: Release.text)
+            let store = StoreName.text("\(kind.rawValue) \(found.version)")
             return Finding(
                 name,
                 .ok,
@@ -169,24 +173,34 @@ extension Doctor {
         let limit = Machine.openFilesMax()
         let found = "at most \(limit)"
         guard limit < 4096 else { return Finding("open files", .ok, found) }
-        let advice = "raise the hard limit, for example with LimitNOFILE= or limits.conf"
-        return Finding("open files", .fail, found, advice: advice)
+        let advice =
+            "for many clients or members, raise the hard limit with LimitNOFILE= or limits.conf"
+        return Finding("open files", limit < 1024 ? .fail : .warn, found, advice: advice)
     }
 
-    private static func kernel() -> Finding {
+    private static func kernel() async -> Finding {
         let release = (try? Files.readText("/proc/sys/kernel/osrelease")) ?? "unknown"
         let version = release.split { !$0.isNumber }.prefix(2).compactMap { Int($0) }
         let found = "Linux \(release.prefix { !$0.isNewline })"
-        // pidfd_open: signals must never hit a process that took over a dead one's number.
-        let isNew = version.count == 2 && (version[0], version[1]) >= (5, 3)
-        return isNew
-            ? Finding("kernel", .ok, found)
-            : Finding("kernel", .fail, found, advice: "use Linux 5.3 or newer")
+        // waitid accepts a pidfd from 5.4 on.
+        guard version.count == 2, (version[0], version[1]) >= (5, 4) else {
+            return Finding("kernel", .fail, found, advice: "use Linux 5.4 or newer")
+        }
+        do {
+            _ = try await ChildProcess.start(ProcessPlan("/bin/sh", ["-c", ":"])).wait()
+            return Finding("kernel", .ok, found)
+        } catch {
+            let advice =
+                "allow the pidfd system calls in the container's or service's seccomp profile"
+            return Finding("kernel", .fail, "\(found), \(error)", advice: advice)
+        }
     }
 
     private static func faults(_ name: String, _ obstacle: String?, _ found: String) -> Finding {
         guard let obstacle else { return Finding(name, .ok, found) }
-        return Finding(name, .warn, obstacle, advice: "the other faults work without it")
+        let parts =
+            obstacle.split(separator: "; ").map(String.init) + ["the other faults work without it"]
+        return Finding(name, .warn, parts[0], advice: parts.dropFirst().joined(separator: "; "))
     }
 
     /// Who opened a connection is found by asking the kernel for its socket, and /proc for the holder.
@@ -210,7 +224,7 @@ extension Doctor {
     private static func userNamespaces(_ environment: [String: String]) -> Finding {
         let name = "user namespaces"
         let advice =
-            "required only for network namespaces: sysctl kernel.unprivileged_userns_clone=1"
+            "required only for network namespaces: \(NetworkHub.creationRemedy)"
         guard let unshare = Executables.find("unshare", path: environment["PATH"]) else {
             return Finding(
                 name,

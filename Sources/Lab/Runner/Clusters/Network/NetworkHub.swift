@@ -76,9 +76,26 @@ package enum NetworkHub {
             )
             : (
                 "a network namespace cannot be created (\(cause))",
-                "allow unprivileged user namespaces, or run as root"
+                Self.creationRemedy
             )
     }()
+
+    /// The setting of this system that would allow new namespaces.
+    static var creationRemedy: String {
+        let settings = [
+            ("user.max_user_namespaces", "0", "1000"), ("user.max_net_namespaces", "0", "1000"),
+            ("kernel.apparmor_restrict_unprivileged_userns", "1", "0"),
+            ("kernel.unprivileged_userns_clone", "0", "1"),
+        ]
+        for (name, forbidding, allowing) in settings {
+            let value = try? Files.readText("/proc/sys/" + name.replacing(".", with: "/"))
+            if value == forbidding + "\n" {
+                return "run sysctl \(name)=\(allowing) as root on the host"
+            }
+        }
+        return (geteuid() == 0 ? "" : "run as root; ")
+            + "a container needs the capabilities SYS_ADMIN and NET_ADMIN"
+    }
 
     /// The path of a program, also in the directories that only root has on its PATH; its name if it is missing.
     static func program(_ name: String) -> String {

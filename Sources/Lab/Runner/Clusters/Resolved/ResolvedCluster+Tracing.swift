@@ -24,7 +24,7 @@ extension ResolvedCluster {
         guard point != nil || fault.clock != nil else { return nil }
         guard !self.usesSystemd else { return Self.tracingNeedsProcesses }
         return switch point {
-        case .function: TracedProcess.obstacle
+        case .function: TracedProcess.breakpointObstacle
         case .file, .group: DiskInterception.obstacle
         case nil: ProcessClock.obstacle
         }

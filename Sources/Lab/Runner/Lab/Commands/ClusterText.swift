@@ -34,15 +34,15 @@ package enum ClusterText {
     /// The display name of a store that reports this etcd version.
     static func store(_ kind: StoreKind, _ version: String?, short: Bool = false) -> String {
         let recorded = kind.rawValue + (version.map { " \($0)" } ?? "")
-        return StoreName.text(recorded, release: Release.text, short: short)
+        return StoreName.text(recorded, short: short)
     }
 
-    /// The distinct stores among these, such as `etcd 3.5.16 and ternd 0.1.0 (as etcd 3.6.14)`.
+    /// The distinct stores among these, such as `etcd 3.5.16 and ternd (as etcd 3.6.14)`.
     static func stores(_ stores: [MemberStore]) -> String {
         let names = stores.map(\.recordedName).reduce(into: [String]()) {
             if !$0.contains($1) { $0.append($1) }
         }
-        return StoreName.text(names.joined(separator: ", "), release: Release.text)
+        return StoreName.text(names.joined(separator: ", "))
     }
 
     /// A member's store, with the version that it reports if it responds.

@@ -31,7 +31,7 @@ package enum RunListText {
         let end = text.firstRange(of: ". ")?.lowerBound ?? text.endIndex
         let summary = text[..<end]
         let flags = RunDetails.words(of: run.flags).joined(separator: " ")
-        let store = StoreName.text(run.store, release: run.lab ?? "", short: true)
+        let store = StoreName.text(run.store, short: true)
         let settings = [store, run.cluster, flags].filter { !$0.isEmpty }.joined(
             separator: "; "
         )

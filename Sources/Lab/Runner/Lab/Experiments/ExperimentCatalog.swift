@@ -38,8 +38,8 @@ package enum ExperimentCatalog {
         let names = ShippedFiles.names(in: Self.subdirectory)
         guard !names.isEmpty else {
             throw NotFound(
-                description: "there is no experiment \"\(argument)\": specify a file, or run from a"
-                    + " directory that contains \(ShippedFiles.directory)/\(Self.subdirectory)"
+                description: "there is no experiment \"\(argument)\": the shipped ones cannot be"
+                    + " unpacked; set $XDG_STATE_HOME to a writable directory"
             )
         }
         let guess = Suggestion.clause(for: argument, in: names)

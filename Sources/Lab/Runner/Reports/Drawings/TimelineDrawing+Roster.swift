@@ -72,10 +72,7 @@ extension TimelineDrawing {
 
     private func label(_ role: RoleSpan) -> String {
         let recorded = [role.entry.kind, role.entry.version].filter { !$0.isEmpty }
-        let store = StoreName.text(
-            recorded.joined(separator: " "),
-            release: self.report.details.lab
-        )
+        let store = StoreName.text(recorded.joined(separator: " "))
         return role.entry.isLearner ? "learner, \(store)" : store
     }
 

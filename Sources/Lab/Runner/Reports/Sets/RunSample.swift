@@ -64,7 +64,7 @@ package struct RunSample: Sendable, Codable {
     package var experiment = ""
     package var cluster = ""
     package var store = ""
-    /// The version of the lab, which is also that of `ternd`.
+    /// The version of the lab.
     package var lab: String?
     package var flags: [String: String] = [:]
     package var electionBound: ElectionBound?
@@ -85,8 +85,13 @@ package struct RunSample: Sendable, Codable {
             )
     }
 
+    /// `ternd` reports only an etcd version, so the lab's version tells its runs apart.
     package var storeName: String {
-        StoreName.text(self.store, release: self.lab ?? "", short: true)
+        let name = StoreName.text(self.store, short: true)
+        guard name.contains("ternd"), let release = self.lab?.split(separator: " ").last else {
+            return name
+        }
+        return "\(name) (lab \(release))"
     }
 
     package init(verdict: RunStatus, sentence: String) {
@@ -162,12 +167,18 @@ private struct VerdictFile: Decodable {
     struct Span: Decodable {
         var to: Int64?
         var length: Int64?
+        var lengthMin: Int64?
         var ended: Bool?
         var harnessDelay: Int64?
 
         var wait: PercentileLimit.Wait? {
-            self.length.map {
-                .init($0, isOver: self.ended == true, harnessDelay: self.harnessDelay ?? 0)
+            (self.length ?? self.lengthMin).map {
+                .init(
+                    $0,
+                    isOver: self.ended == true && self.length != nil,
+                    isCutShort: self.length == nil,
+                    harnessDelay: self.harnessDelay ?? 0
+                )
             }
         }
     }

@@ -1,3 +1,4 @@
+import Basics
 /// What `--help`, `--version` and a command line that cannot be read print.
 enum HelpText {
     /// The short text under a refusal.
@@ -64,7 +65,7 @@ enum HelpText {
         return """
             etcd Version: \(compatibility.serverVersion)
             Git SHA: tern
-            Go Version: none (Swift)
+            Go Version: none (Swift, \(Release.text))
             Go OS/Arch: linux/\(architecture)
             """
     }
