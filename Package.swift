@@ -2,7 +2,10 @@
 
 import PackageDescription
 
-/// Every target: Swift 6 mode, the upcoming features, and no warning left standing.
+/// CI treats warnings as errors. Users do not, so a newer compiler or dependency cannot stop their build.
+let warnings: WarningLevel = Context.environment["TERN_WARNINGS"] == "error" ? .error : .warning
+
+/// Every target: Swift 6 mode and the upcoming features.
 let strict: [SwiftSetting] = [
     .swiftLanguageMode(.v6),
     .enableUpcomingFeature("ExistentialAny"),  // SE-0335
@@ -11,7 +14,7 @@ let strict: [SwiftSetting] = [
     .enableUpcomingFeature("NonisolatedNonsendingByDefault"),  // SE-0461
     .enableUpcomingFeature("InferIsolatedConformances"),  // SE-0470
     .enableUpcomingFeature("ImmutableWeakCaptures"),  // SE-0481
-    .treatAllWarnings(as: .error),
+    .treatAllWarnings(as: warnings),
 ]
 
 /// Deterministic targets also have to acknowledge every unsafe expression (SE-0458).
@@ -279,6 +282,12 @@ let package = Package(
             dependencies: ["EtcdCtl"],
             path: "Sources/Client/ternctl",
             swiftSettings: strict
+        ),
+
+        .target(
+            name: "Programs",
+            dependencies: ["tern", "ternd", "ternctl"],
+            path: "Tools/Programs"
         ),
 
         // Programs that measure, or look for mistakes; no product ships them.

@@ -23,7 +23,7 @@ package enum BuiltTool {
         let directory = try other ?? Files.parent(of: Executables.current())
         let path = "\(directory)/\(name)"
         guard Files.isFile(path) else {
-            throw FixtureError("\(path) is missing: run swift build")
+            throw FixtureError("\(path) is missing: run scripts/build --tests")
         }
         return path
     }

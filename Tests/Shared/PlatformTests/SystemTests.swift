@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 @Suite struct `Journal, signals and clock` {
-    @Test(.enabled(if: geteuid() == 0, "a mount namespace requires root"))
+    @Test(.enabled(if: geteuid() == 0, "needs root"))
     func `An entry reaches the journal's socket, and a missing journal is no error`() async {
         await #expect(processExitsWith: .success) {
             // An empty /run in a private mount namespace hides the machine's journal.

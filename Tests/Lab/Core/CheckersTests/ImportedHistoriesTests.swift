@@ -6,16 +6,11 @@ import Testing
 
 /// Histories others published, with the verdicts they published.
 @Suite struct `Imported histories` {
-    /// The folder of histories beside the checkout, if it is there.
-    private static let folder: URL? = {
-        let root = URL(fileURLWithPath: BuiltTool.repository())
-        let folder = root.appendingPathComponent("../shared/testdata/histories")
-        return FileManager.default.fileExists(atPath: folder.path) ? folder : nil
-    }()
 
     private static func expected(_ name: String) throws -> [(file: URL, isLinearizable: Bool)] {
-        guard let folder = Self.folder?.appendingPathComponent(name) else {
-            try Test.cancel("skipped: the folder of published histories is not beside the checkout")
+        guard let folder = TestMachine.outsideData.map({ URL(filePath: "\($0)/histories/\(name)") })
+        else {
+            try Test.cancel("needs TERN_TEST_DATA")
         }
         let table = try String(
             contentsOf: folder.appendingPathComponent("expected.txt"),

@@ -7,7 +7,11 @@ import Testing
 /// Every kind of fault, done by an ordinary user to processes of that user.
 ///
 /// When the tests run as root, `UnprivilegedTests` runs this suite in a child as user nobody.
-@Suite(.serialized, .enabled(if: geteuid() != 0), .timeLimit(.minutes(5)))
+@Suite(
+    .serialized,
+    .enabled(if: geteuid() != 0, "runs again without root"),
+    .timeLimit(.minutes(5))
+)
 struct UnprivilegedFaultTests {
     private static let shared = SharedCluster()
 
@@ -39,7 +43,7 @@ struct UnprivilegedFaultTests {
     }
 }
 
-@Suite(.enabled(if: geteuid() == 0), .timeLimit(.minutes(5)))
+@Suite(.enabled(if: geteuid() == 0, "needs root"), .timeLimit(.minutes(5)))
 struct UnprivilegedTests {
     @Test func `the whole set of faults works without root`() async throws {
         // Nothing of root's home or of the build directory need be readable for nobody.

@@ -30,7 +30,7 @@ import Testing
             /// The unit templates of `units/`, embedded so that `tern` renders from anywhere.
             ///
             /// Generated: edit the files and run
-            /// `TERN_REFRESH_SNAPSHOTS=1 swift test --filter ClustersTests`.
+            /// `TERN_REFRESH_SNAPSHOTS=1 scripts/run-tests ClustersTests`.
             package enum UnitTemplates {
 
             """

@@ -102,7 +102,7 @@ import Testing
                 "/home/somebody",
             ]
         )
-        if result.status == 77 { try Test.cancel("skipped: \(result.errors)") }
+        if result.status == 77 { try Test.cancel("needs a private systemd: \(result.errors)") }
         #expect(result.status == 0, "\(place): \(result.errors)")
     }
 
@@ -159,7 +159,7 @@ import Testing
             Self.withSystemd,
             ["bash", "-c", Self.script, "bash", place, "tern-controllers.target", "/home/somebody"]
         )
-        if result.status == 77 { try Test.cancel("skipped: \(result.errors)") }
+        if result.status == 77 { try Test.cancel("needs a private systemd: \(result.errors)") }
         try #require(result.status == 0, "\(result.errors)")
         #expect(try Files.readText("\(place)/answers") == "OK\nrefused\ngreeting\nhello\n")
     }

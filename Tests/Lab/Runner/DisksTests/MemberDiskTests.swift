@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// A real process on a `MemberDisk`: a Python script in the disk's directory.
-@Suite(.enabled(if: DiskInterception.obstacle == nil)) struct MemberDiskTests {
+@Suite(.enabled(if: TestMachine.hasRecentKernel, "needs Linux 5.19")) struct MemberDiskTests {
     private static let prelude = """
         import errno, os, signal, sys, time
         def make(name, data=b'', flags=0):

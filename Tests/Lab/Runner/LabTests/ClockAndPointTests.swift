@@ -9,7 +9,10 @@ import Testing
 import Tracing
 import Verdicts
 
-@Suite(.enabled(if: DiskInterception.obstacle == nil && ProcessClock.obstacle == nil))
+@Suite(
+    .enabled(if: TestMachine.hasRecentKernel, "needs Linux 5.19"),
+    .enabled(if: TestMachine.isX86, "needs x86-64")
+)
 struct ClockAndPointTests {
     private static let cluster = DiskFaultTests.cluster().replacing("name: one", with: "name: ops")
 
@@ -98,6 +101,19 @@ struct ClockAndPointTests {
                 #expect(try await shell.value() == "kept")
             }
         }
+    }
+
+    @Test func `functions are found in a table without its own section`() async throws {
+        let (scratch, etcd) = (try TemporaryDirectory(), try ToolLookup.etcd())
+        let merged = "\(scratch.path)/etcd"
+        _ = try await BuiltTool.run(
+            "objcopy",
+            ["--rename-section", ".gopclntab=.data.rel.ro", etcd, merged]
+        )
+        let addresses = try [etcd, merged].map {
+            try GoFunctions(file: $0)?.matching("wal.WAL.Save").first?.address
+        }
+        #expect(addresses[0] != nil && addresses[0] == addresses[1])
     }
 
     @Test func `probes notice sabotage, and unknown functions are refused`() async throws {

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import Verdicts
 
-@Suite(.enabled(if: DiskInterception.obstacle == nil)) struct DiskFaultTests {
+@Suite(.enabled(if: TestMachine.hasRecentKernel, "needs Linux 5.19")) struct DiskFaultTests {
     /// The seed selects a total loss; after a partial one, etcd without fsync may not start at all.
     private static let blackouts = """
         rate: 100

@@ -7,7 +7,6 @@ import Lab
 import Platform
 import TestSupport
 import Testing
-import Tracing
 import Verdicts
 
 /// A fault that reaches into a member's process or files.
@@ -22,7 +21,7 @@ struct FaultRow: Sendable, CustomTestStringConvertible {
             FaultRow(fault: "power-loss n1"),
             FaultRow(fault: "corrupt n1 wal", members: 3),
             FaultRow(fault: "kill n1 --at sync"),
-        ] + (ProcessClock.obstacle == nil ? Self.traced : [])
+        ] + (TestMachine.isX86 ? Self.traced : [])
     private static let traced = [
         FaultRow(fault: "clock n1 +1s --rate 2"), FaultRow(fault: "pause n1 --at wal.WAL.Save"),
     ]
@@ -34,7 +33,8 @@ struct FaultRow: Sendable, CustomTestStringConvertible {
     var testDescription: String { self.fault }
 }
 
-@Suite(.serialized, .enabled(if: DiskInterception.obstacle == nil)) struct FaultTableTests {
+@Suite(.serialized, .enabled(if: TestMachine.hasRecentKernel, "needs Linux 5.19"))
+struct FaultTableTests {
     enum Victim: CaseIterable { case run, supervisor }
 
     @Test(arguments: FaultRow.all)
@@ -52,7 +52,7 @@ struct FaultRow: Sendable, CustomTestStringConvertible {
         }
     }
 
-    @Test(arguments: FaultRow.all, Shell.isThorough ? Victim.allCases : [.supervisor])
+    @Test(arguments: FaultRow.all, TestMachine.isThorough ? Victim.allCases : [.supervisor])
     func `kill -9 of the lab during a fault leaves no process`(
         _ row: FaultRow,
         _ victim: Victim

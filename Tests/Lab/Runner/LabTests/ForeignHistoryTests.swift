@@ -1,3 +1,4 @@
+import TestSupport
 import CheckerSupport
 import Histories
 import Platform
@@ -8,7 +9,6 @@ import Workloads
 
 /// The checkers on histories with foreign writes; with `TERN_THOROUGH` set, on many more.
 @Suite struct ForeignHistoryTests {
-    private static let isThorough = Environment.get("TERN_THOROUGH") != nil
 
     private func simulate(_ kind: WorkloadOptions.Kind, _ options: SwarmOptions) -> SimulationResult
     {
@@ -19,7 +19,7 @@ import Workloads
     }
 
     @Test func `the sweep agrees with exhaustive search`() {
-        let count = Self.isThorough ? 300_000 : 2_000
+        let count = TestMachine.isThorough ? 300_000 : 2_000
         let agreement = Agreement.on(seeds: 0..<UInt64(count), hasForeignWrites: true)
         #expect(agreement.disagreements.isEmpty && agreement.undecided == 0, "\(agreement)")
         #expect(agreement.linearizable > count * 2 / 5 && agreement.notLinearizable > count / 10)
@@ -27,7 +27,7 @@ import Workloads
 
     @Test(arguments: [WorkloadOptions.Kind.register, .kubernetes, .watch, .lease])
     func `a simulated run with faults is not violated`(kind: WorkloadOptions.Kind) {
-        let seeds: ClosedRange<UInt64> = Self.isThorough ? 1...60 : 3...3
+        let seeds: ClosedRange<UInt64> = TestMachine.isThorough ? 1...60 : 3...3
         var undecided: [String] = []
         for seed in seeds {
             let result = self.simulate(kind, SwarmOptions(drawnFrom: seed))

@@ -39,9 +39,15 @@ import Testing
         }
     }
 
-    @Test func `starts a shipped cluster on ternd where no etcd is`() async throws {
+    @Test(arguments: [false, true])
+    func `starts a shipped cluster on ternd where no etcd is`(isAlone: Bool) async throws {
         try await Shell.use { shell in
             let installed = try Installation(in: shell)
+            if isAlone {
+                try FileManager.default.removeItem(
+                    atPath: "\(shell.scratch.path)/opt/share/tern/clusters"
+                )
+            }
             let up = try await installed.tern("up", "one")
             #expect(up.output.contains("1 member of tern"), "\(up.output)\(up.errors)")
             #expect(try await installed.tern("config", "five").output.contains("name: n5"))

@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 /// `links: netns`, as an unprivileged user.
@@ -93,12 +94,12 @@ import Testing
             for loss in 20 0% 100% 0.05% %; do exits 64 lossy n1 n2 $loss; shows 'lossy A B PERCENT'; done
             mkdir broken && printf '#!/bin/sh\necho denied >&2; exit 1' >broken/unshare && chmod +x broken/*
             PATH=$PWD/broken:$PATH exits 3 up lab.yaml
-            shows 'cannot be created .denied.; allow'
+            shows 'cannot be created .denied.; run'
             """#
         )
     }
 
-    @Test(.enabled(if: TestBed.isThorough), arguments: ["etcd", "tern"])
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"), arguments: ["etcd", "tern"])
     func `operations and disk faults work with TLS and users`(_ store: String) async throws {
         try await self.run(
             "store=\(store)\n" + #"""
@@ -122,7 +123,7 @@ import Testing
     }
 
     @Test(
-        .enabled(if: TestBed.isThorough),
+        .enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"),
         .serialized,
         arguments: [
             "lossy n1 n2 20%", "cut n1 n2", "isolate n1", "split n1/n2,n3", "bridge n1", "ring",

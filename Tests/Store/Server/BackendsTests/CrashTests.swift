@@ -88,7 +88,7 @@ private func lastBatch(_ store: LMDBBackend) -> Int? {
 }
 
 @Suite struct `A database on a full disk` {
-    @Test(.enabled(if: geteuid() == 0, "mounting a small disk takes root"))
+    @Test(.enabled(if: geteuid() == 0, "needs root"))
     func `commits nothing by halves and goes on when there is room again`() async throws {
         let root = try TemporaryDirectory()
         await #expect(processExitsWith: .success) { [path = root.path as String] in

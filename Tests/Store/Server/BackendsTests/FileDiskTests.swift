@@ -194,7 +194,7 @@ private struct RealLog {
 }
 
 @Suite struct `A full disk` {
-    @Test(.enabled(if: geteuid() == 0, "mounting a small disk takes root"))
+    @Test(.enabled(if: geteuid() == 0, "needs root"))
     func `stops a step that may be repeated when there is room again`() async throws {
         let root = try TemporaryDirectory()
         await #expect(processExitsWith: .success) { [path = root.path as String] in
@@ -222,7 +222,7 @@ private struct RealLog {
         }
     }
 
-    @Test(.enabled(if: geteuid() == 0, "mounting a small disk takes root"))
+    @Test(.enabled(if: geteuid() == 0, "needs root"))
     func `has room for another segment as long as it has some for entries`() async throws {
         let root = try TemporaryDirectory()
         await #expect(processExitsWith: .success) { [path = root.path as String] in

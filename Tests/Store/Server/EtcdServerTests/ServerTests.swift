@@ -292,7 +292,7 @@ private final class Counter: Sendable {
         #expect(!Files.exists("\(directory.path)/data"))
     }
 
-    @Test(.enabled(if: geteuid() == 0, "mounting a small disk takes root"))
+    @Test(.enabled(if: geteuid() == 0, "needs root"))
     func `a new member on a disk without room is refused, and nothing is made`() async throws {
         let directory = try TemporaryDirectory()
         let ports = try FreePorts.pick(2)

@@ -15,7 +15,7 @@ import Verdicts
         """
 
     /// The member of the first fault falls back to an older snapshot, and is replaced before the second.
-    @Test(arguments: [("tern", "db")] + (Shell.isThorough ? [("etcd", "wal")] : []))
+    @Test(arguments: [("tern", "db")] + (TestMachine.isThorough ? [("etcd", "wal")] : []))
     func `a run replaces damaged members, and their exits are no violation`(
         _ store: String,
         _ file: String
@@ -58,7 +58,8 @@ import Verdicts
         }
     }
 
-    @Test(.enabled(if: Shell.isThorough)) func `tern up completes a corrupt that was interrupted`()
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `tern up completes a corrupt that was interrupted`()
         async throws
     {
         try await Shell.use { shell in

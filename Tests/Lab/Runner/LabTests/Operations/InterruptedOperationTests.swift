@@ -130,7 +130,7 @@ import Testing
     }
 
     /// The supervisor is killed after the first visible step, in a new cluster after the second, and so on.
-    @Test(.enabled(if: Shell.isThorough), arguments: Self.cases)
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"), arguments: Self.cases)
     func `tern up resumes after a kill at each step`(_ test: Case) async throws {
         var (step, isInterrupted) = (1, true)
         while isInterrupted {
@@ -144,7 +144,11 @@ import Testing
         #expect(step > 2, "the operation ended before the first kill")
     }
 
-    @Test(.enabled(if: Shell.isThorough), arguments: Self.cases, [1, 3])
+    @Test(
+        .enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"),
+        arguments: Self.cases,
+        [1, 3]
+    )
     func `tern down removes the cluster after a kill`(_ test: Case, step: Int) async throws {
         try await Shell.use { shell in
             _ = try await Self.interrupt(test, afterStep: step, in: shell)

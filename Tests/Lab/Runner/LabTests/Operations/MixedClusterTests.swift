@@ -4,7 +4,7 @@ import Platform
 import TestSupport
 import Testing
 
-@Suite(.enabled(if: Shell.isThorough)) struct MixedClusterTests {
+@Suite(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH")) struct MixedClusterTests {
     /// etcd does not compact its log for 30 s after the first snapshot.
     @Test func `an etcd leader sends two snapshots in a row`() async throws {
         try await Shell.use { shell in

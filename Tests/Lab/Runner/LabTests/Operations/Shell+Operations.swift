@@ -7,7 +7,6 @@ import Testing
 
 /// A cluster named `ops`, whose store is a script that can hold back the start of a member.
 extension Shell {
-    static let isThorough = Environment.get("TERN_THOROUGH") != nil
 
     var directory: ClusterDirectory { ClusterDirectory(path: "\(self.root)/ops") }
 

@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 /// Clusters on three hosts, reached through ssh.
@@ -53,17 +54,40 @@ import Testing
             exits 2 heal
             shows 'ENDED EARLY'
             exits 0 pause n2
-            if ssh host2 'systemctl show -p FreezerState tern-lab-n2 | grep frozen && systemctl thaw tern-lab-n2'; then
-                exits 2 heal
-                shows 'n2 was resumed'
-            fi
+            ssh host2 'systemctl thaw tern-lab-n2; systemctl kill -s CONT tern-lab-n2'
+            exits 2 heal
+            shows 'n2 was resumed'
             exits 0 down -v --yes
             [ "$(ssh host2 ls /var/lib/etcd)" = mine ]
             """#
         )
     }
 
-    @Test(.enabled(if: TestBed.isThorough), arguments: ["demo", "membership"], ["tern", "etcd"])
+    @Test func `doctor finds a firewall and a missing library, and a run then holds`() async throws
+    {
+        try await TestBed.hosts.run(
+            #"""
+            hosts "store: {kind: tern, binary: $(command -v ternd)}" >lab.yaml
+            ssh host1 nft -f - <<<'table inet wall { chain in { type filter hook input priority 0; tcp dport {2379, 2380} drop; }; }'
+            exits 3 doctor lab.yaml
+            shows 'this machine cannot reach http://10.77.0.1:2379'
+            shows 'host2 cannot reach http://10.77.0.1:2380'
+            ssh host1 nft flush ruleset
+            exits 0 doctor lab.yaml
+            exits 0 run quick --cluster lab.yaml
+            hosts_clean
+            ssh host3 'rm /usr/lib*/*/liblmdb.so.0'
+            exits 3 doctor lab.yaml
+            shows liblmdb
+            """#
+        )
+    }
+
+    @Test(
+        .enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"),
+        arguments: ["demo", "membership"],
+        ["tern", "etcd"]
+    )
     func `an experiment holds with mutual TLS`(_ name: String, _ store: String) async throws {
         try await TestBed.hosts.run(
             """
@@ -75,7 +99,7 @@ import Testing
         )
     }
 
-    @Test(.enabled(if: TestBed.isThorough))
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
     func `faults end with a killed supervisor, and old data is kept`() async throws {
         try await TestBed.hosts.run(
             #"""
@@ -118,7 +142,7 @@ import Testing
         )
     }
 
-    @Test(.enabled(if: TestBed.isThorough))
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
     func `an upgrade tries its binary on the hosts, and data in use is not deleted`() async throws {
         try await TestBed.hosts.run(
             #"""
@@ -152,7 +176,7 @@ import Testing
         )
     }
 
-    @Test(.enabled(if: TestBed.isThorough))
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
     func `an installed cluster outlives a lost host`() async throws {
         try await TestBed.hosts.run(
             #"""
@@ -181,7 +205,7 @@ import Testing
         )
     }
 
-    @Test(.enabled(if: TestBed.isThorough))
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
     func `a sabotaged partition is noticed, and a lost host is named`() async throws {
         try await TestBed.hosts.run(
             #"""
@@ -204,7 +228,7 @@ import Testing
         )
     }
 
-    @Test(.enabled(if: TestBed.isThorough))
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
     func `a run on units that the lab did not render asks first, and leaves their keys`()
         async throws
     {

@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 /// The launchers `systemd` and `systemd-user` on one machine.
@@ -17,7 +18,11 @@ import Testing
         )
     }
 
-    @Test(.enabled(if: TestBed.isThorough), arguments: [TestBed.system, .user], ["tern", "etcd"])
+    @Test(
+        .enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"),
+        arguments: [TestBed.system, .user],
+        ["tern", "etcd"]
+    )
     func `the demo holds`(_ bed: TestBed, _ store: String) async throws {
         try await bed.run("exits 0 run demo --launcher \(bed.rawValue) --store \(store); clean")
     }
@@ -75,7 +80,7 @@ import Testing
         )
     }
 
-    @Test(.enabled(if: TestBed.isThorough))
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
     func `restarts by systemd appear in the report`() async throws {
         try await TestBed.system.run(
             #"""
@@ -89,7 +94,7 @@ import Testing
         )
     }
 
-    @Test(.enabled(if: TestBed.isThorough))
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
     func `a killed run leaves no unit`() async throws {
         try await TestBed.user.run(
             #"""

@@ -12,9 +12,6 @@ enum TestBed: String, CaseIterable {
     /// No manager: only an ordinary user with an empty home directory.
     case unprivileged
 
-    /// Whether the long tests run, as under `scripts/accept systemd`.
-    static let isThorough = Environment.get("TERN_THOROUGH") != nil
-
     private static let prelude = #"""
         set -eEu -o pipefail
         export PATH=$1/bin:$PATH TERN_ETCD=$1/bin/etcd XDG_STATE_HOME=$HOME/state
@@ -65,13 +62,13 @@ enum TestBed: String, CaseIterable {
         let programs = try ["tern", "ternd", "ternctl"].map(BuiltTool.path) + [ToolLookup.etcd()]
         // The programs are linked or copied, because an unprivileged user may not reach the originals.
         let install = """
-            cd "$1" && mkdir -p bin share/tern && cp -r "$2/clusters" share/tern && shift 2 &&
+            cd "$1" && mkdir bin && shift &&
             for program; do ln -L "$program" bin 2>/dev/null || cp "$program" bin || exit; done &&
-            mkdir -m 777 home && chmod a+rx . && chmod -R a+rX share
+            mkdir -m 777 home && chmod a+rx .
             """
         let installed = try await BuiltTool.run(
             "/bin/sh",
-            ["-c", install, "sh", scratch.path, BuiltTool.repository()] + programs
+            ["-c", install, "sh", scratch.path] + programs
         )
         try #require(installed.status == 0, "\(installed.errors)")
         let entry = self.entry(keeping: scratch.path)
@@ -83,7 +80,7 @@ enum TestBed: String, CaseIterable {
             limit: .seconds(600)
         )
         withExtendedLifetime(scratch) {}
-        if result.status == 77 { try Test.cancel("skipped: \(result.errors)") }
+        if result.status == 77 { try Test.cancel("needs a private systemd: \(result.errors)") }
         #expect(
             result.status == 0,
             "\(result.output)\(result.errors)",

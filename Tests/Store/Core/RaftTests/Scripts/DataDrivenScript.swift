@@ -18,17 +18,11 @@ struct DataDrivenScript {
 
     var steps: [Step] = []
 
-    /// The folder of etcd-io/raft's own scripts, beside the checkout; nil where it is absent.
-    static func folder(_ name: String) -> URL? {
-        let root = URL(fileURLWithPath: BuiltTool.repository())
-        let folder = root.appendingPathComponent("../shared/testdata/raft/\(name)").standardized
-        return FileManager.default.fileExists(atPath: folder.path) ? folder : nil
-    }
-
     /// The scripts of a folder, in the order of their names; where it is absent the test is skipped.
     static func files(_ name: String) throws -> [URL] {
-        guard let folder = self.folder(name) else {
-            try Test.cancel("skipped: etcd-io/raft's scripts are not beside the checkout")
+        guard let folder = TestMachine.outsideData.map({ URL(filePath: "\($0)/raft/\(name)") })
+        else {
+            try Test.cancel("needs TERN_TEST_DATA")
         }
         return try FileManager.default
             .contentsOfDirectory(at: folder, includingPropertiesForKeys: nil)

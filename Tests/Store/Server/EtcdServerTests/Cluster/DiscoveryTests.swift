@@ -147,7 +147,7 @@ import Testing
         """#
 
     @Test func `etcd and ternd found one cluster from SRV records`() async throws {
-        guard geteuid() == 0 else { try Test.cancel("skipped: namespaces take root") }
+        guard geteuid() == 0 else { try Test.cancel("needs root") }
         let stage = try Stage()
         // A network with nothing but loopback, whose resolver asks the name server above.
         let setUp = """

@@ -6,7 +6,8 @@ import Testing
 /// Hosts with IPv4 only, IPv6 only and both, each in a network namespace.
 @Suite(.serialized) struct AddressFamilyTests {
     @Test(
-        .enabled(if: getuid() == 0 && Files.exists("/proc/sys/net/ipv6")),
+        .enabled(if: getuid() == 0, "needs root"),
+        .enabled(if: Files.exists("/proc/sys/net/ipv6"), "needs IPv6"),
         arguments: [["192.0.2.1"], ["2001:db8::1"], ["192.0.2.1", "2001:db8::1"]]
     )
     func `members listen and are reached by address and by name`(addresses: [String]) async throws {

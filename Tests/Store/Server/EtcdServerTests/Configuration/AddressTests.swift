@@ -9,7 +9,7 @@ import Testing
 
     @Test func `a wildcard serves IPv4 and IPv6`() async throws {
         guard InterfaceAddress.all().contains(where: { $0.address == "::1" }) else {
-            try Test.cancel("skipped: this machine has no IPv6 loopback")
+            try Test.cancel("needs IPv6")
         }
         let ports = try FreePorts.pick(2)
         let flags = [

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 @Suite struct FormatMigrationTests {
-    @Test(.enabled(if: getuid() == 0))
+    @Test(.enabled(if: geteuid() == 0, "needs root"))
     func `a member serves on format 1 until there is room to migrate`() async throws {
         let stage = try Stage()
         let setUp =

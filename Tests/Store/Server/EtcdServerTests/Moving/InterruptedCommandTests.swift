@@ -8,12 +8,13 @@ import Testing
 ///
 /// With `TERN_THOROUGH` set they are killed at each sync too, and with every layout.
 @Suite struct InterruptedCommandTests {
-    private static let isThorough = Environment.get("TERN_THOROUGH") != nil
-    private static let calls = isThorough ? ["fdatasync", "fsync", "rename"] : ["rename"]
-    private static let walChoices = isThorough ? [false, true] : [true]
-    private static let walPaths = isThorough ? [nil, "logs/wal", "n1.etcd/wal"] : ["logs/wal"]
+    private static let calls =
+        TestMachine.isThorough ? ["fdatasync", "fsync", "rename"] : ["rename"]
+    private static let walChoices = TestMachine.isThorough ? [false, true] : [true]
+    private static let walPaths =
+        TestMachine.isThorough ? [nil, "logs/wal", "n1.etcd/wal"] : ["logs/wal"]
     /// Only a kill at a sync comes after the last rename, and leaves a complete member.
-    private static let restoreOutcomes: Set = isThorough ? [false, true] : [false]
+    private static let restoreOutcomes: Set = TestMachine.isThorough ? [false, true] : [false]
     private static let refusal = "has not finished: run that command again"
     private let member: MovingMember
 
@@ -30,7 +31,7 @@ import Testing
         #expect(outcomes == Self.restoreOutcomes)
     }
 
-    @Test(.enabled(if: Self.isThorough))
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
     func `a restore that is killed while it replaces a killed one can be run again`()
         async throws
     {

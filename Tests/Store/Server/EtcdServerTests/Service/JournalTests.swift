@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Each test runs in a process of its own, where an empty /run hides the machine's journal.
-@Suite(.enabled(if: geteuid() == 0, "a mount namespace requires root"))
+@Suite(.enabled(if: geteuid() == 0, "needs root"))
 struct JournalTests {
     fileprivate static func logger() throws -> Logger {
         let start = try Startup.read(arguments: ["--log-outputs=systemd/journal"], environment: [:])

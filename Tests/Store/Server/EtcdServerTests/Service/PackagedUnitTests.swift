@@ -59,13 +59,13 @@ import Testing
             limit: .seconds(240)
         )
         withExtendedLifetime(scratch) {}
-        if result.status == 77 { try Test.cancel("skipped: \(result.errors)") }
+        if result.status == 77 { try Test.cancel("needs a private systemd: \(result.errors)") }
         #expect(result.status == 0, "\(result.output)\(result.errors)")
     }
 
     @Test func `its exposure is at most 2.5`() async throws {
         guard let analyze = Executables.find("systemd-analyze") else {
-            try Test.cancel("skipped: systemd is not installed")
+            try Test.cancel("needs a private systemd")
         }
         let scratch = try TemporaryDirectory()
         try Self.writeUnit(into: scratch.path)
