@@ -36,7 +36,7 @@ def tree(programs, release):
     files |= below("share/doc/tern/docs", ROOT / "docs")
     examples = below("share/doc/tern/examples", ROOT / "examples")
     files |= {path: file for path, file in examples.items() if "__pycache__" not in path}
-    files |= {f"share/doc/tern/{name}": copy(ROOT / name) for name in ("README.md", "CHANGELOG.md", "SECURITY.md")}
+    files |= {f"share/doc/tern/{name}": copy(ROOT / name) for name in ("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md")}
     return files | services("ternd") | licences()
 
 
