@@ -2,7 +2,7 @@
 
 import PackageDescription
 
-/// CI treats warnings as errors. Users do not, so a newer compiler or dependency cannot stop their build.
+/// Warnings are errors only in CI, so a newer compiler or dependency cannot stop a user's build.
 let warnings: WarningLevel = Context.environment["TERN_WARNINGS"] == "error" ? .error : .warning
 
 /// Every target: Swift 6 mode and the upcoming features.

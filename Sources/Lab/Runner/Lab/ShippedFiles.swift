@@ -7,7 +7,9 @@ package enum ShippedFiles {
     package static let directory = "clusters"
 
     /// Where named files may stand, the nearest first: in the working directory, and in the checkout
-    /// that this program was built in or the tree that it was installed with. Without either, the embedded
+    /// that this program was built in or the tree that it was installed with.
+    ///
+    /// Without either, the embedded
     /// copies are unpacked.
     ///
     /// - Parameter executable: The program; this process's own file, behind all links, unless told.

@@ -65,7 +65,7 @@ struct RequestIndex {
         }
     }
 
-    /// Twice the request timeout. A member that gets no request for longer has no waiting client.
+    /// Twice the request timeout: a member that gets no request for longer has no waiting client.
     private static let weightMax: Int64 = 2_000_000_000
 
     private var calls: [String: (all: Calls, failed: Calls)] = [:]
