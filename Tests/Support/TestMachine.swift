@@ -20,6 +20,9 @@ package enum TestMachine {
         ])
     }()
 
+    package static let hasIPv6 =
+        (try? Files.readText("/proc/net/if_inet6"))?.contains(" lo") ?? false
+
     #if arch(x86_64)
     package static let isX86 = true
     #else

@@ -9,8 +9,7 @@ package enum ShippedFiles {
     /// Where named files may stand, the nearest first: in the working directory, and in the checkout
     /// that this program was built in or the tree that it was installed with.
     ///
-    /// Without either, the embedded
-    /// copies are unpacked.
+    /// Without either, the embedded copies are unpacked.
     ///
     /// - Parameter executable: The program; this process's own file, behind all links, unless told.
     /// - Returns: Paths that need not exist.

@@ -24,7 +24,8 @@ package struct TracedProcess: Sendable {
     package static let breakpointObstacle: String? = {
         if let obstacle = Self.obstacle { return obstacle }
         let code = tern_trace_check()
-        guard code != 0 else { return nil }
+        // A failed fork says nothing about ptrace.
+        guard ![0, EAGAIN, ENOMEM].contains(code) else { return nil }
         return
             "ptrace cannot set a breakpoint (\(String(cString: strerror(code)))); allow it in the container's or service's seccomp profile"
     }()

@@ -35,10 +35,18 @@ extension Doctor {
             "bash", "-c", #"exec 3<>"/dev/tcp/$0/$1""#, url.host, "\(url.port)",
         ])
         let script = """
-            command -v bash >/dev/null || exit 0
+            command -v bash >/dev/null && command -v timeout >/dev/null || exit 1
             LC_ALL=C timeout 3 \(connect) 2>&1 || echo 'no answer within 3 s'
             """
-        guard let output = try? await sender.run(script, for: "probing a port"),
+        guard let output = try? await sender.run(script, for: "probing a port") else {
+            return Finding(
+                "\(host) ports",
+                .warn,
+                "\(url) could not be probed from \(sender.host ?? "this machine")",
+                advice: "the probe needs bash and timeout there"
+            )
+        }
+        guard
             let reason = output.split(separator: "\n").first?.split(separator: ": ").last,
             reason != "Connection refused"
         else { return nil }

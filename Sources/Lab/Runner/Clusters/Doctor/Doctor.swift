@@ -154,8 +154,9 @@ extension Doctor {
             let ports = reservation.ports
             return Finding("ports", .ok, "\(ports.lowerBound) to \(ports.upperBound) are free")
         } catch {
+            let parts = error.reason.split(separator: "; ", maxSplits: 1).map(String.init)
             let advice = "free some ports from 20000 to 31999, or set ports in the cluster files"
-            return Finding("ports", .fail, error.reason, advice: advice)
+            return Finding("ports", .fail, parts[0], advice: parts.dropFirst().first ?? advice)
         }
     }
 
@@ -191,7 +192,9 @@ extension Doctor {
             return Finding("kernel", .ok, found)
         } catch {
             let advice =
-                "allow the pidfd system calls in the container's or service's seccomp profile"
+                [EPERM, ENOSYS].contains(error.code)
+                ? "allow the pidfd system calls in the container's or service's seccomp profile"
+                : "check /bin/sh and the limits on processes and memory"
             return Finding("kernel", .fail, "\(found), \(error)", advice: advice)
         }
     }

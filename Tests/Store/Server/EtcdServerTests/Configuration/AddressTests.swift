@@ -8,7 +8,7 @@ import Testing
     }
 
     @Test func `a wildcard serves IPv4 and IPv6`() async throws {
-        guard InterfaceAddress.all().contains(where: { $0.address == "::1" }) else {
+        guard TestMachine.hasIPv6 else {
             try Test.cancel("needs IPv6")
         }
         let ports = try FreePorts.pick(2)
