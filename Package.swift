@@ -161,6 +161,7 @@ let package = Package(
         core("Lab/Core/Histories", ["Basics"]),
         core("Lab/Core/Checkers", ["Basics", "Histories"]),
         core("Lab/Core/Faults", ["Basics"]),
+        core("Lab/Core/ClusterModel", ["Basics", "Faults"]),
         core("Lab/Core/Workloads", ["Basics", "Histories"]),
 
         // From what was recorded to what it amounts to, for every command.
@@ -188,7 +189,10 @@ let package = Package(
         ),
         edge("Lab/Runner/LabPlatform", ["CPlatform", "Platform"]),
         edge("Lab/Runner/Tracing", ["CTracing", "Platform"]),
-        edge("Lab/Runner/Disks", ["Basics", "CDiskCalls", "Faults", "Platform", "Tracing"]),
+        edge(
+            "Lab/Runner/Disks",
+            ["Basics", "CDiskCalls", "ClusterModel", "Faults", "Platform", "Tracing"]
+        ),
         edge(
             "Store/Server/Backends",
             ["Basics", "Bolt", "CLMDB", "MVCC", "Platform", "Storage", "StoreBasics"]
@@ -216,14 +220,17 @@ let package = Package(
         edge(
             "Lab/Runner/Clusters",
             [
-                "Basics", "CBus", "CNamespaces", "Disks", "EtcdAPI", "EtcdClient", "Faults",
-                "GRPCTransport", "LabPlatform", "Platform", "TerminalText", "TLS", "Tracing",
-                "YAMLChecks", yams,
+                "Basics", "CBus", "ClusterModel", "CNamespaces", "Disks", "EtcdAPI", "EtcdClient",
+                "Faults", "GRPCTransport", "LabPlatform", "Platform", "TerminalText", "TLS",
+                "Tracing", "YAMLChecks", yams,
             ] + nio
         ),
         edge(
             "Lab/Runner/Chaos",
-            ["Basics", "Clusters", "Disks", "Faults", "LabPlatform", "Platform", "TLS", "Tracing"]
+            [
+                "Basics", "ClusterModel", "Clusters", "Disks", "Faults", "LabPlatform", "Platform",
+                "TLS", "Tracing",
+            ]
                 + nio
         ),
         edge(
@@ -242,29 +249,54 @@ let package = Package(
         ),
         edge(
             "Lab/Runner/Board",
-            ["HTTP", "Platform", "Reports", nioHTTP] + nio,
+            [
+                "Basics", "ClusterCommands", "ClusterModel", "Clusters", "Disks", "EtcdAPI",
+                "Faults", "Histories", "HTTP", "Platform", "Reports", "Runs", "Supervision",
+                "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
+            ] + nio,
             resources: [
                 "index.html", "board.css", "board.js", "actions.js", "catalog.js", "dom.js",
                 "log.js", "ring.js",
             ].map { .embedInCode("Page/\($0)") }
         ),
         edge(
-            "Lab/Runner/Lab",
+            "Lab/Runner/Supervision",
             [
-                "Basics", "Board", "Chaos", "Checkers", "Clusters", "Disks", "EtcdAPI",
-                "EtcdClient", "Faults", "GRPCTransport", "Histories", "HTTP", "LabPlatform",
-                "Platform", "Reports", "Simulator", "TerminalText", "TLS", "Verdicts",
-                "WorkloadMessages", "Workloads",
+                "Basics", "Chaos", "ClusterModel", "Clusters", "EtcdAPI", "EtcdClient", "Faults",
+                "GRPCTransport", "HTTP", "LabPlatform", "Platform", "TerminalText", "Verdicts",
             ] + nio
+        ),
+        edge(
+            "Lab/Runner/ClusterCommands",
+            [
+                "Basics", "Chaos", "ClusterModel", "Clusters", "Disks", "EtcdAPI", "Faults",
+                "LabPlatform", "Platform", "Supervision", "TerminalText", "Verdicts",
+            ]
+        ),
+        edge(
+            "Lab/Runner/Runs",
+            [
+                "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "EtcdAPI",
+                "EtcdClient", "Faults", "GRPCTransport", "Histories", "LabPlatform", "Platform",
+                "Reports", "Supervision", "TerminalText", "TLS", "Verdicts", "WorkloadMessages",
+                "Workloads",
+            ] + nio
+        ),
+        edge(
+            "Lab/Runner/Simulations",
+            [
+                "Basics", "Checkers", "Histories", "Platform", "Reports", "Runs", "Simulator",
+                "TerminalText", "Verdicts", "Workloads",
+            ]
         ),
 
         // Executables: one file per subcommand, no logic.
         .executableTarget(
             name: "tern",
             dependencies: [
-                "Basics", "Board", "Checkers", "Clusters", "Disks", "Faults", "Histories",
-                "Lab", "Platform", "Reports", "Simulator", "TLS", "Verdicts", "Workloads",
-                arguments,
+                "Basics", "Board", "Checkers", "ClusterCommands", "ClusterModel", "Clusters",
+                "Disks", "Faults", "Histories", "Platform", "Reports", "Runs", "Simulations",
+                "Simulator", "Supervision", "TLS", "Verdicts", "Workloads", arguments,
             ],
             path: "Sources/Lab/Runner/tern",
             swiftSettings: strict
@@ -333,9 +365,9 @@ let package = Package(
             dependencies: [
                 "Backends", "Basics", "Bolt", "Checkers", "CheckerSupport", "Clusters",
                 "DataDirectories", "EtcdAPI", "EtcdAPISupport", "EtcdClient", "EtcdServer",
-                "Faults", "GRPCTransport", "Histories", "Lab", "MVCC", "MVCCSupport",
-                "PeerTransport", "Platform", "Raft", "ReplicaCore", "Reports", "Simulator",
-                "Storage", "StoreBasics", "TestSupport", "TLS", "V2", "Verdicts", "X509Support",
+                "Faults", "GRPCTransport", "Histories", "MVCC", "MVCCSupport", "PeerTransport",
+                "Platform", "Raft", "ReplicaCore", "Reports", "Runs", "Simulator", "Storage",
+                "StoreBasics", "Supervision", "TLS", "V2", "Verdicts", "X509Support",
             ] + nio,
             path: "Tools/Fuzz",
             swiftSettings: strict
@@ -402,7 +434,7 @@ let package = Package(
         tests("Lab/Core/WorkloadsTests", ["Histories", "Workloads"]),
         tests("Store/Core/StoreBasicsTests", ["Basics", "StoreBasics"]),
         tests("Lab/Runner/LabPlatformTests", ["LabPlatform", "Platform", "StorePlatform"]),
-        tests("Lab/Runner/DisksTests", ["Disks", "Platform"]),
+        tests("Lab/Runner/DisksTests", ["ClusterModel", "Disks", "Platform"]),
         tests("Shared/PlatformTests", ["Platform"]),
         tests(
             "Store/Server/BackendsTests",
@@ -427,7 +459,10 @@ let package = Package(
                 "GRPCTransport", "MVCC", "Platform", "Raft", "ReplicaCore", "Storage", "TLS",
             ] + nio
         ),
-        tests("Lab/Runner/ClustersTests", ["Basics", "Clusters", "LabPlatform", "Platform"]),
+        tests(
+            "Lab/Runner/ClustersTests",
+            ["Basics", "ClusterModel", "Clusters", "LabPlatform", "Platform"]
+        ),
         tests(
             "Lab/Runner/ChaosTests",
             ["Chaos", "Clusters", "Faults", "LabPlatform", "Platform"] + nio
@@ -440,9 +475,9 @@ let package = Package(
         tests(
             "Lab/Runner/LabTests",
             [
-                "Basics", "Checkers", "CheckerSupport", "Clusters", "Disks", "EtcdAPI", "Faults",
-                "Histories", "Lab", "LabPlatform", "Platform", "Reports", "Simulator", "Tracing",
-                "Verdicts",
+                "Basics", "Board", "Checkers", "CheckerSupport", "ClusterCommands", "ClusterModel",
+                "Clusters", "Disks", "EtcdAPI", "Faults", "Histories", "LabPlatform", "Platform",
+                "Reports", "Runs", "Simulations", "Simulator", "Supervision", "Tracing", "Verdicts",
                 "WorkloadMessages", "Workloads",
             ]
         ),

@@ -1,3 +1,4 @@
+import Runs
 import Basics
 import CheckerSupport
 import Checkers
@@ -5,7 +6,6 @@ import Clusters
 import EtcdServer
 import Foundation
 import Histories
-import Lab
 import TestSupport
 import Verdicts
 

@@ -1,9 +1,9 @@
+import Supervision
 import Basics
 import Clusters
 import EtcdAPISupport
 import Faults
 import Foundation
-import Lab
 import Reports
 import TestSupport
 

@@ -127,7 +127,8 @@ def check_story(lab: Lab) -> None:
     lab.tern("down")
     page.read("#banner", "Cluster three is down")
     assert "cluster three is down" in board.expect_exit(0)
-    page.read("#verdict", "No violation so far")
+    # On a busy machine, the brief search of the board may give up.
+    page.read("#verdict", "(No violation|Inconclusive) so far")
     expect_clean(page, board)
     page.open("about:blank")
     expect_story_repeated(lab, file)

@@ -54,3 +54,14 @@ extension Fault {
     /// Whether it lasts until it has a result, however long that takes, and so accepts no duration.
     public var runsToCompletion: Bool { self.operation != nil || self.endsAtSnapshot }
 }
+
+extension Fault {
+    /// The same fault on other targets; it must be of a kind whose text begins with a list of targets.
+    package func aimed(at targets: [Target]) -> Fault {
+        func head(_ targets: [Target]) -> String {
+            ([self.kind.rawValue] + targets.map(\.description)).joined(separator: " ")
+        }
+        let rest = self.description.dropFirst(head(self.targets).count)
+        return (try? Fault(parsing: head(targets) + rest)) ?? self
+    }
+}

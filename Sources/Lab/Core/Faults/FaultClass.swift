@@ -17,6 +17,9 @@ protocol FaultClass: Hashable, Sendable {
     var keepsDown: Bool { get }
     /// Whether members stop serving when the fault is requested, before it is known to have taken effect.
     var beginsAtRequest: Bool { get }
+    var requirements: [Capability] { get }
+    /// Whether it can also hit a program or a dependency.
+    var suitsServices: Bool { get }
 
     /// Resolves the targets to members or links.
     func resolve(by resolver: inout TargetResolver) throws(UnfitFault) -> FaultAction
@@ -30,6 +33,7 @@ protocol FaultClass: Hashable, Sendable {
 
 extension FaultClass {
     var namedMembers: [String] { self.targets.names }
+    var suitsServices: Bool { false }
 
     /// Whether a member may be without a process while it lasts.
     var mayEndProcesses: Bool {

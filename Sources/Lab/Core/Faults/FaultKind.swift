@@ -12,6 +12,7 @@ public struct FaultKind: Sendable {
     /// Help texts and schemas list their kinds in this order.
     private static let classes: [any FaultClass.Type] = [
         ProcessFault.self, LinkFault.self, OperationFault.self, DiskFault.self, ClockFault.self,
+       
     ]
 
     /// The verb.
@@ -25,12 +26,17 @@ public struct FaultKind: Sendable {
     let read: Reading
     /// Generates a fault for a nemesis; nil if the members do not allow it.
     let draw: Drawing
-    private let arguments: String
+    package let operands: FaultOperands
+    /// At most two flags and two options with a value.
+    package let options: [FaultOption]
+    package let button: FaultButton?
     private let exampleArguments: String
 
     init(
         _ verb: String,
-        arguments: String,
+        operands: FaultOperands,
+        options: [FaultOption] = [],
+        button: FaultButton? = nil,
         example: String,
         summary: String,
         details: String = "",
@@ -38,7 +44,9 @@ public struct FaultKind: Sendable {
         draw: @escaping Drawing
     ) {
         self.rawValue = verb
-        self.arguments = arguments
+        self.operands = operands
+        self.options = options
+        self.button = button
         self.exampleArguments = example
         self.summary = summary
         self.details = details
@@ -46,7 +54,15 @@ public struct FaultKind: Sendable {
         self.draw = draw
     }
 
-    public var usage: String { self.verb(with: self.arguments) }
+    public var usage: String {
+        self.verb(with: ([self.operands.text] + self.options.map(\.usage)).joined(separator: " "))
+    }
+
+    /// The fault of its example, aimed at any member instead of the leader.
+    package var sample: Fault? {
+        let words = self.example.split(separator: " ").prefix { $0 != "--for" }
+        return try? Fault(words: words.map { $0 == "@leader" ? "@any" : String($0) })
+    }
 
     /// The words of an example command.
     public var example: String { self.verb(with: self.exampleArguments) }

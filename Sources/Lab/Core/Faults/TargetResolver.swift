@@ -16,6 +16,12 @@ public struct TargetResolver: Sendable {
     public var former: Set<String> = []
     /// The members that do not vote.
     public var learners: Set<String> = []
+    /// The programs' instances and the dependencies, which the roles of members never match.
+    package var services: [String] = []
+    /// The instances among them.
+    package var instances: [String] = []
+    /// The instance with the newest claim.
+    package var holder: String?
     /// Whether halves and rings are drawn, which simulated members, all alike, do not need.
     public var shuffles = true
 
@@ -65,8 +71,12 @@ public struct TargetResolver: Sendable {
         case .all: return try self.someone(self.running, as: target)
         case .clients:
             throw UnfitFault("@clients is not valid here: give a member name")
+        case .apps where !self.instances.isEmpty: return self.instances
         case .apps, .holder:
-            throw UnfitFault("\(target) is valid only in a run with a program")
+            guard let holder = self.holder else {
+                throw UnfitFault("\(target) is valid only in the schedule of a run with a program")
+            }
+            return [holder]
         }
     }
 
@@ -81,7 +91,7 @@ public struct TargetResolver: Sendable {
             let free = self.running.filter { !other.contains(.member($0)) }
             guard !free.isEmpty else { return [] }
             return [.member(free[self.random.below(free.count)])]
-        case .member(let name) where !self.members.contains(name):
+        case .member(let name) where !(self.members + self.services).contains(name):
             if let client = LinkEnd(client: name) { return [client] }
             return try self.members(of: target).map { .member($0) }
         default: return try self.members(of: target).map { .member($0) }
@@ -155,9 +165,9 @@ public struct TargetResolver: Sendable {
     }
 
     private func known(_ name: String) throws(UnfitFault) -> String {
-        guard !self.members.contains(name) else { return name }
+        guard !(self.members + self.services).contains(name) else { return name }
         let hint = name == "leader" ? "; the role is written @leader" : ""
-        throw UnfitFault(Suggestion.noMember(name, among: self.members) + hint)
+        throw UnfitFault(Suggestion.noMember(name, among: self.members + self.services) + hint)
     }
 }
 

@@ -129,3 +129,17 @@ public struct History: Sendable {
         return Int16(self.members.count - 1)
     }
 }
+
+extension History {
+    /// The header field with the features that the store lacks, separated by spaces.
+    package static let lacksField = "lacks"
+
+    package func storeLacks(_ feature: String) -> Bool {
+        self.header.contains {
+            $0.name == Self.lacksField && $0.value.split(separator: " ").contains(feature[...])
+        }
+    }
+
+    /// Whether the `version` of a key in a response means nothing.
+    package var lacksVersions: Bool { self.storeLacks("version") }
+}

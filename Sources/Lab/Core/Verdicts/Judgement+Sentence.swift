@@ -61,9 +61,12 @@ extension Judgement {
         let skipped = self.course.history.events(of: NoteEvent.self).count {
             $0.event.skipped != nil
         }
+        let unsupported = self.course.history.events(of: UnsupportedEvent.self).count
         let missed = self.course.faults.count(where: \.missedItsPoint)
         let parts = [
             skipped > 0 ? "skipped \(Figures.quantity(skipped, "optional fault"))" : nil,
+            unsupported > 0
+                ? "left out \(Figures.quantity(unsupported, "unsupported fault"))" : nil,
             missed > 0 ? "missed \(Figures.quantity(missed, "crash point"))" : nil,
         ].compactMap(\.self)
         return parts.isEmpty ? "" : "The run \(parts.joined(separator: " and "))."

@@ -75,7 +75,11 @@ package struct Judgement: Sendable {
             guarantees: Guarantees(checks.reports),
             restores: restores
         )
-        self.remarks = crashes.remarks + self.advice
+        self.remarks =
+            crashes.remarks + self.advice
+            + history.events(of: UnsupportedEvent.self).prefix(5).map {
+                "Not tested \($0.event.step), because \($0.event.reason)."
+            }
     }
 
     private static func check(

@@ -29,7 +29,7 @@ extension History {
     }
 
     /// Whether an operation was acknowledged and created a revision.
-    func wrote(_ operation: Operation) -> Bool {
+    package func wrote(_ operation: Operation) -> Bool {
         guard operation.outcome == .ok else { return false }
         let steps = self.steps[operation.succeeded ? operation.success : operation.failure]
         return zip(steps, self.results[operation.results]).contains { step, result in

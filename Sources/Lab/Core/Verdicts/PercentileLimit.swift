@@ -48,6 +48,7 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
 
     package var name: String { "\(self.subject.rawValue).p\(self.percent)" }
 
+    var feature: StoreFeature? { self.subject == .newLeaderWithin ? .leader : nil }
     var expected: String { "at most \(SpanText.print(self.limit))" }
 
     /// The result for the pooled samples of a set.

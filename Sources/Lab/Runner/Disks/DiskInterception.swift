@@ -1,15 +1,10 @@
+import ClusterModel
 import CDiskCalls
 import Glibc
 import Platform
 import Tracing
 
-/// The calls of a member that pass through the lab.
-package enum DiskInterception: String, Codable, Sendable {
-    /// Only syncs, which is cheap.
-    case syncs
-    /// Also all writes, including those to sockets, and the changes to directories.
-    case writes
-
+extension DiskInterception {
     /// The first argument with which `tern` installs the filter and then becomes a member.
     private static let command = "--intercept-disk"
     private static let socket: Int32 = 3

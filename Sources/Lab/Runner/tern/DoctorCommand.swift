@@ -1,7 +1,8 @@
+import ClusterModel
+import ClusterCommands
 import ArgumentParser
 import Basics
 import Clusters
-import Lab
 
 struct DoctorCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -12,7 +13,7 @@ struct DoctorCommand: AsyncParsableCommand {
     )
 
     @Argument(
-        help: "Cluster file whose hosts to check for its systemd launcher.",
+        help: "Cluster file whose faults, and under systemd whose hosts, to check.",
         completion: .file(extensions: ["yaml", "yml", "json"])
     )
     var file: String?
@@ -34,12 +35,13 @@ struct DoctorCommand: AsyncParsableCommand {
                 launcher: self.launcher.launcher
             ).cluster
         }
-        let findings =
+        var findings =
             if let cluster, cluster.usesSystemd {
                 try await Doctor.examineHosts(of: cluster)
             } else {
                 await Doctor.examine()
             }
+        findings += cluster.map(Doctor.examineFaults) ?? []
         switch self.options.output {
         case .text: print(Screen.output.table(Doctor.text(findings)), terminator: "")
         case .json: print(Doctor.json(findings).pretty, terminator: "")

@@ -1,7 +1,7 @@
+import ClusterCommands
 import ArgumentParser
 import Clusters
 import Glibc
-import Lab
 import Platform
 
 enum OutputFormat: String, ExpressibleByArgument, CaseIterable {

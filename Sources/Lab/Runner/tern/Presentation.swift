@@ -1,7 +1,7 @@
+import ClusterCommands
 import ArgumentParser
 import FoundationEssentials
 import Glibc
-import Lab
 import Platform
 
 extension OutputOptions {

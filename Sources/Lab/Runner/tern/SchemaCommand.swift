@@ -1,7 +1,7 @@
+import Runs
 import ArgumentParser
 import Basics
 import Clusters
-import Lab
 
 struct SchemaCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -28,8 +28,9 @@ struct SchemaCommand: ParsableCommand {
     func run() throws {
         let schema =
             switch self.kind {
-            case .cluster: ClusterDescription.cluster.schema(title: "Tern cluster")
-            case .experiment: ExperimentDescription.experiment.schema(title: "Tern experiment")
+            case .cluster: ClusterDescription.cluster.object.schema(title: "Tern cluster")
+            case .experiment:
+                ExperimentDescription.experiment.object.schema(title: "Tern experiment")
             }
         print(schema.pretty, terminator: "")
     }

@@ -1,8 +1,8 @@
+import ClusterModel
 import ArgumentParser
 import Basics
 import Disks
 import Glibc
-import Lab
 import Platform
 
 /// The lab's command line: one file per subcommand, one for all faults, no logic.

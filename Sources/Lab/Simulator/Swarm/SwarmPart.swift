@@ -57,6 +57,22 @@ package enum SwarmPart: Hashable, Sendable, CaseIterable {
         "regicide": .regicide, "exile": .exile,
     ]
 
+    /// The part of this name, or else the parts that imitate the lab's fault of this name; nil if it is neither.
+    package static func all(named name: some StringProtocol) -> [SwarmPart]? {
+        if let part = Self(name: name) { return [part] }
+        guard let kind = FaultKind(rawValue: String(name)) else { return nil }
+        return self.allCases.filter { part in
+            switch part {
+            case .fault(let own): own == kind
+            case .hazard(let hazard): hazard.family == kind
+            case .chore(.reconfigure): [.add, .promote, .remove, .replace].contains(kind)
+            case .loss: kind == .lossy
+            case .upgrades: kind == .upgrade
+            default: false
+            }
+        }
+    }
+
     package init?(name: some StringProtocol) {
         let named = Self.allCases.first { $0.name == name }
         let text = String(name)

@@ -40,6 +40,9 @@ import Testing
             changes["members.urls.\(key)"] =
                 "members: [{name: n1, urls: {\(key): \"http://127.0.0.1:24099\"}}]"
         }
+        changes["store.profile"] =
+            "store: {binary: /bin/true, profile: {name: x, arguments: ['{listenClient}']}}"
+        changes["dependencies"] = "dependencies: [{name: db, command: [sleep, 1]}]"
         let systemd = [
             "restart": "always", "restartDelay": "7s", "startLimitBurst": "7",
             "startLimitInterval": "7s", "timeoutStop": "7s", "killSignal": "SIGINT",
@@ -63,6 +66,8 @@ import Testing
 
     private static func keys(of shape: YAMLShape, at path: [String] = []) -> [String] {
         switch shape {
+        // These are compared as a whole.
+        case _ where ["profile", "dependencies"].contains(path.last): [path.joined(separator: ".")]
         case .object(let object):
             object.fields.flatMap { self.keys(of: $0.shape, at: path + [$0.key]) }
         case .list(let item, _): self.keys(of: item, at: path)
@@ -79,8 +84,12 @@ import Testing
     }
 
     @Test func `every key of the format has a change to try`() {
-        let keys = Set(Self.keys(of: .object(ClusterDescription.cluster)))
-        #expect(keys.symmetricDifference(Self.changes.keys) == ["apiVersion", "kind"])
+        let keys = Set(Self.keys(of: ClusterDescription.cluster.shape))
+        #expect(
+            keys.symmetricDifference(Self.changes.keys) == [
+                "apiVersion", "kind", "members.store.profile",
+            ]
+        )
     }
 
     @Test(arguments: Self.changes.keys.sorted())

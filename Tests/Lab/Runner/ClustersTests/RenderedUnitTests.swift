@@ -1,3 +1,4 @@
+import ClusterModel
 import Clusters
 import Platform
 import TestSupport

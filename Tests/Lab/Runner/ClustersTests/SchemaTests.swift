@@ -46,7 +46,7 @@ import Testing
                 file: name
             )
         }
-        let schema = ClusterDescription.cluster.schema(title: "x")
+        let schema = ClusterDescription.cluster.object.schema(title: "x")
         #expect(try await Self.accepted(schema, documents.map(\.json)) == names.map { _ in true })
     }
 
@@ -66,18 +66,18 @@ import Testing
         let files = ClusterFileTests.contradictions.compactMap { rest, _ in
             try? StrictYAML.parse(ClusterFileTests.head + rest, file: "f")
         }
-        try await Self.expectAgreement(ClusterDescription.cluster, files)
+        try await Self.expectAgreement(ClusterDescription.cluster.object, files)
     }
 
     @Test func `reader and schema agree on a thousand mutilated cluster files`() async throws {
         let original = try StrictYAML.parse(Self.everything, file: "f")
-        #expect(YAMLShape.object(ClusterDescription.cluster).problems(in: original) == [])
+        #expect(ClusterDescription.cluster.shape.problems(in: original) == [])
         let documents = try (0..<1000).map { seed in
             var random = SeededRandom(seed: UInt64(seed))
             let mutilated = Self.mutilate(original.json, &random)
             return try StrictYAML.parse(mutilated.compact(.plain), file: "f")
         }
-        try await Self.expectAgreement(ClusterDescription.cluster, documents)
+        try await Self.expectAgreement(ClusterDescription.cluster.object, documents)
     }
 
     @Test(arguments: ["cluster", "experiment"])

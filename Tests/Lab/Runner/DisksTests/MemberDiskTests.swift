@@ -1,3 +1,4 @@
+import ClusterModel
 import Disks
 import Glibc
 import Platform

@@ -1,6 +1,7 @@
+import Board
+import Supervision
 import Clusters
 import Faults
-import Lab
 import Testing
 
 @Suite struct BoardScheduleTests {

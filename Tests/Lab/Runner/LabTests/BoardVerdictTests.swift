@@ -1,6 +1,7 @@
+import Board
+import Runs
 import Faults
 import Histories
-import Lab
 import Testing
 import Verdicts
 

@@ -1,8 +1,10 @@
+import Supervision
+import Runs
+import ClusterModel
 import Clusters
 import Disks
 import Faults
 import Histories
-import Lab
 import Platform
 import TestSupport
 import Testing

@@ -1,5 +1,5 @@
+import Simulations
 import Faults
-import Lab
 import Simulator
 import Testing
 

@@ -1,9 +1,11 @@
+import ClusterModel
+import Runs
+import Supervision
 import Clusters
 import Disks
 import Faults
 import Glibc
 import Histories
-import Lab
 import Platform
 import TestSupport
 import Testing

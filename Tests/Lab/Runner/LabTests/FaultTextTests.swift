@@ -1,5 +1,5 @@
+import ClusterCommands
 import Faults
-import Lab
 import Testing
 
 @Suite struct FaultTextTests {

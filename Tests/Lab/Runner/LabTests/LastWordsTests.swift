@@ -1,4 +1,4 @@
-import Lab
+import Supervision
 import Platform
 import TestSupport
 import Testing

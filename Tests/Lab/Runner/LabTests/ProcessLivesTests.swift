@@ -1,5 +1,6 @@
+import Runs
+import Supervision
 import Clusters
-import Lab
 import TestSupport
 import Testing
 import Verdicts

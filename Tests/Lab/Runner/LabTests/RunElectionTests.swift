@@ -1,7 +1,8 @@
+import ClusterCommands
+import Runs
 import Faults
 import Foundation
 import Histories
-import Lab
 import Platform
 import TestSupport
 import Testing

@@ -1,7 +1,8 @@
+import ClusterCommands
+import Runs
 import Clusters
 import Faults
 import Foundation
-import Lab
 import Platform
 import TestSupport
 import Testing

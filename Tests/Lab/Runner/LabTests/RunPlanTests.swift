@@ -1,7 +1,9 @@
+import ClusterModel
+import ClusterCommands
+import Runs
 import Basics
 import Clusters
 import Faults
-import Lab
 import Platform
 import TestSupport
 import Testing

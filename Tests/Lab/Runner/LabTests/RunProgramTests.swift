@@ -1,6 +1,6 @@
+import Runs
 import Faults
 import Histories
-import Lab
 import Platform
 import TestSupport
 import Testing

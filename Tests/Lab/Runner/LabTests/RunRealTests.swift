@@ -1,8 +1,9 @@
+import Runs
+import Supervision
 import Checkers
 import Faults
 import Foundation
 import Histories
-import Lab
 import Platform
 import Reports
 import TestSupport

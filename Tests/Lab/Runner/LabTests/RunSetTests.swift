@@ -1,5 +1,5 @@
+import Runs
 import Faults
-import Lab
 import Platform
 import Reports
 import TestSupport

@@ -1,7 +1,6 @@
 import Checkers
 import Foundation
 import Histories
-import Lab
 import Platform
 import TestSupport
 import Testing

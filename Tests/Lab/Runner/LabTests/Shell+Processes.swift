@@ -1,5 +1,5 @@
+import Supervision
 import Foundation
-import Lab
 import Platform
 import TestSupport
 

@@ -1,5 +1,5 @@
+import Runs
 import Histories
-import Lab
 import Platform
 import TestSupport
 import Testing

@@ -1,7 +1,8 @@
+import Runs
+import Simulations
 import Faults
 import Foundation
 import Histories
-import Lab
 import Reports
 import Simulator
 import TestSupport

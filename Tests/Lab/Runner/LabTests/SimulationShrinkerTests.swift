@@ -1,4 +1,4 @@
-import Lab
+import Simulations
 import Simulator
 import Testing
 

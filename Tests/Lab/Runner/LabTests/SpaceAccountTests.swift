@@ -1,5 +1,5 @@
+import Runs
 import EtcdAPI
-import Lab
 import Testing
 
 @Suite struct SpaceAccountTests {

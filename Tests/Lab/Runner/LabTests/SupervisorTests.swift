@@ -1,8 +1,10 @@
+import ClusterCommands
+import ClusterModel
+import Supervision
 import Basics
 import Clusters
 import Faults
 import Glibc
-import Lab
 import LabPlatform
 import Platform
 import TestSupport

@@ -317,7 +317,7 @@ extension AnswerCheck {
         self.compared += 1
         let sameValue = keysOnly ? got.value == self.emptyValue : got.value == state.value
         if sameValue, got.modRevision == state.mod, got.createRevision == state.create,
-            got.version == state.version, got.lease == state.lease
+            got.version == state.version || history.lacksVersions, got.lease == state.lease
         {
             return nil
         }

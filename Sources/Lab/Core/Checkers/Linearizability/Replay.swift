@@ -272,7 +272,8 @@ struct Replay: Sendable {
         if !event.isDelete {
             agrees =
                 agrees && got.value == state.value && got.createRevision == state.create
-                && got.version == state.version && got.lease == state.lease
+                && (got.version == state.version || self.history.lacksVersions)
+                && got.lease == state.lease
         }
         if agrees || self.options.omitted.contains(.replay) { return nil }
         return Mismatch(

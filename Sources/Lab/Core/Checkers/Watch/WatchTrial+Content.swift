@@ -79,7 +79,7 @@ extension WatchTrial {
         let agrees =
             event.isDelete
             ? change.isDelete
-            : !change.isDelete && Self.agrees(event.keyValue, change.after)
+            : !change.isDelete && self.agrees(event.keyValue, change.after)
         if agrees { return }
         let what =
             "delivered \(self.text(event)), but \(self.wording.state(change.key, change.after))"
@@ -99,7 +99,7 @@ extension WatchTrial {
         let isMissing = event.previous == nil && change.before.exists
         if isMissing, self.mayBeCompacted(before: event.keyValue.modRevision, message) { return }
         let agrees =
-            event.previous.map { change.before.exists && Self.agrees($0, change.before) }
+            event.previous.map { change.before.exists && self.agrees($0, change.before) }
             ?? !change.before.exists
         if agrees { return }
         let said = event.previous.map { self.wording.keyValue($0) } ?? "no key-value"
@@ -139,9 +139,14 @@ extension WatchTrial {
     /// did; `before` is the last write of the key that is known.
     private func isImpossible(_ event: WatchEvent, _ before: KeyState) -> Bool {
         let after = event.keyValue
-        guard let said = event.previous else { return event.isDelete || after.version > 1 }
+        guard let said = event.previous else {
+            return event.isDelete || after.createRevision < after.modRevision
+                || after.version > 1 && !self.history.lacksVersions
+        }
         if said.modRevision >= after.modRevision { return true }
-        if !event.isDelete, said.version &+ 1 != after.version { return true }
+        if !event.isDelete, said.version &+ 1 != after.version, !self.history.lacksVersions {
+            return true
+        }
         guard before.exists, self.isAcknowledged(before) else { return false }
         // Somebody was answered for a newer write, or for another one at that revision.
         return said.modRevision < before.mod
@@ -154,9 +159,10 @@ extension WatchTrial {
         return self.compactions.mayReach(revision, by: time)
     }
 
-    private static func agrees(_ got: KeyValue, _ state: KeyState) -> Bool {
+    private func agrees(_ got: KeyValue, _ state: KeyState) -> Bool {
         got.value == state.value && got.modRevision == state.mod
-            && got.createRevision == state.create && got.version == state.version
+            && got.createRevision == state.create
+            && (got.version == state.version || self.history.lacksVersions)
             && got.lease == state.lease
     }
 }

@@ -21,6 +21,7 @@ public struct ClockFault: FaultClass, Hashable {
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { false }
+    var requirements: [Capability] { [.ownProcesses, .clocks] }
 
     func resolve(by resolver: inout TargetResolver) throws(UnfitFault) -> FaultAction {
         FaultAction(members: try resolver.members(of: self.targets))
@@ -41,7 +42,11 @@ extension Fault {
 extension FaultKind {
     public static let clock: FaultKind = FaultKind(
         "clock",
-        arguments: "TARGET... [+TIME|-TIME] [--rate FACTOR]",
+        operands: .members.then("[+TIME|-TIME]", "a jump such as +30s or -5m"),
+        options: [
+            FaultOption(name: "rate", value: "factor", help: "Speed of the clocks, from 0.1 to 10.")
+        ],
+        button: FaultButton(label: "Clock jump", value: ("jump", "+30s")),
         example: "@leader +30s --for 10s",
         summary: "Make the clocks of member processes jump or drift.",
         details: """

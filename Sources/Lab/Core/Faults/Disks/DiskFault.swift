@@ -29,6 +29,10 @@ public struct DiskFault: FaultClass, Hashable {
         return self.targets.map(\.description) + [latency.map(SpanText.print) ?? "forever"]
     }
 
+    var requirements: [Capability] {
+        [.ownProcesses, self.effect.needsWrites ? .fileCalls : .syncCalls]
+    }
+
     var isInstant: Bool { false }
     var keepsDown: Bool { self.effect == .powerLoss }
     /// Reverting the unsynced changes takes time after the process has died.

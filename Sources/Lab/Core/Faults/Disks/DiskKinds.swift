@@ -5,7 +5,8 @@ extension FaultKind {
 
     public static let slowDisk: FaultKind = FaultKind(
         "slow-disk",
-        arguments: "TARGET... LATENCY",
+        operands: .members.then("LATENCY", "a latency such as 300ms, or forever"),
+        button: FaultButton(label: "Slow disk", value: ("latency", "300ms")),
         example: "@leader 300ms --for 10s",
         summary: "Delay every sync of members' files.",
         details: "With the latency \"forever\", syncs hang until the fault is healed."
@@ -27,7 +28,8 @@ extension FaultKind {
 
     public static let fullDisk: FaultKind = FaultKind(
         "full-disk",
-        arguments: "TARGET...",
+        operands: .members,
+        button: FaultButton(label: "Full disk"),
         example: "n2 --for 10s",
         summary: "Fail members' writes with \"no space left on device\".",
         details: "A member that exits is restarted when the fault is healed. \(Self.needsWrites)"
@@ -39,7 +41,8 @@ extension FaultKind {
 
     public static let failedSync: FaultKind = FaultKind(
         "failed-sync",
-        arguments: "TARGET...",
+        operands: .members,
+        button: FaultButton(label: "Failed syncs"),
         example: "n2 --for 5s",
         summary: "Fail members' syncs with an I/O error.",
         details: "A member that exits is restarted when the fault is healed."
@@ -51,7 +54,8 @@ extension FaultKind {
 
     public static let powerLoss: FaultKind = FaultKind(
         "power-loss",
-        arguments: "TARGET...",
+        operands: .members,
+        button: FaultButton(label: "Power loss"),
         example: "@all --for 2s",
         summary: "Kill members and discard the data that they have not synced.",
         details: "The members stay down as after tern kill. \(Self.needsWrites)"

@@ -8,7 +8,7 @@ extension Fault {
 extension FaultKind {
     public static let blackhole: FaultKind = FaultKind(
         "blackhole",
-        arguments: "TARGET...",
+        operands: .members,
         example: "n1 --for 10s",
         summary: "Drop all traffic to and from members, including client traffic.",
         details: """

@@ -8,7 +8,7 @@ extension Fault {
 extension FaultKind {
     public static let bridge: FaultKind = FaultKind(
         "bridge",
-        arguments: "TARGET...",
+        operands: .members,
         example: "n3 --for 10s",
         summary: "Partition the other members into two halves that reach only these members."
     ) { words throws(FaultSyntaxError) in

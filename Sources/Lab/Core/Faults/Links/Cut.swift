@@ -7,7 +7,8 @@ extension Fault {
 extension FaultKind {
     public static let cut: FaultKind = FaultKind(
         "cut",
-        arguments: "A B [--one-way]",
+        operands: .link,
+        options: [.oneWay],
         example: "n1 n2 --one-way --for 10s",
         summary: "Block all traffic between members or clients.",
         details: """

@@ -8,7 +8,14 @@ extension Fault {
 extension FaultKind {
     public static let isolate: FaultKind = FaultKind(
         "isolate",
-        arguments: "TARGET... [--until snapshot]",
+        operands: .members,
+        options: [
+            FaultOption(
+                name: "until",
+                value: "condition",
+                help: "With snapshot, heal when the members can catch up only by snapshot."
+            )
+        ],
         example: "@leader --for 5s",
         summary: "Partition members from their peers; clients can still connect.",
         details: """

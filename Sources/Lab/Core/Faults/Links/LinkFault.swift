@@ -46,6 +46,24 @@ public struct LinkFault: FaultClass, Hashable {
         }
     }
 
+    var requirements: [Capability] {
+        let links: Capability =
+            switch self.effect {
+            case .hold, .swallow, .reset: .blockedLinks
+            case .delay, .limit: .delayedLinks
+            case .lose: .packetLoss
+            }
+        let hasClients = self.targets.contains(.clients) || self.namedMembers != self.targets.names
+        return hasClients ? [links] : [links, .peerLinks]
+    }
+
+    var suitsServices: Bool {
+        switch self.topology {
+        case .around, .between(_, _, oneWay: false): self.effect.blocks
+        default: false
+        }
+    }
+
     var isInstant: Bool { self.effect == .reset }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { false }

@@ -1,7 +1,9 @@
 extension FaultKind {
     public static let lossy: FaultKind = FaultKind(
         "lossy",
-        arguments: "A B PERCENT [--one-way]",
+        operands: .link.then("PERCENT", "the share of packets to drop"),
+        options: [.oneWay],
+        button: FaultButton(label: "Lose packets", value: ("percent", "20%")),
         example: "n1 n2 20% --for 30s",
         summary: "Drop a share of the packets between members or clients.",
         details: """

@@ -8,7 +8,8 @@ extension Fault {
 extension FaultKind {
     public static let reset: FaultKind = FaultKind(
         "reset",
-        arguments: "A B",
+        operands: .link,
+        button: FaultButton(label: "Reset connections"),
         example: "n1 n2",
         summary: "Reset the open connections between members or clients once."
     ) { words throws(FaultSyntaxError) in

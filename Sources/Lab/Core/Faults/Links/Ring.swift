@@ -6,7 +6,7 @@ extension Fault {
 extension FaultKind {
     public static let ring: FaultKind = FaultKind(
         "ring",
-        arguments: "",
+        operands: .none,
         example: "--for 10s",
         summary: "Partition the cluster so that each member reaches a different majority."
     ) { _ in

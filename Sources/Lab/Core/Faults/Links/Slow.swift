@@ -17,7 +17,8 @@ extension Fault {
 extension FaultKind {
     public static let slow: FaultKind = FaultKind(
         "slow",
-        arguments: "A B LATENCY[±JITTER]",
+        operands: .link.then("LATENCY[±JITTER]", "a latency such as 80ms"),
+        button: FaultButton(label: "Delay", value: ("latency", "200ms")),
         example: "n1 n2 80ms+-20ms --for 30s",
         summary: "Add latency between members or clients, in both directions.",
         details:

@@ -10,7 +10,10 @@ extension Fault {
 extension FaultKind {
     public static let split: FaultKind = FaultKind(
         "split",
-        arguments: "A,B/C",
+        operands: FaultOperands(
+            "A,B/C",
+            "Groups of member names or roles: commas within, slashes between."
+        ),
         example: "n1,n2/n3 --for 10s",
         summary: "Partition the cluster into groups of members.",
         details: "Unlisted members form an additional group."

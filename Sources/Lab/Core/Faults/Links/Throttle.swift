@@ -13,7 +13,8 @@ extension Fault {
 extension FaultKind {
     public static let throttle: FaultKind = FaultKind(
         "throttle",
-        arguments: "A B RATE",
+        operands: .link.then("RATE", "a bandwidth"),
+        button: FaultButton(label: "Throttle", value: ("rate", "1mbit")),
         example: "n1 n2 1mbit --for 30s",
         summary: "Limit the bandwidth between members or clients, in each direction.",
         details: "Example rates: 1mbit, 64kB/s."

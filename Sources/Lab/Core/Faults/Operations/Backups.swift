@@ -4,7 +4,7 @@ extension FaultKind {
 
     public static let backup: FaultKind = FaultKind(
         "backup",
-        arguments: "FILE",
+        operands: FaultOperands("FILE", "File to write. An existing file is replaced."),
         example: "backup.db",
         summary: "Save a snapshot of the leader's data to a file."
     ) { words throws(FaultSyntaxError) in
@@ -15,7 +15,18 @@ extension FaultKind {
 
     public static let restore: FaultKind = FaultKind(
         "restore",
-        arguments: "FILE [--bump-revision N --mark-compacted]",
+        operands: FaultOperands("FILE", "Backup from tern backup or etcdctl snapshot save."),
+        options: [
+            FaultOption(
+                name: "bump-revision",
+                value: "number",
+                help: "Raise the revision by this much, above any that clients have seen."
+            ),
+            FaultOption(
+                name: "mark-compacted",
+                help: "Mark the raised revision as compacted, which ends the clients' watches."
+            ),
+        ],
         example: "backup.db --bump-revision 1000000 --mark-compacted",
         summary: "Restore all members from a backup, discarding later writes.",
         details: """

@@ -86,6 +86,22 @@ struct OperationFault: FaultClass {
         }
     }
 
+    var requirements: [Capability] {
+        let change: [Capability] = [.changes(mustBeScheduled: true), .store(.leader)]
+        return switch self.operation {
+        case .add, .remove, .replace: change + [.ownUnits, .store(.membership)]
+        case .promote: change + [.store(.membership)]
+        case .upgrade: change + [.ownUnits, .builtInStore]
+        case .moveLeader: [.store(.leader)]
+        case .compact: change + [.store(.compaction)]
+        case .defrag: [.changes(mustBeScheduled: false), .store(.leader), .store(.defragmentation)]
+        case .backup: change + [.store(.backup)]
+        case .restore: change + [.ownUnits, .store(.backup), .store(.etcdFiles)]
+        case .corrupt:
+            change + [.ownProcesses, .threeVoters, .store(.membership), .store(.etcdFiles)]
+        }
+    }
+
     var isInstant: Bool { true }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { true }

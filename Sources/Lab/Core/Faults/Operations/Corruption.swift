@@ -11,7 +11,7 @@ extension FaultKind {
     /// It is an operation because it cannot be undone, and may end in a change of membership.
     public static let corrupt: FaultKind = FaultKind(
         "corrupt",
-        arguments: "TARGET wal|db|snapshot|any",
+        operands: .member.then("wal|db|snapshot|any", "the file to damage"),
         example: "n2 db",
         summary: "Kill a member, damage one of its files, and start it again.",
         details: """

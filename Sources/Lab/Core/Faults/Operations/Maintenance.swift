@@ -1,7 +1,14 @@
 extension FaultKind {
     public static let upgrade: FaultKind = FaultKind(
         "upgrade",
-        arguments: "TARGET... [--store KIND] [--binary PATH] [--force]",
+        operands: .members,
+        options: [
+            FaultOption(
+                name: "store",
+                value: "kind",
+                help: "Store to run: etcd, or tern for ternd."
+            ), FaultOption(name: "binary", value: "path", help: "Executable to run."), .force,
+        ],
         example: "@all --store tern",
         summary: "Restart members on another executable or store, one at a time.",
         details: """
@@ -26,7 +33,7 @@ extension FaultKind {
 
     public static let moveLeader: FaultKind = FaultKind(
         "move-leader",
-        arguments: "TARGET",
+        operands: FaultOperands("TARGET", "Name of a voter, or @followers for a random follower."),
         example: "n2",
         summary: "Transfer leadership to a member."
     ) { words throws(FaultSyntaxError) in
@@ -38,7 +45,10 @@ extension FaultKind {
 
     public static let compact: FaultKind = FaultKind(
         "compact",
-        arguments: "[REVISION]",
+        operands: FaultOperands(
+            "[REVISION]",
+            "Oldest revision to keep. By default, the current one."
+        ),
         example: "",
         summary: "Compact the key history up to a revision (default: the current one)."
     ) { words throws(FaultSyntaxError) in
@@ -52,7 +62,7 @@ extension FaultKind {
 
     public static let defrag: FaultKind = FaultKind(
         "defrag",
-        arguments: "TARGET...",
+        operands: .members,
         example: "@all",
         summary: "Defragment members' backends, one at a time."
     ) { words throws(FaultSyntaxError) in

@@ -1,7 +1,13 @@
 extension FaultKind {
     public static let add: FaultKind = FaultKind(
         "add",
-        arguments: "[NAME] [--learner] [--force]",
+        operands: FaultOperands("[NAME]", "Name of the new member. By default, the next free one."),
+        options: [
+            FaultOption(
+                name: "learner",
+                help: "Add a learner, which does not vote until promoted."
+            ), .force,
+        ],
         example: "n4 --learner",
         summary: "Add a member and wait until it has caught up.",
         details:
@@ -29,7 +35,8 @@ extension FaultKind {
 
     public static let promote: FaultKind = FaultKind(
         "promote",
-        arguments: "NAME [--force]",
+        operands: FaultOperands("NAME", "Name of the learner."),
+        options: [.force],
         example: "n4",
         summary: "Promote a learner to a voting member."
     ) { words throws(FaultSyntaxError) in
@@ -41,7 +48,8 @@ extension FaultKind {
 
     public static let remove: FaultKind = FaultKind(
         "remove",
-        arguments: "TARGET [--force]",
+        operands: .member,
+        options: [.force],
         example: "n4",
         summary: "Remove a member from the cluster and delete its data."
     ) { words throws(FaultSyntaxError) in
@@ -56,7 +64,8 @@ extension FaultKind {
 
     public static let replace: FaultKind = FaultKind(
         "replace",
-        arguments: "TARGET [--force]",
+        operands: .member,
+        options: [.force],
         example: "n2",
         summary: "Replace a member with an empty one of the same name.",
         details: """

@@ -8,7 +8,15 @@ extension Fault {
 extension FaultKind {
     public static let kill: FaultKind = FaultKind(
         "kill",
-        arguments: "TARGET... [--signal NAME] [--at POINT]",
+        operands: .members,
+        options: [
+            FaultOption(
+                name: "signal",
+                value: "name",
+                letter: "s",
+                help: "Signal name or number, such as TERM or 15."
+            ), .point,
+        ],
         example: "@leader --for 5s",
         summary: "Send a signal to member processes (default: SIGKILL).",
         details: """

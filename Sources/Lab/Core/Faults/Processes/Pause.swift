@@ -7,7 +7,8 @@ extension Fault {
 extension FaultKind {
     public static let pause: FaultKind = FaultKind(
         "pause",
-        arguments: "TARGET... [--at POINT]",
+        operands: .members,
+        options: [.point],
         example: "@leader --for 2s",
         summary: "Suspend member processes without terminating them."
     ) { words throws(FaultSyntaxError) in

@@ -27,6 +27,16 @@ public struct ProcessFault: FaultClass, Hashable {
             + (self.point.map { ["--at", "\($0)"] } ?? [])
     }
 
+    var requirements: [Capability] {
+        switch self.point {
+        case nil: []
+        case .function: [.ownProcesses, .breakpoints]
+        case .file(let call, _, _): [.ownProcesses, call == .sync ? .syncCalls : .fileCalls]
+        case .group: [.ownProcesses, .store(.etcdFiles)]
+        }
+    }
+
+    var suitsServices: Bool { self.point == nil }
     var isInstant: Bool { self.effect == .restart }
 
     var keepsDown: Bool {

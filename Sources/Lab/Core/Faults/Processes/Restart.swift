@@ -7,7 +7,7 @@ extension Fault {
 extension FaultKind {
     public static let restart: FaultKind = FaultKind(
         "restart",
-        arguments: "TARGET...",
+        operands: .members,
         example: "@all",
         summary: "Stop members and start them again."
     ) { words throws(FaultSyntaxError) in

@@ -8,7 +8,7 @@ extension Fault {
 extension FaultKind {
     public static let stop: FaultKind = FaultKind(
         "stop",
-        arguments: "TARGET...",
+        operands: .members,
         example: "n2",
         summary: "Stop members gracefully."
     ) { words throws(FaultSyntaxError) in

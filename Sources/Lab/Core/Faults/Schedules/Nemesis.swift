@@ -35,6 +35,8 @@ public struct Nemesis: Codable, Hashable, Sendable {
     public var quiet: Int64
     /// The crash points from which kills and pauses choose; a nil element means no point.
     public var crashPoints: [CrashPoint?]?
+    /// The services from which faults choose their target; a nil element stands for the members.
+    public var targets: [Target?]?
 
     public init(
         choices: [Choice],
@@ -106,6 +108,15 @@ private struct NemesisDrawing {
         ]
     }
 
+    /// Nil if the fault stays on the members.
+    private mutating func aimedAtService(_ fault: Fault) -> Fault? {
+        guard let targets = self.nemesis.targets, !targets.isEmpty,
+            let target = targets[self.random.below(targets.count)]
+        else { return nil }
+        let aimed = fault.aimed(at: [target] + fault.targets.dropFirst())
+        return aimed.suits { $0 == target } ? aimed : nil
+    }
+
     private mutating func addingCrashPoint(to fault: Fault) -> Fault {
         guard let points = self.nemesis.crashPoints, !points.isEmpty, let process = fault.process,
             [.kill, .pause].contains(fault.kind)
@@ -119,7 +130,10 @@ private struct NemesisDrawing {
     private mutating func step(at now: Int64, last: Int64) -> ScheduledFault? {
         guard let choice = self.choice() else { return nil }
         let duration = self.draw(from: choice.duration ?? self.nemesis.duration)
-        guard let fault = self.fault(choice.kind).map({ self.addingCrashPoint(to: $0) }),
+        guard
+            let fault = self.fault(choice.kind).map({
+                self.aimedAtService($0) ?? self.addingCrashPoint(to: $0)
+            }),
             self.active.count < self.nemesis.overlap,
             !self.active.contains(where: { fault.rules.conflicts(with: $0.fault.rules) }),
             choice.kind != .reset || self.active.isEmpty

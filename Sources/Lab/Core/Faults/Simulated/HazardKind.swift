@@ -43,6 +43,16 @@ package enum HazardKind: String, SimulatedKind {
         }
     }
 
+    /// The lab's fault that it is one form of.
+    package var family: FaultKind? {
+        switch self {
+        case .power, .blackout: .powerLoss
+        case .jump, .drift: .clock
+        case .bitRot, .misdirectedWrite: .corrupt
+        default: nil
+        }
+    }
+
     /// Whether it destroys data that was synced.
     package var destroysData: Bool {
         switch self {

@@ -1,8 +1,10 @@
+import Faults
 import Histories
 
 /// Whether the members have equal hashes at the end, and had them before any data was discarded.
 struct AgreementChecker: Checker {
     let name = "agreement"
+    let feature: StoreFeature? = .hashes
 
     /// The last comparison of each epoch, and those before operations.
     static func comparisons(in course: RunCourse) -> [MemberAgreement] {

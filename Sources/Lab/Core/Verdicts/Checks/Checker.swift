@@ -1,3 +1,4 @@
+import Faults
 import Checkers
 import Histories
 
@@ -7,6 +8,8 @@ protocol Checker {
     var name: String { get }
     /// The expected value, as text.
     var expected: String { get }
+    /// The feature of the store without which it does not apply.
+    var feature: StoreFeature? { get }
     func check(_ course: RunCourse) -> CheckResult
 }
 
@@ -67,6 +70,7 @@ extension [Evidence] {
 
 extension Checker {
     var expected: String { "yes" }
+    var feature: StoreFeature? { nil }
 
     func result(of course: RunCourse) -> ExpectationResult {
         self.check(course).result(named: self.name, expected: self.expected)

@@ -1,3 +1,5 @@
+import Histories
+import Faults
 import Checkers
 
 extension Expectations {
@@ -20,6 +22,19 @@ extension Expectations {
         checkers.append(self.failedRequests)
         if self.agreement { checkers.append(AgreementChecker()) }
         if self.progress { checkers.append(ProgressChecker()) }
-        return checkers.compactMap { $0?.result(of: course) }
+        let results = checkers.compactMap(\.self).map { checker in
+            guard let feature = checker.feature, course.history.storeLacks(feature.rawValue) else {
+                return checker.result(of: course)
+            }
+            return CheckResult.notApplicable("the store lacks \(feature.rawValue)").result(
+                named: checker.name,
+                expected: checker.expected
+            )
+        }
+        let versions = CheckResult.notApplicable("the store lacks version").result(
+            named: "keyVersions",
+            expected: "yes"
+        )
+        return results + (course.history.lacksVersions ? [versions] : [])
     }
 }

@@ -19,6 +19,7 @@ struct TimeLimit: Checker {
     let limit: Int64
 
     var name: String { self.subject.rawValue }
+    var feature: StoreFeature? { self.subject == .newLeaderWithin ? .leader : nil }
     var expected: String { "at most \(SpanText.print(self.limit))" }
     private var isElection: Bool { self.subject == .newLeaderWithin }
 

@@ -32,6 +32,14 @@ struct ExitChecker: Checker {
                 evidence: evidence
             )
         }
+        let restarts = ends.count { $0.kind == .restarting }
+        guard restarts == 0 else {
+            return .met(
+                evidence,
+                observed: Figures.quantity(restarts, "restart"),
+                note: "Exits that a restart policy covers are no violation."
+            )
+        }
         guard last.kind == .exited else {
             return .met(evidence, observed: "no failure until the lab stopped it")
         }

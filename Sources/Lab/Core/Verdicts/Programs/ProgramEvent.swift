@@ -8,6 +8,8 @@ package struct ProgramEvent: RunEvent, Hashable {
         case exited
         /// The process ended after the lab's SIGTERM; `number` is as for `exited`.
         case stopped
+        /// The process ended by itself, and its restart policy starts it again.
+        case restarting
         /// The lab killed the process.
         case killed
         /// The process did not exit within the time that it was given.
@@ -76,7 +78,7 @@ package struct ProgramEvent: RunEvent, Hashable {
         return fields
     }
 
-    package var endsProcess: Bool { [.exited, .stopped, .killed].contains(self.kind) }
+    package var endsProcess: Bool { [.exited, .restarting, .stopped, .killed].contains(self.kind) }
 
     /// Whether it violates the expectation `exitStatus`.
     package func violates(exitStatus expected: Int) -> Bool {
@@ -93,5 +95,7 @@ extension History {
     package var program: String? { self.header.first { $0.name == "program" }?.value }
 
     /// Whether the cluster was running before the lab came.
-    package var isOfExistingCluster: Bool { self.hasForeignWrites && self.program == nil }
+    package var isOfExistingCluster: Bool {
+        self.hasForeignWrites && self.program == nil && !self.storeLacks("emptyStart")
+    }
 }

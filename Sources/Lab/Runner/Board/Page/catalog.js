@@ -8,6 +8,10 @@ const action = (label, ...words) => ({ label, words });
 const value = (name, initial) => ({ name, initial });
 const confirmed = (warning, offer) => ({ ...offer, warning });
 
+// The buttons that the kinds of fault declare for one member, or for the two ends of a link.
+const declared = (state, ...targets) =>
+  Object.entries(state.kinds).filter(([, { button }]) => button?.targets === targets.length)
+    .map(([verb, { button }]) => action(button.label, verb, ...targets, ...(button.name ? [value(button.name, button.initial)] : [])));
 const heals = (faults) => faults.filter((fault) => !fault.isOperation && !fault.isHealing)
   .map((fault) => action(`Heal ${fault.title}`, "heal", `${fault.id}`));
 
@@ -51,13 +55,9 @@ const ofMember = (state, member) => {
       action("Blackhole", "blackhole", name),
       count > 2 && action("Bridge", "bridge", name),
     ],
-    "Disk and clock": hasProcess ? [
-      action("Slow disk", "slow-disk", name, value("latency", "300ms")),
-      action("Full disk", "full-disk", name),
-      action("Failed syncs", "failed-sync", name),
-      action("Power loss", "power-loss", name),
+    "Machine": hasProcess ? [
+      ...declared(state, name),
       confirmed(`This damages a file of ${name}.`, action("Corrupt", "corrupt", name, value("file", "wal"))),
-      action("Clock jump", "clock", name, value("jump", "+30s")),
     ] : [],
     "Operations": [
       isAwake && !isLearner && member.role !== "leader" && action("Make leader", "move-leader", name),
@@ -78,10 +78,7 @@ const ofLink = (state, one, other) => {
       action("Cut", "cut", a, b),
       action(`Cut ${one} → ${other}`, "cut", a, b, "--one-way"),
       action(`Cut ${other} → ${one}`, "cut", b, a, "--one-way"),
-      action("Delay", "slow", a, b, value("latency", "200ms")),
-      action("Throttle", "throttle", a, b, value("rate", "1mbit")),
-      action("Lose packets", "lossy", a, b, value("percent", "20%")),
-      action("Reset connections", "reset", a, b),
+      ...declared(state, a, b),
     ],
   };
 };

@@ -17,12 +17,7 @@ actor ClockFaultDriver: FaultDriver {
         self.injector = injector
     }
 
-    private nonisolated var launcher: ProcessLauncher? { self.injector.units as? ProcessLauncher }
-
     func check(_ fault: Fault, _ action: FaultAction) async throws {
-        let obstacle =
-            self.launcher == nil ? ResolvedCluster.tracingNeedsProcesses : ProcessClock.obstacle
-        if let obstacle { throw ChaosError(.unusable, "\(fault)", obstacle) }
         try await self.injector.requireProcesses(of: action.members, for: fault)
         let other = await self.injector.active.first {
             $0.record.fault.clock != nil
@@ -93,7 +88,7 @@ actor ClockFaultDriver: FaultDriver {
         monotonicStep: Int64 = 0,
         rate: Double
     ) async throws {
-        try await self.launcher?.whileStopped(member) {
+        try await self.injector.units.launcher(of: member)?.whileStopped(member) {
             try ProcessClock(of: $0).set(
                 wallOffset: wallOffset,
                 monotonicStep: monotonicStep,
@@ -110,7 +105,8 @@ actor ClockFaultDriver: FaultDriver {
 
     /// Nil if the member has no process.
     private func reading(of member: String) async -> Reading? {
-        guard let process = await self.launcher?.tracedProcess(of: member),
+        guard
+            let process = await self.injector.units.launcher(of: member)?.tracedProcess(of: member),
             let clock = try? ProcessClock(of: process)
         else { return nil }
         return try? Reading(process: process, clock: clock, error: clock.wallError())

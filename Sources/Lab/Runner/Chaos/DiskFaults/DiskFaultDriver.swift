@@ -1,3 +1,4 @@
+import LabPlatform
 import Clusters
 import Disks
 package import Faults
@@ -54,7 +55,7 @@ package actor DiskFaultDriver: FaultDriver {
             .flatMap(\.resolved)
         // A member that was removed and added again has a new disk.
         for member in fault.action.members where !added.contains(member) {
-            guard let disk = await (self.injector.units as? ProcessLauncher)?.disk(of: member)
+            guard let disk = await self.injector.units.launcher(of: member)?.disk(of: member)
             else { continue }
             if !disk.hasCondition(for: fault.id) {
                 evidence.append("the disk of \(member) works normally")
@@ -117,8 +118,7 @@ package actor DiskFaultDriver: FaultDriver {
 
     /// Waits until the fault has affected a call of each member.
     private func probeCalls(_ fault: ActiveFault) async -> [ProbeResult] {
-        let deadline =
-            ContinuousClock.now + (fault.duration.map { min($0, .seconds(5)) } ?? .seconds(5))
+        let limit = min(fault.duration ?? .seconds(5), .seconds(5))
         // An obstacle that ends meanwhile may leave too little time.
         let earlier = Dictionary(
             uniqueKeysWithValues: fault.action.members.map { member in
@@ -132,10 +132,8 @@ package actor DiskFaultDriver: FaultDriver {
                 await self.propose()
             }
         }
-        while self.disks.values.contains(where: { $0.hits(of: fault.id) == 0 }),
-            ContinuousClock.now < deadline
-        {
-            try? await Task.sleep(for: .milliseconds(5))
+        await pollUntil(within: limit, every: .milliseconds(5)) {
+            self.disks.values.allSatisfy { $0.hits(of: fault.id) > 0 }
         }
         proposals.cancel()
         return await fault.action.members.probeEach {

@@ -1,3 +1,4 @@
+import ClusterModel
 import Clusters
 import Disks
 import Faults
@@ -9,12 +10,7 @@ extension FaultInjector {
     func disks(of members: [String], for fault: Fault) async throws -> [String: MemberDisk] {
         var disks: [String: MemberDisk] = [:]
         for member in members {
-            guard let launcher = self.units as? ProcessLauncher else {
-                throw ChaosError(.unusable, "\(fault)", ResolvedCluster.diskFaultsNeedProcesses)
-            }
-            guard let disk = await launcher.disk(of: member),
-                disk.interception == .writes || fault.disk?.effect.needsWrites != true
-            else {
+            guard let disk = await self.units.launcher(of: member)?.disk(of: member) else {
                 throw ChaosError.notIntercepted(fault)
             }
             disks[member] = disk

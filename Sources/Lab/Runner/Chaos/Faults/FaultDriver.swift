@@ -7,7 +7,7 @@ package protocol FaultDriver: Sendable {
     /// The targets that the fault really affects, if these differ from the requested ones.
     func widen(_ action: FaultAction) async -> FaultAction
 
-    /// Throws if the fault cannot be injected; `FaultNotReady` if it may be possible later.
+    /// Throws if the cluster's state does not allow the fault; `FaultNotReady` if it may be possible later.
     func check(_ fault: Fault, _ action: FaultAction) async throws
 
     /// Injects the fault. If this throws, `undo` follows.
@@ -29,6 +29,8 @@ package protocol FaultDriver: Sendable {
 
 extension FaultDriver {
     package func widen(_ action: FaultAction) async -> FaultAction { action }
+
+    package func check(_ fault: Fault, _ action: FaultAction) async throws {}
 }
 
 /// Makes the driver for a fault; nil for a fault of another class.

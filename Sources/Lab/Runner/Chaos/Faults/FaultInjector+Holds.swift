@@ -23,13 +23,14 @@ extension FaultInjector {
 
     /// The state of a member that has no process and gets none by itself; otherwise nil.
     func absence(of member: String) async -> String? {
-        guard self.member(member) != nil else { return "removed" }
+        guard self.exists(member) else { return "removed" }
         return try? await self.units.absence(of: member)
     }
 
     /// Refuses a fault on a member that has no process and gets none by itself.
     func requireProcesses(of members: [String], for fault: Fault) async throws {
-        for member in members {
+        // A program may have finished, which the probes then put on record.
+        for member in members where !self.isInstance(member) {
             guard let state = try await self.units.absence(of: member) else { continue }
             let advice =
                 self.hindrance(of: member, besides: 0).map {

@@ -1,3 +1,5 @@
+import ClusterModel
+import LabPlatform
 import Basics
 import Clusters
 package import Faults
@@ -10,15 +12,24 @@ extension FaultInjector {
     func prepare(
         _ fault: Fault,
         seed: UInt64,
-        patience: Duration
+        patience: Duration,
+        holder: String?
     ) async throws -> (driver: any FaultDriver, action: FaultAction, requested: Int64) {
+        if let obstacle = self.capabilities?.obstacle(to: fault) {
+            throw ChaosError(.unusable, "\(fault)", obstacle)
+        }
         let driver = try self.driver(for: fault)
         let deadline = ContinuousClock.now + patience
         while true {
             let requested = MonotonicClock.now()
             do {
                 var resolver = await self.resolver(for: fault.targets, seed: seed)
+                resolver.holder = holder
                 let action = await driver.widen(try resolver.action(of: fault))
+                for name in action.members + action.links.map({ "\($0.source)" })
+                where await self.state(ofService: name) == .starting {
+                    throw FaultNotReady("\(fault): \(name) is not ready yet")
+                }
                 try self.requireNoOperation(against: fault, on: action.members)
                 try await driver.check(fault, action)
                 try self.requireNoOperation(against: fault, on: action.members)
@@ -29,7 +40,31 @@ extension FaultInjector {
         }
     }
 
+    private var capabilities: Capabilities? {
+        self.cluster?.capabilities(.byHand, instances: self.instances.map(\.name))
+    }
+
+    private var services: [Service] { (self.cluster?.dependencies ?? []) + self.instances }
+
+    func service(_ name: String) -> Service? { self.services.first { $0.name == name } }
+
+    func isInstance(_ name: String) -> Bool { self.instances.contains { $0.name == name } }
+
+    /// Whether it is a service, or a member that was not removed.
+    func exists(_ name: String) -> Bool { self.member(name) != nil || self.service(name) != nil }
+
+    /// Nil for a member.
+    func state(ofService name: String) async -> MemberState? {
+        self.service(name) == nil
+            ? nil : try? await self.units.launcher(of: name)?.snapshot(of: name).state
+    }
+
     func driver(for fault: Fault) throws -> any FaultDriver {
+        if let link = fault.link,
+            fault.targets.contains(where: { self.capabilities?.isService($0) == true })
+        {
+            return InstanceLinkDriver(effect: link.effect, proxies: self.proxies, units: self.units)
+        }
         guard let driver = self.drivers.lazy.compactMap({ $0(fault, self) }).first else {
             throw ChaosError(.unusable, "\(fault)", "this cluster has no driver for it")
         }
@@ -61,6 +96,8 @@ extension FaultInjector {
             leader: targets.needLeader ? await self.findLeader() : nil,
             random: SeededRandom(seed: seed)
         )
+        resolver.services = self.services.map(\.name)
+        resolver.instances = self.instances.map(\.name)
         resolver.learners = Set(self.members.filter(\.isLearner).map(\.name))
         return resolver
     }
@@ -77,12 +114,12 @@ extension FaultInjector {
 
     /// Elections end; a fault that is to hit the leader waits a while for there to be one.
     private func findLeader() async -> String? {
-        let deadline = ContinuousClock.now + self.limits.leader
-        repeat {
-            if let leader = await self.observation.confirmedLeader() { return leader }
-            try? await Task.sleep(for: .milliseconds(20))
-        } while ContinuousClock.now < deadline
-        return nil
+        var leader: String?
+        await pollUntil(within: self.limits.leader) {
+            leader = await self.observation.confirmedLeader()
+            return leader != nil
+        }
+        return leader
     }
 
     func member(_ name: String) -> FabricMember? { self.members.first { $0.name == name } }

@@ -1,3 +1,4 @@
+package import ClusterModel
 import Basics
 package import Clusters
 package import Faults
@@ -14,6 +15,11 @@ import Platform
 /// Faults live in the links and processes this process owns and end with it.
 package actor FaultInjector {
     private(set) var members: [FabricMember]
+    /// The cluster whose capabilities decide which faults are refused.
+    private(set) var cluster: ResolvedCluster?
+    /// The instances of a run's programs, and the proxies of those that have any.
+    private(set) var instances: [Service] = []
+    private(set) var proxies: [String: InstanceLinks] = [:]
     package nonisolated let fabric: LinkFabric
     nonisolated let units: any UnitControl
     nonisolated let observation: any ClusterObservation
@@ -63,8 +69,13 @@ package actor FaultInjector {
     }
 
     /// Adopts a changed roster.
-    package func follow(_ members: [FabricMember]) {
-        self.members = members
+    package func follow(_ members: [FabricMember], of cluster: ResolvedCluster) {
+        (self.members, self.cluster) = (members, cluster)
+    }
+
+    package func add(instance: Service, proxies: InstanceLinks?) {
+        self.instances.append(instance)
+        self.proxies[instance.name] = proxies
     }
 
     /// Every fault so far, by number.
@@ -85,6 +96,7 @@ package actor FaultInjector {
     ///     a duration is given, and otherwise returns as its unit says.
     ///   - patience: How long to wait if the cluster is not ready for the fault.
     ///   - since: The start of the fault, if the caller has already done a part of it.
+    ///   - holder: The instance that `@holder` stands for.
     /// - Returns: The record, complete for instant faults and those that run to completion, else without its end.
     /// - Throws: `ChaosError` or a launcher's error when the fault makes no sense for this cluster
     ///   or could not be done; then nothing is left of it.
@@ -94,15 +106,18 @@ package actor FaultInjector {
         for duration: Duration? = nil,
         hold: Bool? = nil,
         patience: Duration = .zero,
-        since: Int64? = nil
+        since: Int64? = nil,
+        holder: String? = nil
     ) async throws -> FaultRecord {
         let (driver, action, requested) = try await self.prepare(
             fault,
             seed: seed,
-            patience: patience
+            patience: patience,
+            holder: holder
         )
+        self.lastID += 1
         var record = FaultRecord(
-            id: self.nextID(),
+            id: self.lastID,
             fault: fault,
             resolved: action.resolved,
             requestedStart: since ?? requested
@@ -266,12 +281,6 @@ package actor FaultInjector {
     }
 
     // State, by number, because every wait may have changed it.
-
-    /// The only source of fault numbers, also for the faults that a run injects into its program.
-    package func nextID() -> Int {
-        self.lastID += 1
-        return self.lastID
-    }
 
     func fault(_ id: Int) -> ActiveFault? { self.active.first { $0.id == id } }
 

@@ -29,25 +29,6 @@ package actor LinkFaultDriver: LinkDriver {
     nonisolated var fabric: LinkFabric { self.injector.fabric }
     nonisolated var limits: ProbeLimits { self.injector.limits }
 
-    package func check(_ fault: Fault, _ action: FaultAction) async throws {
-        if case .lose = self.effect {
-            throw ChaosError(.unusable, "\(fault)", ResolvedCluster.lossNeedsNamespaces)
-        }
-        for link in action.links {
-            guard case .member(let name) = self.answerer(of: link),
-                let member = await self.injector.member(name)
-            else { continue }
-            let ends = (link.source, link.target)
-            let isPeerLink = if case (.member, .member) = ends { true } else { false }
-            guard (isPeerLink ? member.peer : member.client) == nil else { continue }
-            throw ChaosError(
-                .unusable,
-                "\(fault)",
-                "\(name) is not behind a proxy; set \"links: proxy\" in the cluster file, unless the cluster is installed"
-            )
-        }
-    }
-
     package func apply(_ fault: ActiveFault) async {
         guard self.effect == .reset else {
             let rules = fault.action.links.map { LinkRule($0, LinkCondition(self.effect)) }

@@ -1,3 +1,4 @@
+import ClusterModel
 import Basics
 package import Clusters
 package import Faults
@@ -42,9 +43,6 @@ package actor PacketFaultDriver: LinkDriver {
     }
 
     package func check(_ fault: Fault, _ action: FaultAction) async throws {
-        if let obstacle = await self.network.cluster.obstacle(toLinkFault: fault) {
-            throw ChaosError(.unusable, "\(fault)", obstacle)
-        }
         guard self.namespaces == nil else { return }
         for case .client(let number) in action.links.flatMap({ [$0.source, $0.target] }) {
             throw ChaosError(

@@ -120,7 +120,11 @@ final class VersionProbe: SocketUser {
     }
 
     private func take(_ answer: some Sequence<UInt8>) {
-        self.answer.answered = answer.starts(with: "HTTP/1.".utf8)
+        // A server that speaks only gRPC answers with a SETTINGS or a GOAWAY frame (RFC 9113, section 3.4).
+        let isFrame =
+            answer.starts(with: [0, 0])
+            && answer.dropFirst(3).prefix(1).contains { $0 == 4 || $0 == 7 }
+        self.answer.answered = answer.starts(with: "HTTP/1.".utf8) || isFrame
         self.finish()
     }
 

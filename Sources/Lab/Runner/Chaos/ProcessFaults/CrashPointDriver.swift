@@ -1,3 +1,4 @@
+import LabPlatform
 import Basics
 import Clusters
 package import Faults
@@ -55,7 +56,7 @@ package actor CrashPointDriver: FaultDriver {
         var random = SeededRandom(seed: ~fault.seed)
         let (point, arm) = self.candidates[random.below(self.candidates.count)]
         let needsCompaction = self.point.group == .compaction && point.fileCall != nil
-        if needsCompaction, try await !self.awaitCompaction(after: fault.id) {
+        if needsCompaction, await !self.awaitCompaction(after: fault.id) {
             self.noteMiss("no compact began within \(SpanText.print(self.point.waitMax))")
             return try await self.strike(fault, isHeld: false)
         }
@@ -90,15 +91,10 @@ package actor CrashPointDriver: FaultDriver {
     }
 
     /// A compaction has no file of its own, so its calls are known only by their time.
-    private func awaitCompaction(after id: Int) async throws -> Bool {
-        let deadline = ContinuousClock.now + .nanoseconds(self.point.waitMax)
-        while await !self.injector.records.contains(where: {
-            $0.id > id && $0.fault.kind == .compact
-        }) {
-            guard ContinuousClock.now < deadline else { return false }
-            try await Task.sleep(for: .milliseconds(2))
+    private func awaitCompaction(after id: Int) async -> Bool {
+        await pollUntil(within: .nanoseconds(self.point.waitMax), every: .milliseconds(2)) {
+            await self.injector.records.contains { $0.id > id && $0.fault.kind == .compact }
         }
-        return true
     }
 
     private func awaitHit(

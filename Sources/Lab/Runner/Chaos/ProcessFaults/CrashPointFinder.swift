@@ -1,3 +1,4 @@
+import ClusterModel
 import Clusters
 import Disks
 import Faults
@@ -24,10 +25,9 @@ struct CrashPointFinder: Sendable {
         in member: String,
         units: any UnitControl
     ) async throws -> [Found] {
-        guard let launcher = units as? ProcessLauncher else {
-            throw ChaosError(.unusable, "\(fault)", ResolvedCluster.tracingNeedsProcesses)
-        }
-        guard let process = await launcher.tracedProcess(of: member) else {
+        guard let launcher = await units.launcher(of: member),
+            let process = await launcher.tracedProcess(of: member)
+        else {
             throw FaultNotReady("\(fault): \(member) has no process")
         }
         let finder = CrashPointFinder(

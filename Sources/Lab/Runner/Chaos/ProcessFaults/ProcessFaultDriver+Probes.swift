@@ -1,3 +1,5 @@
+import ClusterModel
+import LabPlatform
 import Basics
 import Clusters
 import Faults
@@ -51,6 +53,9 @@ extension ProcessFaultDriver {
         within limit: Duration
     ) async -> ProbeResult {
         let name = "process \(member)"
+        if let service = await self.injector.service(member) {
+            return await self.isReady(service, phase, fault)
+        }
         let deadline = ContinuousClock.now + limit
         var seen = "no process is running"
         var runs = false
@@ -79,6 +84,30 @@ extension ProcessFaultDriver {
         return ProbeResult(phase: phase, name: name, passed: reason != nil, detail: seen)
     }
 
+    private func isReady(
+        _ service: Service,
+        _ phase: ProbeResult.Phase,
+        _ fault: ActiveFault
+    ) async -> ProbeResult {
+        let name = service.name
+        var result = ProbeResult(phase: phase, name: "process \(name)", passed: true)
+        var state = MemberState.starting
+        await pollUntil(within: service.readiness.timeout) {
+            state = await self.injector.state(ofService: name) ?? .stopped
+            return ![.starting, .waiting].contains(state)
+        }
+        if let other = await self.injector.hindrance(of: name, besides: fault.id) {
+            result.detail = ProbeResult.notAsked + "\(other.title) interferes"
+            return result
+        }
+        // A program may finish as soon as it runs again.
+        let mayHaveEnded = await self.injector.isInstance(name) && phase == .after
+        result.passed = state == .running || mayHaveEnded && !state.hasProcess
+        result.detail =
+            "\(name) \(state == .starting ? "is not ready" : state.hasProcess ? "is \(state.rawValue)" : "has exited")"
+        return result
+    }
+
     private func processIsHit(
         _ member: String,
         _ fault: ActiveFault
@@ -95,11 +124,9 @@ extension ProcessFaultDriver {
         if self.effect == .freeze {
             return await self.processIsFrozen(member, process, fault.silence(self.limits))
         }
-        let deadline = ContinuousClock.now + self.limits.dying
-        while await self.units.condition(of: process) != .ended, ContinuousClock.now < deadline {
-            try? await Task.sleep(for: .milliseconds(2))
+        let gone = await pollUntil(within: self.limits.dying, every: .milliseconds(2)) {
+            await self.units.condition(of: process) == .ended
         }
-        let gone = await self.units.condition(of: process) == .ended
         let detail = "\(process) is \(gone ? "gone" : "still running")"
         return ProbeResult(phase: .during, name: name, passed: gone, detail: detail)
     }
@@ -111,12 +138,13 @@ extension ProcessFaultDriver {
     ) async -> ProbeResult {
         let answer = await self.version(of: member, within: silence)
         let condition = await self.units.condition(of: process)
+        let isMember = await self.injector.member(member) != nil
         let state = condition == .frozen ? "frozen" : condition == .running ? "running" : "gone"
         return ProbeResult(
             phase: .during,
             name: "process \(member)",
             passed: condition == .frozen && !answer.answered,
-            detail: "\(process) is \(state) and \(answer.inWords)"
+            detail: "\(process) is \(state)" + (isMember ? " and \(answer.inWords)" : "")
         )
     }
 

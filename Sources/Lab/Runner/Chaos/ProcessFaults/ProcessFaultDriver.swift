@@ -37,6 +37,7 @@ actor ProcessFaultDriver: FaultDriver {
 
     private func apply(_ fault: ActiveFault, to member: String) async throws {
         let process = try await self.units.invocation(of: member)
+        if process == nil, await self.injector.isInstance(member) { return }
         // A stop cancels the restart that the member is waiting for.
         let isAwaited = try await self.units.absence(of: member) == nil
         // Before it is done, since what fails halfway must be undone too.
@@ -66,7 +67,7 @@ actor ProcessFaultDriver: FaultDriver {
     }
 
     func haveReturned(_ members: [String]) async -> Bool {
-        for member in members where await self.injector.member(member) != nil {
+        for member in members where await self.injector.exists(member) {
             guard let process = try? await self.units.invocation(of: member),
                 process != self.processes[member]
             else { return false }
@@ -78,7 +79,7 @@ actor ProcessFaultDriver: FaultDriver {
     func undo(_ fault: ActiveFault) async throws {
         var failure: (any Error)?
         for member in fault.action.members where fault.struck.contains(member) {
-            guard await self.injector.member(member) != nil else { continue }
+            guard await self.injector.exists(member) else { continue }
             do {
                 try await self.effect == .freeze ? self.thaw(member) : self.startAgain(member)
             } catch { failure = failure ?? error }

@@ -1,3 +1,6 @@
+package import ClusterModel
+import Basics
+import Faults
 /// What a cluster file may say: read by the strict reader and printed by `tern schema cluster`.
 package enum ClusterDescription {
     static let nameForm = YAMLText(
@@ -42,315 +45,549 @@ package enum ClusterDescription {
     static let environment = YAMLShape.table(keys: Self.variableNameForm, .scalar)
     static let flags = YAMLShape.table(keys: Self.flagNameForm, .scalar)
 
-    package static let cluster = YAMLObject(
+    package static let cluster = FileKeys<ClusterSpec, ResolvedCluster>(
         "cluster",
-        "A cluster that Tern renders as units, starts and tests.",
-        [
-            YAMLField(
-                "apiVersion",
-                .choice(["tern/v1"]),
-                required: true,
-                "The version of this format."
-            ),
-            YAMLField(
-                "kind",
-                .choice(["Cluster"]),
-                required: true,
-                "The kind of file."
-            ),
-            YAMLField(
-                "name",
-                .text(Self.nameForm),
-                required: true,
-                "The cluster's name; units, state and sockets are named after it."
-            ),
-            YAMLField(
-                "token",
-                .text(Self.wordForm),
-                "The initial cluster token, from which the cluster and member IDs are derived. Default: the name."
-            ),
-            YAMLField(
-                "initialState",
-                .choice(InitialState.allCases.map(\.rawValue)),
-                "Whether the members bootstrap a new cluster or join an existing one. Default: new."
-            ),
-            YAMLField(
-                "store",
-                .object(Self.store),
-                "The store that the members run. Default: etcd, or ternd on a machine without etcd."
-            ),
-            YAMLField(
-                "members",
-                .either([.integer(1...99), .list(.object(Self.member), count: 1...99)]),
-                required: true,
-                "The number of members, named n1, n2, …, or a list of members."
-            ),
-            YAMLField(
-                "ports",
-                .either([.choice(["auto"]), .object(Self.clusterPorts)]),
-                "The ports of the local members. Default: auto, which allocates free ports at"
-                    + " startup and keeps them as long as the data exists."
-            ),
-            YAMLField(
-                "links",
-                .choice(LinkMode.allCases.map(\.rawValue)),
-                "The path of the traffic: through the lab's proxies, which can cut and delay it, direct, or"
-                    + " between network namespaces, which can drop packets."
-                    + " Default: proxy when all members are on this machine, otherwise direct."
-            ),
-            YAMLField(
-                "launcher",
-                .choice(Launcher.allCases.map(\.rawValue)),
-                "The program that runs the members: the lab itself, the user's systemd manager, or the"
-                    + " system manager of each host. Default: process, or systemd if all members"
-                    + " are on other hosts."
-            ),
-            YAMLField(
-                "copyBinary",
-                .boolean,
-                "Whether the store's binary is found on this machine and copied to the other hosts."
-                    + " Default: false."
-            ),
-            YAMLField(
-                "scheme",
-                .choice(["http", "https"]),
-                "The scheme of all derived URLs. Default: http, or https with tls: auto. Otherwise"
-                    + " store.flags names the certificates for https."
-            ),
-            YAMLField(
-                "tls",
-                .choice(Automatic.allCases.map(\.rawValue)),
-                "With auto, the lab generates a CA and certificates, and clients and peers"
-                    + " use mutual TLS. Default: determined by scheme and the flags."
-            ),
-            YAMLField(
-                "client",
-                .object(Self.client),
-                "The TLS files of the lab's client, for members with their own certificates."
-            ),
-            YAMLField(
-                "users",
-                .choice(Automatic.allCases.map(\.rawValue)),
-                "With auto, the lab creates the user root with a random password, enables authentication, and"
-                    + " logs in as root. Default: no users."
-            ),
-            YAMLField(
-                "systemd",
-                .object(Self.systemd),
-                "The restart policy, limits and account of the rendered units."
-            ),
-            YAMLField(
-                "stateDirectory",
-                .text(Self.pathForm),
-                "The directory for the data, logs and units of the local members, relative"
-                    + " to this file. Default: tern/clusters/NAME under $XDG_STATE_HOME or"
-                    + " ~/.local/state."
-            ),
-        ]
-    )
+        "A cluster that Tern renders as units, starts and tests."
+    ) { keys in
+        keys.add(
+            "apiVersion",
+            .choice(["tern/v1"]),
+            required: true,
+            "The version of this format.",
+            write: { _ in .string("tern/v1") }
+        )
+        keys.add(
+            "kind",
+            .choice(["Cluster"]),
+            required: true,
+            "The kind of file.",
+            write: { _ in .string("Cluster") }
+        )
+        keys.add(
+            "name",
+            .text(Self.nameForm),
+            required: true,
+            "The cluster's name; units, state and sockets are named after it.",
+            read: { $0.name = $1.string ?? "" },
+            write: { .string($0.name) }
+        )
+        keys.add(
+            "token",
+            .text(Self.wordForm),
+            "The initial cluster token, from which the cluster and member IDs are derived. Default: the name.",
+            read: { $0.token = $1.string },
+            write: { .string($0.token) }
+        )
+        keys.add(
+            "initialState",
+            .choice(InitialState.allCases.map(\.rawValue)),
+            "Whether the members bootstrap a new cluster or join an existing one. Default: new.",
+            read: { $0.initialState = $1.word() ?? $0.initialState },
+            write: { .word($0.initialState) }
+        )
+        keys.add(
+            "store",
+            Self.store.shape,
+            "The store that the members run. Default: etcd, or ternd on a machine without etcd.",
+            check: { $0.store = Self.store.read($1, over: $0.store, &$2) },
+            write: {
+                Self.store.document(
+                    StoreSpec(
+                        kind: $0.storeKind,
+                        profile: $0.profile,
+                        binary: $0.binary,
+                        version: $0.version
+                    )
+                )
+            }
+        )
+        keys.add(
+            "members",
+            .either([.integer(1...99), .list(Self.member.shape, count: 1...99)]),
+            required: true,
+            "The number of members, named n1, n2, …, or a list of members.",
+            check: { $0.readMembers($1, &$2) },
+            write: { .array($0.members.map(Self.member.document)) }
+        )
+        keys.add(
+            "ports",
+            .either([.choice(["auto"]), Self.clusterPorts.shape]),
+            "The ports of the local members. Default: auto, which allocates free ports at"
+                + " startup and keeps them as long as the data exists.",
+            check: {
+                $0.basePorts = Self.clusterPorts.read($1, over: MemberSpec(name: ""), &$2).ports
+            }
+        )
+        keys.add(
+            "links",
+            .choice(LinkMode.allCases.map(\.rawValue)),
+            "The path of the traffic: through the lab's proxies, which can cut and delay it, direct, or"
+                + " between network namespaces, which can drop packets."
+                + " Default: proxy when all members are on this machine, otherwise direct.",
+            read: { $0.links = $1.word() },
+            write: { .word($0.links) }
+        )
+        keys.add(
+            "launcher",
+            .choice(Launcher.allCases.map(\.rawValue)),
+            "The program that runs the members: the lab itself, the user's systemd manager, or the"
+                + " system manager of each host. Default: process, or systemd if all members"
+                + " are on other hosts.",
+            read: { $0.launcher = $1.word() },
+            write: { $0.launcher.map(JSONText.word) }
+        )
+        keys.add(
+            "copyBinary",
+            .boolean,
+            "Whether the store's binary is found on this machine and copied to the other hosts."
+                + " Default: false.",
+            read: { $0.copiesBinary = $1.boolean ?? false },
+            write: { $0.copiesBinary.map(JSONText.boolean) }
+        )
+        keys.add(
+            "scheme",
+            .choice(["http", "https"]),
+            "The scheme of all derived URLs. Default: http, or https with tls: auto. Otherwise"
+                + " store.flags names the certificates for https.",
+            read: { $0.scheme = $1.word() ?? $0.scheme }
+        )
+        keys.add(
+            "tls",
+            .choice(Automatic.allCases.map(\.rawValue)),
+            "With auto, the lab generates a CA and certificates, and clients and peers"
+                + " use mutual TLS. Default: determined by scheme and the flags.",
+            read: { $0.tls = $1.word() ?? .auto },
+            write: { $0.tls.map(JSONText.word) }
+        )
+        keys.add(
+            "client",
+            Self.client.shape,
+            "The TLS files of the lab's client, for members with their own certificates.",
+            check: { $0.client = Self.client.read($1, over: ClientFiles(), &$2) }
+        )
+        keys.add(
+            "users",
+            .choice(Automatic.allCases.map(\.rawValue)),
+            "With auto, the lab creates the user root with a random password, enables authentication, and"
+                + " logs in as root. Default: no users.",
+            read: { $0.users = $1.word() },
+            write: { $0.users.map(JSONText.word) }
+        )
+        keys.add(
+            "systemd",
+            Self.systemd.shape,
+            "The restart policy, limits and account of the rendered units.",
+            check: { $0.systemd = Self.systemd.read($1, over: $0.systemd, &$2) },
+            write: { Self.systemd.document($0.systemd) }
+        )
+        keys.add(
+            "dependencies",
+            .list(ServiceDescription.dependency.shape, count: 0...32),
+            "Services that the store needs. Each starts when the one before it is ready, and the members start last.",
+            check: { spec, list, problems in
+                spec.dependencies = list.items.map {
+                    ServiceDescription.dependency.read($0, over: Service(), &problems)
+                }
+            },
+            write: {
+                $0.dependencies.map { .array($0.map(ServiceDescription.dependency.document)) }
+            }
+        )
+        keys.add(
+            "stateDirectory",
+            .text(Self.pathForm),
+            "The directory for the data, logs and units of the local members, relative"
+                + " to this file. Default: tern/clusters/NAME under $XDG_STATE_HOME or"
+                + " ~/.local/state.",
+            read: { $0.stateDirectory = $1.string },
+            write: { .string($0.stateDirectory) }
+        )
+    }
 
-    static let store = YAMLObject(
+    static let store = FileKeys<StoreSpec, StoreSpec>(
         "store",
-        "The store that the members run.",
-        [
-            YAMLField(
-                "kind",
-                .choice(StoreKind.allCases.map(\.rawValue)),
-                "The store kind. Default: etcd, or tern on a machine without etcd."
-            ),
-            YAMLField(
-                "binary",
-                .text(Self.pathForm),
-                "The executable: a name to look up in PATH, or a path, relative to this file."
-                    + " Default: $TERN_ETCD, etcd in PATH, or tern/etcd/usr/bin/etcd under"
-                    + " $XDG_CACHE_HOME or ~/.cache."
-            ),
-            YAMLField(
-                "version",
-                .text(Self.wordForm),
-                "The required version, such as \"3.4.23\". Default: the version that the"
-                    + " executable reports."
-            ),
-            YAMLField(
-                "flags",
-                Self.flags,
-                "Additional flags for every member, without leading dashes."
-            ),
-            YAMLField(
-                "environment",
-                Self.environment,
-                "Environment variables for every member."
-            ),
-        ]
-    )
+        "The store that the members run."
+    ) { keys in
+        keys.add(
+            "kind",
+            .choice(StoreKind.allCases.map(\.rawValue)),
+            "The store kind. Default: etcd, or tern on a machine without etcd.",
+            read: { $0.kind = $1.word() ?? $0.kind },
+            write: { $0.kind == .custom ? nil : .word($0.kind) }
+        )
+        keys.add(
+            "binary",
+            .text(Self.pathForm),
+            "The executable: a name to look up in PATH, or a path, relative to this file."
+                + " Default: $TERN_ETCD, etcd in PATH, or tern/etcd/usr/bin/etcd under"
+                + " $XDG_CACHE_HOME or ~/.cache.",
+            read: { $0.binary = $1.string },
+            write: { $0.binary.map(JSONText.string) }
+        )
+        keys.add(
+            "version",
+            .text(Self.wordForm),
+            "The required version, such as \"3.4.23\". Default: the version that the"
+                + " executable reports.",
+            read: { $0.version = $1.string },
+            write: { $0.version.map(JSONText.string) }
+        )
+        keys.add(
+            "profile",
+            Self.profile.shape,
+            "The command line and the features of a store other than etcd and ternd. Not for a single member.",
+            check: {
+                ($0.kind, $0.profile) = (.custom, Self.profile.read($1, over: StoreProfile(), &$2))
+            },
+            write: { $0.profile.map(Self.profile.document) }
+        )
+        keys.add(
+            "flags",
+            Self.flags,
+            "Additional flags for every member, without leading dashes.",
+            read: { $0.flags = $1.settings(ServerFlag.init) }
+        )
+        keys.add(
+            "environment",
+            Self.environment,
+            "Environment variables for every member.",
+            read: { $0.environment = $1.settings(EnvironmentVariable.init) }
+        )
+    }
 
-    static let member = YAMLObject(
+    static let profile = FileKeys<StoreProfile, StoreProfile>(
+        "profile",
+        "An etcd-compatible store."
+    ) { keys in
+        keys.add(
+            "name",
+            .text(Self.memberNameForm),
+            required: true,
+            "The store's name in messages and reports.",
+            read: { $0.name = $1.string ?? "" },
+            write: { .string($0.name) }
+        )
+        keys.add(
+            "arguments",
+            ServiceDescription.words,
+            required: true,
+            "A member's arguments, with placeholders such as {name}, {dataDirectory} and {listenClient}.",
+            read: { $0.arguments = $1.words },
+            write: { .strings($0.arguments) }
+        )
+        keys.add(
+            "versionArguments",
+            ServiceDescription.words,
+            "The arguments that print the version. Default: it is not asked.",
+            read: { $0.versionArguments = $1.words },
+            write: { $0.versionArguments.isEmpty ? nil : .strings($0.versionArguments) }
+        )
+        keys.add(
+            "notify",
+            .boolean,
+            "Whether a member reports readiness with sd_notify. The lab always waits for a linearizable read. Default: false.",
+            read: { $0.notifies = $1.boolean ?? false },
+            write: { .boolean($0.notifies) }
+        )
+        keys.add(
+            "etcdFiles",
+            .boolean,
+            "Whether the data directory has etcd's layout and formats. Default: false.",
+            read: { if $1.boolean == true { $0.lacks = [] } },
+            write: { .boolean(!$0.lacks.contains(.etcdFiles)) }
+        )
+        keys.add(
+            "lacks",
+            .list(
+                .choice(StoreFeature.allCases.filter { $0 != .etcdFiles }.map(\.rawValue)),
+                count: 0...100
+            ),
+            "The calls and response fields that the store lacks. Default: none.",
+            read: { $0.lacks += $1.words.compactMap(StoreFeature.init) },
+            write: { .strings($0.lacks.filter { $0 != .etcdFiles }.map(\.rawValue)) }
+        )
+    }
+
+    static let member = FileKeys<MemberSpec, ResolvedMember>(
         "member",
-        "One member of the cluster.",
-        [
-            YAMLField(
-                "name",
-                .text(Self.memberNameForm),
-                required: true,
-                "The member's name, unique in the cluster."
-            ),
-            YAMLField(
-                "host",
-                .text(Self.hostForm),
-                "The host that the member runs on, as ssh knows it. Default: its address, or this machine."
-            ),
-            YAMLField(
-                "address",
-                .text(Self.hostForm),
-                "The address in the member's URLs. Default: the host, or 127.0.0.1."
-            ),
-            YAMLField("ports", .object(Self.memberPorts), "The member's ports."),
-            YAMLField(
-                "unit",
-                .text(Self.unitForm),
-                "An existing service that runs the member, such as etcd.service. The lab controls"
-                    + " it, but never changes its file or its data. Default: a rendered unit."
-            ),
-            YAMLField(
-                "store",
-                .object(Self.store),
-                "The member's own store. Its kind, binary and version replace the cluster's, and its flags"
-                    + " and environment are added to the cluster's."
-            ),
-            YAMLField(
-                "urls",
-                .object(Self.urls),
-                "The member's URLs, overriding the derived ones."
-            ),
-            YAMLField(
-                "dataDirectory",
-                .text(Self.pathForm),
-                "The data directory. Default: data/NAME in the state directory, or"
-                    + " /var/lib/etcd on another host."
-            ),
-            YAMLField("flags", Self.flags, "Additional flags, which override store.flags."),
-            YAMLField(
-                "environment",
-                Self.environment,
-                "Environment variables, which override those of the store."
-            ),
-            YAMLField(
-                "client",
-                .object(Self.client),
-                "The TLS files of the lab's client for this member, overriding the cluster's."
-            ),
-        ]
-    )
+        "One member of the cluster."
+    ) { keys in
+        keys.add(
+            "name",
+            .text(Self.memberNameForm),
+            required: true,
+            "The member's name, unique in the cluster.",
+            read: { $0.name = $1.string ?? "" },
+            write: { .string($0.name) }
+        )
+        keys.add(
+            "host",
+            .text(Self.hostForm),
+            "The host that the member runs on, as ssh knows it. Default: its address, or this machine.",
+            read: { $0.host = $1.string },
+            write: { $0.networkNumber == nil ? .string($0.host) : nil }
+        )
+        keys.add(
+            "address",
+            .text(Self.hostForm),
+            "The address in the member's URLs. Default: the host, or 127.0.0.1.",
+            read: { $0.address = $1.string }
+        )
+        keys.add(
+            "ports",
+            Self.memberPorts.shape,
+            "The member's ports.",
+            check: { $0 = Self.memberPorts.read($1, over: $0, &$2) },
+            write: { $0.networkNumber == nil ? nil : Self.memberPorts.document($0) }
+        )
+        keys.add(
+            "unit",
+            .text(Self.unitForm),
+            "An existing service that runs the member, such as etcd.service. The lab controls"
+                + " it, but never changes its file or its data. Default: a rendered unit.",
+            read: { $0.unit = $1.string.map { $0.hasSuffix(".service") ? $0 : "\($0).service" } },
+            write: { $0.unit.map(JSONText.string) }
+        )
+        keys.add(
+            "store",
+            Self.store.shape,
+            "The member's own store. Its kind, binary and version replace the cluster's, and its flags"
+                + " and environment are added to the cluster's.",
+            check: { $0.readStore($1, &$2) },
+            write: {
+                $0.store.map {
+                    Self.store.document(
+                        StoreSpec(kind: $0.kind, binary: $0.binary, version: $0.version)
+                    )
+                }
+            }
+        )
+        keys.add(
+            "urls",
+            Self.urls.shape,
+            "The member's URLs, overriding the derived ones.",
+            check: { $0.urls = Self.urls.read($1, over: $0.urls, &$2) },
+            write: { $0.networkNumber == nil ? Self.urls.document($0) : nil }
+        )
+        keys.add(
+            "dataDirectory",
+            .text(Self.pathForm),
+            "The data directory. Default: data/NAME in the state directory, or"
+                + " /var/lib/etcd on another host.",
+            read: { $0.dataDirectory = $1.string },
+            write: { .string($0.dataDirectory) }
+        )
+        keys.add(
+            "flags",
+            Self.flags,
+            "Additional flags, which override store.flags.",
+            read: { $0.flags += $1.settings(ServerFlag.init) },
+            write: { JSONText.settings($0.extraFlags.map { ($0.name, $0.value) }) }
+        )
+        keys.add(
+            "environment",
+            Self.environment,
+            "Environment variables, which override those of the store.",
+            read: { $0.environment += $1.settings(EnvironmentVariable.init) },
+            write: { JSONText.settings($0.environment.map { ($0.name, $0.value) }) }
+        )
+        keys.add(
+            "client",
+            Self.client.shape,
+            "The TLS files of the lab's client for this member, overriding the cluster's.",
+            check: { $0.client = Self.client.read($1, over: ClientFiles(), &$2) },
+            write: { $0.client.map(Self.client.document) }
+        )
+    }
 
-    static let client = YAMLObject(
+    static let client = FileKeys<ClientFiles, ClientFiles>(
         "client",
-        "The TLS files of the lab's client, relative to this file.",
-        [
-            YAMLField(
-                "cacert",
-                .text(Self.pathForm),
-                "The trusted CA certificates. Default: the member's trusted-ca-file, or the"
-                    + " system's. With auto-tls, the member's certificate is not verified."
-            ),
-            YAMLField("cert", .text(Self.pathForm), "The client certificate."),
-            YAMLField("key", .text(Self.pathForm), "The private key of the client certificate."),
-        ]
-    )
+        "The TLS files of the lab's client, relative to this file."
+    ) { keys in
+        keys.add(
+            "cacert",
+            .text(Self.pathForm),
+            "The trusted CA certificates. Default: the member's trusted-ca-file, or the"
+                + " system's. With auto-tls, the member's certificate is not verified.",
+            read: { $0.cacert = $1.string },
+            write: { $0.cacert.map(JSONText.string) }
+        )
+        keys.add(
+            "cert",
+            .text(Self.pathForm),
+            "The client certificate.",
+            read: { $0.cert = $1.string },
+            write: { $0.cert.map(JSONText.string) }
+        )
+        keys.add(
+            "key",
+            .text(Self.pathForm),
+            "The private key of the client certificate.",
+            read: { $0.key = $1.string },
+            write: { $0.key.map(JSONText.string) }
+        )
+    }
 
-    static let clusterPorts = YAMLObject(
+    static let clusterPorts = FileKeys<MemberSpec, ResolvedMember>(
         "ports",
         "The ports of the first member at an address, incremented for each additional"
-            + " member.",
-        [
-            YAMLField("client", Self.port, required: true, "The client port."),
-            YAMLField("peer", Self.port, required: true, "The peer port."),
-        ]
-    )
+            + " member."
+    ) { keys in
+        keys.add(
+            "client",
+            Self.port,
+            required: true,
+            "The client port.",
+            read: { $0.clientPort = $1.integer }
+        )
+        keys.add(
+            "peer",
+            Self.port,
+            required: true,
+            "The peer port.",
+            read: { $0.peerPort = $1.integer }
+        )
+    }
 
-    static let memberPorts = YAMLObject(
+    static let memberPorts = FileKeys<MemberSpec, ResolvedMember>(
         "ports",
-        "The ports of one member.",
-        [
-            YAMLField("client", Self.port, "The client port."),
-            YAMLField("peer", Self.port, "The peer port."),
-        ]
-    )
+        "The ports of one member."
+    ) { keys in
+        keys.add(
+            "client",
+            Self.port,
+            "The client port.",
+            read: { $0.clientPort = $1.integer },
+            write: { .integer($0.advertiseClientURL.port) }
+        )
+        keys.add(
+            "peer",
+            Self.port,
+            "The peer port.",
+            read: { $0.peerPort = $1.integer },
+            write: { .integer($0.advertisePeerURL.port) }
+        )
+    }
 
-    static let urls = YAMLObject(
+    static let urls = FileKeys<MemberSpec.URLs, ResolvedMember>(
         "urls",
-        "The URLs of one member.",
-        [
-            YAMLField(
-                "listenClient",
-                .text(Self.urlForm),
-                "The URL to listen on for client traffic."
-            ),
-            YAMLField("advertiseClient", .text(Self.urlForm), "The URL advertised to clients."),
-            YAMLField(
-                "listenPeer",
-                .text(Self.urlForm),
-                "The URL to listen on for peer traffic."
-            ),
-            YAMLField("advertisePeer", .text(Self.urlForm), "The URL advertised to peers."),
-        ]
-    )
+        "The URLs of one member."
+    ) { keys in
+        keys.add(
+            "listenClient",
+            .text(Self.urlForm),
+            "The URL to listen on for client traffic.",
+            check: { $0.listenClient = $1.url(&$2) },
+            write: { .string("\($0.listenClientURL)") }
+        )
+        keys.add(
+            "advertiseClient",
+            .text(Self.urlForm),
+            "The URL advertised to clients.",
+            check: { $0.advertiseClient = $1.url(&$2) },
+            write: { .string("\($0.advertiseClientURL)") }
+        )
+        keys.add(
+            "listenPeer",
+            .text(Self.urlForm),
+            "The URL to listen on for peer traffic.",
+            check: { $0.listenPeer = $1.url(&$2) },
+            write: { .string("\($0.listenPeerURL)") }
+        )
+        keys.add(
+            "advertisePeer",
+            .text(Self.urlForm),
+            "The URL advertised to peers.",
+            check: { $0.advertisePeer = $1.url(&$2) },
+            write: { .string("\($0.advertisePeerURL)") }
+        )
+    }
 
-    static let systemd = YAMLObject(
+    static let systemd = FileKeys<SystemdSpec, SystemdSettings>(
         "systemd",
-        "The settings of the rendered units.",
-        [
-            YAMLField(
-                "restart",
-                .choice(RestartPolicy.allCases.map(\.rawValue)),
-                "The restart policy. Default: no for a proxied cluster, where the experiment"
-                    + " controls restarts, otherwise on-failure."
-            ),
-            YAMLField(
-                "restartDelay",
-                .duration,
-                "The delay before a restart. Default: 100ms proxied, otherwise 5s."
-            ),
-            YAMLField(
-                "startLimitBurst",
-                .integer(0...10_000),
-                "The maximum number of starts in startLimitInterval; 0 disables the limit."
-                    + " Default: 0 proxied, otherwise 5."
-            ),
-            YAMLField(
-                "startLimitInterval",
-                .duration,
-                "The interval of startLimitBurst. Default: 0s proxied, otherwise 2m."
-            ),
-            YAMLField(
-                "timeoutStop",
-                .duration,
-                "The timeout of a graceful stop, before SIGKILL. Default: 10s proxied, otherwise"
-                    + " 90s."
-            ),
-            YAMLField(
-                "killSignal",
-                .text(Self.signalForm),
-                "The signal of a graceful stop. Default: SIGTERM."
-            ),
-            YAMLField(
-                "openFiles",
-                .integer(64...1_048_576),
-                "The limit on open files and connections. Default: 65536, or this machine's"
-                    + " limit if that is lower."
-            ),
-            YAMLField(
-                "watchdog",
-                .duration,
-                "The watchdog timeout of ternd members. systemd also ends a paused member after it."
-                    + " Default: no watchdog."
-            ),
-            YAMLField("user", .text(Self.accountForm), "The account that runs the process."),
-            YAMLField("group", .text(Self.accountForm), "The group that runs the process."),
-            YAMLField(
-                "hardening",
-                .boolean,
-                "Whether the unit sandboxes the process. Default: true."
-            ),
-        ]
-    )
+        "The settings of the rendered units."
+    ) { keys in
+        keys.add(
+            "restart",
+            .choice(RestartPolicy.allCases.map(\.rawValue)),
+            "The restart policy. Default: no for a proxied cluster, where the experiment"
+                + " controls restarts, otherwise on-failure.",
+            read: { $0.restart = $1.word() },
+            write: { .word($0.restart) }
+        )
+        keys.add(
+            "restartDelay",
+            .duration,
+            "The delay before a restart. Default: 100ms proxied, otherwise 5s.",
+            read: { $0.restartDelayMilliseconds = $1.milliseconds },
+            write: { .milliseconds($0.restartDelayMilliseconds) }
+        )
+        keys.add(
+            "startLimitBurst",
+            .integer(0...10_000),
+            "The maximum number of starts in startLimitInterval; 0 disables the limit."
+                + " Default: 0 proxied, otherwise 5.",
+            read: { $0.startLimitBurst = $1.integer },
+            write: { .integer($0.startLimitBurst) }
+        )
+        keys.add(
+            "startLimitInterval",
+            .duration,
+            "The interval of startLimitBurst. Default: 0s proxied, otherwise 2m.",
+            read: { $0.startLimitIntervalMilliseconds = $1.milliseconds },
+            write: { .milliseconds($0.startLimitIntervalMilliseconds) }
+        )
+        keys.add(
+            "timeoutStop",
+            .duration,
+            "The timeout of a graceful stop, before SIGKILL. Default: 10s proxied, otherwise"
+                + " 90s.",
+            read: { $0.timeoutStopMilliseconds = $1.milliseconds },
+            write: { .milliseconds($0.timeoutStopMilliseconds) }
+        )
+        keys.add(
+            "killSignal",
+            .text(Self.signalForm),
+            "The signal of a graceful stop. Default: SIGTERM.",
+            read: { $0.killSignal = $1.string },
+            write: { .string($0.killSignal) }
+        )
+        keys.add(
+            "openFiles",
+            .integer(64...1_048_576),
+            "The limit on open files and connections. Default: 65536, or this machine's"
+                + " limit if that is lower.",
+            read: { $0.openFilesMax = $1.integer },
+            write: { .integer($0.openFilesMax) }
+        )
+        keys.add(
+            "watchdog",
+            .duration,
+            "The watchdog timeout of ternd members. systemd also ends a paused member after it."
+                + " Default: no watchdog.",
+            read: { $0.watchdogMilliseconds = $1.milliseconds },
+            write: { $0.watchdogMilliseconds.map(JSONText.milliseconds) }
+        )
+        keys.add(
+            "user",
+            .text(Self.accountForm),
+            "The account that runs the process.",
+            read: { $0.user = $1.string },
+            write: { $0.user.map(JSONText.string) }
+        )
+        keys.add(
+            "group",
+            .text(Self.accountForm),
+            "The group that runs the process.",
+            read: { $0.group = $1.string },
+            write: { $0.group.map(JSONText.string) }
+        )
+        keys.add(
+            "hardening",
+            .boolean,
+            "Whether the unit sandboxes the process. Default: true.",
+            read: { $0.isHardened = $1.boolean },
+            write: { .boolean($0.isHardened) }
+        )
+    }
 }

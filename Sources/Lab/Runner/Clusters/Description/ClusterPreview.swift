@@ -1,4 +1,5 @@
-import Basics
+package import ClusterModel
+package import Basics
 import Platform
 
 /// A cluster file resolved for looking at, not for starting.
@@ -100,4 +101,11 @@ package struct ClusterPreview: Sendable {
         }
         return [renderer.service(for: member)]
     }
+}
+
+extension ResolvedCluster {
+    /// The cluster as a cluster file in which nothing is left to derive.
+    ///
+    /// Reading it back and resolving it gives this very cluster again.
+    package var document: JSONText { ClusterDescription.cluster.document(self) }
 }

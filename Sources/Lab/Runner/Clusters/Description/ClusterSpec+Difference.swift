@@ -1,3 +1,4 @@
+package import ClusterModel
 extension ClusterSpec {
     /// How a cluster that is up differs from what this file asks for.
     package struct Difference: Sendable, Hashable {
@@ -60,7 +61,8 @@ extension ClusterSpec {
 
     /// The file's keys for the fields that are named otherwise.
     private static let keys = [
-        "binary": "store.binary", "version": "store.version", "extraFlags": "flags",
+        "binary": "store.binary", "profile": "store.profile", "version": "store.version",
+        "extraFlags": "flags",
         "copiesBinary": "copyBinary", "isLocal": "host", "listenClientURL": "ports",
         "advertiseClientURL": "ports",
         "listenPeerURL": "ports", "advertisePeerURL": "ports",

@@ -1,3 +1,4 @@
+package import ClusterModel
 import Basics
 
 /// The launcher of a cluster file, and the settings that depend on it.

@@ -1,3 +1,4 @@
+import ClusterModel
 import Basics
 
 extension ClusterSpec {
@@ -6,7 +7,7 @@ extension ClusterSpec {
         let draft = try StrictYAML.draft(
             StrictYAML.text(ofFile: path),
             file: path,
-            as: .object(ClusterDescription.cluster)
+            as: ClusterDescription.cluster.shape
         )
         var problems = draft.problems
         let spec = ClusterSpec(draft.value, file: path, &problems)
@@ -19,7 +20,7 @@ extension ClusterSpec {
         let draft = try StrictYAML.draft(
             text,
             file: file,
-            as: .object(ClusterDescription.cluster)
+            as: ClusterDescription.cluster.shape
         )
         var problems = draft.problems
         self.init(draft.value, file: file, &problems)
@@ -28,28 +29,9 @@ extension ClusterSpec {
 
     /// Reads a value that fits `ClusterDescription.cluster`, where it says anything.
     private init(_ value: YAMLValue, file: String, _ problems: inout [YAMLProblem]) {
-        self.init(
-            file: file,
-            name: value["name"]?.string ?? "",
-            token: value["token"]?.string,
-            initialState: value["initialState"].flatMap(Self.word) ?? .new,
-            store: StoreSpec(value["store"]),
-            members: [],
-            basePorts: value["ports"].flatMap(PortPair.init),
-            links: value["links"].flatMap(Self.word),
-            scheme: value["scheme"].flatMap(Self.word) ?? (value["tls"] == nil ? .http : .https),
-            // What was mistyped is taken for auto, so that no mistakes are told that follow from it.
-            tls: value["tls"].map { _ in .auto },
-            users: value["users"].flatMap(Self.word),
-            client: value["client"].map(ClientFiles.init),
-            systemd: SystemdSpec(value["systemd"]),
-            stateDirectory: value["stateDirectory"]?.string,
-            launcher: value["launcher"].flatMap(Self.word),
-            copiesBinary: value["copyBinary"]?.boolean ?? false,
-            positions: [:]
-        )
+        let defaults = ClusterSpec(file: file, scheme: value["tls"] == nil ? .http : .https)
+        self = ClusterDescription.cluster.read(value, over: defaults, &problems)
         Self.collectPositions(of: value, "", into: &self.positions)
-        self.members = Self.members(of: value, &problems)
         problems += self.contradictions()
     }
 
@@ -82,20 +64,15 @@ extension ClusterSpec {
         }
     }
 
-    private static func members(
-        of value: YAMLValue,
-        _ problems: inout [YAMLProblem]
-    ) -> [MemberSpec] {
-        if let count = value["members"]?.integer {
-            return (1...max(1, count)).map { MemberSpec(name: "n\($0)") }
+    mutating func readMembers(_ value: YAMLValue, _ problems: inout [YAMLProblem]) {
+        if let count = value.integer {
+            self.members = (1...max(1, count)).map { MemberSpec(name: "n\($0)") }
         }
-        let kind = StoreSpec(value["store"]).kind
-        return value["members"]?.items.map { MemberSpec($0, kind: kind, &problems) } ?? []
-    }
-
-    /// A word of an enumeration; the description has already refused all others.
-    static func word<Word: RawRepresentable<String>>(_ value: YAMLValue) -> Word? {
-        value.string.flatMap(Word.init(rawValue:))
+        for item in value.items {
+            var member = ClusterDescription.member.read(item, over: MemberSpec(name: ""), &problems)
+            if item["store"]?["kind"] == nil { member.store?.kind = self.store.kind }
+            self.members.append(member)
+        }
     }
 
     private static func collectPositions(
@@ -117,112 +94,34 @@ extension ClusterSpec {
     }
 }
 
-extension StoreSpec {
-    fileprivate init(_ value: YAMLValue?) {
-        self.init()
-        guard let value else { return }
-        self.kind = value["kind"].flatMap(ClusterSpec.word) ?? .etcd
-        self.binary = value["binary"]?.string
-        self.version = value["version"]?.string
-        self.flags = [ServerFlag](value["flags"])
-        self.environment = [EnvironmentVariable](value["environment"])
-    }
-}
-
-extension [ServerFlag] {
-    fileprivate init(_ value: YAMLValue?) {
-        self = (value?.entries ?? []).map { ServerFlag($0.key, $0.value.scalarText ?? "") }
-    }
-}
-
-extension [EnvironmentVariable] {
-    fileprivate init(_ value: YAMLValue?) {
-        self = (value?.entries ?? []).map { EnvironmentVariable($0.key, $0.value.scalarText ?? "") }
-    }
-}
-
-extension ClientFiles {
-    fileprivate init(_ value: YAMLValue) {
-        self.init(
-            cacert: value["cacert"]?.string,
-            cert: value["cert"]?.string,
-            key: value["key"]?.string
-        )
-    }
-}
-
-extension PortPair {
-    fileprivate init?(_ value: YAMLValue) {
-        guard let client = value["client"]?.integer, let peer = value["peer"]?.integer else {
-            return nil
-        }
-        self.init(client: client, peer: peer)
-    }
-}
-
 extension MemberSpec {
-    fileprivate init(_ value: YAMLValue, kind: StoreKind, _ problems: inout [YAMLProblem]) {
-        self.init(
-            name: value["name"]?.string ?? "",
-            host: value["host"]?.string,
-            address: value["address"]?.string,
-            clientPort: value["ports"]?["client"]?.integer,
-            peerPort: value["ports"]?["peer"]?.integer,
-            dataDirectory: value["dataDirectory"]?.string,
-            flags: [ServerFlag](value["flags"]),
-            environment: [EnvironmentVariable](value["environment"]),
-            client: value["client"].map(ClientFiles.init)
-        )
-        self.unit = value["unit"]?.string.map { $0.hasSuffix(".service") ? $0 : "\($0).service" }
-        if let written = value["store"] {
-            var store = StoreSpec(written)
-            if written["kind"] == nil { store.kind = kind }
-            self.flags = store.flags + self.flags
-            self.environment = store.environment + self.environment
-            if ["kind", "binary", "version"].contains(where: { written[$0] != nil }) {
-                self.store = store
-            }
-        }
-        self.urls = URLs(
-            listenClient: Self.url(value["urls"]?["listenClient"], &problems),
-            advertiseClient: Self.url(value["urls"]?["advertiseClient"], &problems),
-            listenPeer: Self.url(value["urls"]?["listenPeer"], &problems),
-            advertisePeer: Self.url(value["urls"]?["advertisePeer"], &problems)
-        )
+    var ports: PortPair? {
+        guard let client = self.clientPort, let peer = self.peerPort else { return nil }
+        return PortPair(client: client, peer: peer)
     }
 
-    private static func url(_ value: YAMLValue?, _ problems: inout [YAMLProblem]) -> MemberURL? {
-        guard let value, let text = value.string else { return nil }
+    /// Only a kind, a binary or a version makes the store the member's own.
+    mutating func readStore(_ value: YAMLValue, _ problems: inout [YAMLProblem]) {
+        let store = ClusterDescription.store.read(value, over: StoreSpec(), &problems)
+        (self.flags, self.environment) = (store.flags, store.environment)
+        if let profile = value["profile"] {
+            problems.append(
+                profile.problem("a profile belongs to the cluster's store, not to a member's")
+            )
+        } else if ["kind", "binary", "version"].contains(where: { value[$0] != nil }) {
+            self.store = store
+        }
+    }
+}
+
+extension YAMLValue {
+    func url(_ problems: inout [YAMLProblem]) -> MemberURL? {
+        guard let text = self.string else { return nil }
         do throws(MemberURL.Flaw) {
             return try MemberURL(member: text)
         } catch {
-            problems.append(value.problem("\"\(text)\" is not a valid member URL: \(error)"))
+            problems.append(self.problem("\"\(text)\" is not a valid member URL: \(error)"))
             return nil
-        }
-    }
-}
-
-extension SystemdSpec {
-    fileprivate init(_ value: YAMLValue?) {
-        self.init()
-        guard let value else { return }
-        self.restart = value["restart"].flatMap(ClusterSpec.word)
-        self.restartDelayMilliseconds = Self.milliseconds(value["restartDelay"])
-        self.startLimitBurst = value["startLimitBurst"]?.integer
-        self.startLimitIntervalMilliseconds = Self.milliseconds(value["startLimitInterval"])
-        self.timeoutStopMilliseconds = Self.milliseconds(value["timeoutStop"])
-        self.killSignal = value["killSignal"]?.string
-        self.openFilesMax = value["openFiles"]?.integer
-        self.user = value["user"]?.string
-        self.group = value["group"]?.string
-        self.watchdogMilliseconds = Self.milliseconds(value["watchdog"])
-        self.isHardened = value["hardening"]?.boolean
-    }
-
-    private static func milliseconds(_ value: YAMLValue?) -> Int? {
-        value?.duration.map { duration in
-            let (seconds, attoseconds) = duration.components
-            return Int(seconds) * 1000 + Int(attoseconds / 1_000_000_000_000_000)
         }
     }
 }

@@ -1,3 +1,4 @@
+package import ClusterModel
 import Basics
 import Platform
 
@@ -85,11 +86,17 @@ extension ClusterSpec {
             users: self.users
         )
         cluster.openFilesCeiling = settings.openFilesMax
+        cluster.profile = self.store.profile
+        cluster.dependencies =
+            self.dependencies.isEmpty
+            ? nil : self.dependencies.map { $0.placed(besides: self.file) }
         self.place(&cluster, options)
         var problems =
             self.contradictions(in: cluster) + self.departures(of: cluster, options.previous)
-        problems += self.unwritablePaths(of: cluster)
-        if binary.isHere { problems += try self.flagProblems(of: cluster) }
+        problems +=
+            self.unwritablePaths(of: cluster) + self.profileProblems(in: cluster)
+            + self.dependencyProblems(in: cluster)
+        if binary.isHere, cluster.profile == nil { problems += try self.flagProblems(of: cluster) }
         guard problems.isEmpty else { throw YAMLError(problems) }
         return cluster
     }
@@ -159,12 +166,29 @@ extension ClusterSpec {
         _ options: ResolutionOptions,
         isLocal: Bool
     ) throws -> (path: String, version: String?, isHere: Bool) {
-        let name = store.kind == .etcd ? "etcd" : "ternd"
+        let name = store.kind.profile.name
         // A path on other hosts is theirs; here there is nothing to look for or to ask.
         guard isLocal else {
             return (store.binary ?? "/usr/bin/\(name)", store.version, false)
         }
         do {
+            if let profile = store.profile {
+                guard let written = store.binary else { return (profile.name, nil, false) }
+                let path = try StoreBinary.locate(
+                    .custom,
+                    asWritten: written,
+                    in: self.search(options)
+                )
+                let version = try profile.version(of: path)
+                if let version {
+                    try self.checkVersion(
+                        store.version,
+                        of: StoreBinary(path: path, version: version),
+                        at: key
+                    )
+                }
+                return (path, version ?? store.version, true)
+            }
             let found = try StoreBinary.find(
                 store.kind,
                 asWritten: store.binary,
@@ -196,17 +220,19 @@ extension ClusterSpec {
     package func onStoreAtHand(_ options: ResolutionOptions = ResolutionOptions()) -> ClusterSpec {
         let isOpen =
             self.positions["store.kind"] == nil && self.store.binary == nil
-            && self.store.version == nil && options.previous?.storeKind != .etcd
+            && self.store.profile == nil && self.store.version == nil
+            && options.previous?.storeKind != .etcd
             && self.members.allSatisfy { self.isLocal($0, options) }
         return isOpen && self.search(options).hasOnlyOwnStore ? self.running(.tern) : self
     }
 
     /// The same cluster on a store of another kind, whose binary and version the file cannot know.
     package func running(_ kind: StoreKind) -> ClusterSpec {
-        guard kind != self.store.kind else { return self }
+        guard kind != self.store.kind, kind != .custom else { return self }
         var other = self
         other.store.kind = kind
         other.store.binary = nil
+        other.store.profile = nil
         other.store.version = nil
         // Told on the command line: what is wrong with it stands nowhere in the file.
         other.positions["store.kind"] = .none(in: self.file)

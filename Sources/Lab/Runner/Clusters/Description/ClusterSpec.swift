@@ -1,3 +1,4 @@
+package import ClusterModel
 package import Basics
 
 /// A cluster file as it was written: everything it says, and nothing it does not.
@@ -7,36 +8,38 @@ package import Basics
 package struct ClusterSpec: Sendable {
     /// The file as the user named it.
     package var file: String
-    package var name: String
+    package var name = ""
     /// The initial cluster token, when told.
     package var token: String?
-    package var initialState: InitialState
-    package var store: StoreSpec
+    package var initialState = InitialState.new
+    package var store = StoreSpec()
     /// The members in the order of the file, at least one.
-    package var members: [MemberSpec]
+    package var members: [MemberSpec] = []
     /// The ports of the first member at an address; nil allots free ones.
     package var basePorts: PortPair?
     /// Whether the lab's proxies carry the traffic, when told.
     package var links: LinkMode?
     /// The scheme of derived URLs.
-    package var scheme: MemberURL.Scheme
+    package var scheme = MemberURL.Scheme.http
     package var tls: Automatic?
     package var users: Automatic?
     /// The files of the lab's client as written, when told.
     package var client: ClientFiles?
-    package var systemd: SystemdSpec
+    package var systemd = SystemdSpec()
     /// Where the lab keeps state, as written, when told.
     package var stateDirectory: String?
     /// The launcher, if the file or the command line names one.
     package var launcher: Launcher?
     /// Whether the store's binary is copied from this machine to the other hosts.
     package var copiesBinary = false
+    package var dependencies: [Service] = []
     /// Where things stand in the file, by path, such as `store.flags.cert-file`.
-    var positions: [String: SourcePosition]
+    var positions: [String: SourcePosition] = [:]
 }
 
 package struct StoreSpec: Sendable, Equatable {
     package var kind = StoreKind.etcd
+    package var profile: StoreProfile?
     /// The executable as written, when told.
     package var binary: String?
     /// The version that must be found, when told.
@@ -106,22 +109,22 @@ package struct SystemdSpec: Sendable, Equatable {
     var watchdogMilliseconds: Int?
 
     func over(_ defaults: SystemdSettings) -> SystemdSettings {
-        SystemdSettings(
-            restart: self.restart ?? defaults.restart,
-            restartDelayMilliseconds: self.restartDelayMilliseconds
-                ?? defaults.restartDelayMilliseconds,
-            startLimitBurst: self.startLimitBurst ?? defaults.startLimitBurst,
-            startLimitIntervalMilliseconds: self.startLimitIntervalMilliseconds
-                ?? defaults.startLimitIntervalMilliseconds,
-            timeoutStopMilliseconds: self.timeoutStopMilliseconds
-                ?? defaults.timeoutStopMilliseconds,
-            killSignal: self.killSignal ?? defaults.killSignal,
-            openFilesMax: self.openFilesMax ?? defaults.openFilesMax,
-            user: self.user ?? defaults.user,
-            group: self.group ?? defaults.group,
-            isHardened: self.isHardened ?? defaults.isHardened,
-            watchdogMilliseconds: self.watchdogMilliseconds
-        )
+        var settings = defaults
+        settings.restart = self.restart ?? defaults.restart
+        settings.restartDelayMilliseconds =
+            self.restartDelayMilliseconds ?? defaults.restartDelayMilliseconds
+        settings.startLimitBurst = self.startLimitBurst ?? defaults.startLimitBurst
+        settings.startLimitIntervalMilliseconds =
+            self.startLimitIntervalMilliseconds ?? defaults.startLimitIntervalMilliseconds
+        settings.timeoutStopMilliseconds =
+            self.timeoutStopMilliseconds ?? defaults.timeoutStopMilliseconds
+        settings.killSignal = self.killSignal ?? defaults.killSignal
+        settings.openFilesMax = self.openFilesMax ?? defaults.openFilesMax
+        settings.user = self.user ?? defaults.user
+        settings.group = self.group ?? defaults.group
+        settings.isHardened = self.isHardened ?? defaults.isHardened
+        settings.watchdogMilliseconds = self.watchdogMilliseconds ?? defaults.watchdogMilliseconds
+        return settings
     }
 }
 

@@ -1,3 +1,4 @@
+import ClusterModel
 import Basics
 
 /// Decides the four URLs of every member of a cluster.

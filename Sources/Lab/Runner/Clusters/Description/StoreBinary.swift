@@ -1,3 +1,4 @@
+package import ClusterModel
 import Platform
 
 package struct StoreBinary: Sendable, Hashable {
@@ -85,7 +86,7 @@ package struct StoreBinary: Sendable, Hashable {
         in search: SearchPath
     ) throws(ClustersError) -> String {
         if let written { return try Self.locate(written: written, in: search) }
-        let (name, variable) = (kind == .etcd ? "etcd" : "ternd", Self.variable(kind))
+        let (name, variable) = (kind.profile.name, Self.variable(kind))
         if let told = search.told(variable) {
             guard let found = Executables.find(told, path: search.path) else {
                 let fault = Files.exists(told) ? "which cannot be executed" : "which does not exist"
@@ -135,7 +136,7 @@ package struct StoreBinary: Sendable, Hashable {
         switch kind {
         case .etcd:
             return [name, "\(search.etcdCache)/usr/bin/\(name)"]
-        case .tern:
+        case .tern, .custom:
             return [search.programs.map { "\($0)/\(name)" }, name].compactMap(\.self)
         }
     }
@@ -185,7 +186,7 @@ package struct StoreBinary: Sendable, Hashable {
         }
         guard let version = Self.version(inOutput: output, of: kind) else {
             let line = output.split(separator: "\n").first ?? ""
-            let name = kind == .etcd ? "etcd" : "ternd"
+            let name = kind.profile.name
             throw ClustersError(
                 operation,
                 "it printed \"\(line.prefix(80))\", so it is not \(name); \(advice)"

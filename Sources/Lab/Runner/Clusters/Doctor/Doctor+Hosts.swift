@@ -1,3 +1,4 @@
+package import ClusterModel
 import Basics
 extension Doctor {
     /// Examines a cluster's hosts, and the routes to its members' ports.

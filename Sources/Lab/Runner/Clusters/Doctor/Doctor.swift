@@ -1,10 +1,10 @@
+package import ClusterModel
 package import Basics
-import Disks
+import Faults
 import Glibc
 import LabPlatform
 import Platform
 import TerminalText
-import Tracing
 
 /// Looks at this machine and says what the lab will lack on it.
 package enum Doctor {
@@ -44,16 +44,38 @@ package enum Doctor {
             Self.networkNamespaces(),
             Self.faults(
                 "disk faults",
-                DiskInterception.obstacle,
+                .syncCalls,
                 "seccomp user notification works"
             ),
-            Self.faults("clock faults", ProcessClock.obstacle, "the vDSO can be patched"),
+            Self.faults("clock faults", .clocks, "the vDSO can be patched"),
             Self.faults(
                 "crash points",
-                TracedProcess.breakpointObstacle,
+                .breakpoints,
                 "hardware breakpoints work"
             ),
         ]
+    }
+
+    /// The kinds of fault that work on a cluster, and the others grouped by their obstacle.
+    package static func examineFaults(on cluster: ResolvedCluster) -> [Finding] {
+        let capabilities = cluster.capabilities(.planned)
+        return Dictionary(grouping: FaultKind.allCases) {
+            $0.sample.flatMap(capabilities.obstacle(to:)) ?? ""
+        }
+        .sorted { $0.key < $1.key }.map { obstacle, kinds in
+            obstacle.isEmpty
+                ? Finding(
+                    "faults",
+                    .ok,
+                    "\(kinds.count) of \(FaultKind.allCases.count) kinds are supported"
+                )
+                : Finding(
+                    "faults",
+                    .warn,
+                    "unsupported: " + kinds.map(\.rawValue).joined(separator: ", "),
+                    advice: obstacle
+                )
+        }
     }
 
     /// Whether nothing failed.
@@ -102,7 +124,7 @@ package struct DoctorVerdict: ExitCoded {
 extension Doctor {
     /// Whether a store can be run; the lab needs one of the two, and etcd if `$TERN_ETCD` names one.
     private static func store(_ kind: StoreKind, _ environment: [String: String]) -> Finding {
-        let name = kind == .etcd ? "etcd" : "ternd"
+        let name = kind.profile.name
         let search = StoreBinary.SearchPath(
             environment: environment,
             directory: ".",
@@ -199,8 +221,11 @@ extension Doctor {
         }
     }
 
-    private static func faults(_ name: String, _ obstacle: String?, _ found: String) -> Finding {
-        guard let obstacle else { return Finding(name, .ok, found) }
+    private static func faults(_ name: String, _ capability: Capability, _ found: String) -> Finding
+    {
+        guard let obstacle = capability.obstacleOnThisMachine else {
+            return Finding(name, .ok, found)
+        }
         let parts =
             obstacle.split(separator: "; ").map(String.init) + ["the other faults work without it"]
         return Finding(name, .warn, parts[0], advice: parts.dropFirst().joined(separator: "; "))

@@ -1,3 +1,4 @@
+package import ClusterModel
 /// Controls the units of a cluster's members.
 ///
 /// Process faults need no more than this.
@@ -7,6 +8,8 @@ package protocol UnitControl: Sendable {
     func condition(of invocation: UnitInvocation) async -> UnitInvocation.Condition
     /// The state of a member that has no process and gets none by itself, such as `stopped`; otherwise nil.
     func absence(of member: String) async throws -> String?
+    /// The launcher of a process that is a child of the lab; nil under systemd.
+    func launcher(of member: String) async -> ProcessLauncher?
     /// Whether a watchdog may restart a paused member.
     var mayHaveWatchdog: Bool { get async }
     /// Starts a member, unless it has a process.
@@ -24,6 +27,8 @@ package protocol UnitControl: Sendable {
 
 extension UnitControl {
     package var mayHaveWatchdog: Bool { false }
+
+    package func launcher(of member: String) async -> ProcessLauncher? { nil }
 
     /// Members that end with the lab need no deadline.
     package func setDeadline(for member: String, staysDown: Bool) async throws {}

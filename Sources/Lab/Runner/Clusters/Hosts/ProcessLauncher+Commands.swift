@@ -1,3 +1,4 @@
+import LabPlatform
 import Glibc
 import Platform
 import Tracing
@@ -16,6 +17,7 @@ extension ProcessLauncher {
         }
         if managed.state != .stopping { self.tell(.stopping, name) }
         self.members[name]?.state = .stopping
+        self.members[name]?.isSignalled = true
         self.signal(child, managed.service.unit.killSignal, managed.service.killMode)
         self.members[name]?.pausedChild = nil
         // As systemd does: a frozen process would never see the signal.
@@ -23,6 +25,9 @@ extension ProcessLauncher {
         let deadline = managed.service.unit.timeoutStop.map { limit in
             Task {
                 guard (try? await Task.sleep(for: limit)) != nil else { return }
+                if managed.readiness != nil {
+                    self.broadcast.send(MemberEvent(signal: SIGKILL, to: name, pid: child.pid))
+                }
                 child.signalGroup(SIGKILL)
             }
         }
@@ -57,6 +62,7 @@ extension ProcessLauncher {
             throw LaunchError.notRunning(name, "killed", managed.state)
         }
         self.members[name]?.isHeld = hold
+        if managed.readiness != nil { return await self.end(service: name, child, with: number) }
         self.broadcast.send(MemberEvent(signal: number, to: name, pid: child.pid))
         if number == SIGKILL {
             child.signalGroup(SIGKILL)
@@ -77,7 +83,7 @@ extension ProcessLauncher {
         self.members[name]?.pausedChild = child
         child.signalGroup(SIGSTOP)
         TracedProcess(child.identity).stopThreads()
-        guard await self.kernelShows(child.pid, stopped: true) else {
+        guard await self.kernelShows(name, stopped: true) else {
             throw LaunchError.timedOut(name, "paused")
         }
         if let now = self.members[name], now.child === child, now.state != .paused {
@@ -96,7 +102,7 @@ extension ProcessLauncher {
         }
         self.members[name]?.pausedChild = nil
         child.signalGroup(SIGCONT)
-        guard await self.kernelShows(child.pid, stopped: false) else {
+        guard await self.kernelShows(name, stopped: false) else {
             throw LaunchError.timedOut(name, "unpaused")
         }
         if let now = self.members[name], now.child === child, now.state == .paused {
@@ -112,17 +118,18 @@ extension ProcessLauncher {
         }
     }
 
-    private func kernelShows(_ pid: Int32, stopped: Bool) async -> Bool {
-        for _ in 0..<500 {
-            guard let state = ProcessTable.state(of: pid) else { return false }
-            if stopped ? ProcessTable.isFrozen(pid) : !state.isStopped { return true }
-            try? await Task.sleep(for: .milliseconds(2))
+    private func kernelShows(_ name: String, stopped: Bool) async -> Bool {
+        guard let process = try? self.invocation(of: name) else { return false }
+        var condition = process.localCondition
+        await pollUntil(within: .seconds(2), every: .milliseconds(2)) {
+            condition = process.localCondition
+            return condition != (stopped ? .running : .frozen)
         }
-        return false
+        return condition == (stopped ? .frozen : .running)
     }
 
     /// Waits until the end of that process has also been entered here.
-    private func untilForgotten(_ name: String, _ child: ChildProcess) async {
+    func untilForgotten(_ name: String, _ child: ChildProcess) async {
         guard let managed = self.members[name], managed.child === child else { return }
         await managed.watching?.value
     }

@@ -1,9 +1,17 @@
+package import ClusterModel
 import Disks
 package import Platform
 
 extension ProcessLauncher: Host {
     package func invocation(of member: String) throws -> UnitInvocation? {
-        try self.managed(member).child.map { UnitInvocation(local: $0.identity) }
+        let managed = try self.managed(member)
+        return managed.child.map {
+            UnitInvocation(local: $0.identity, isGroup: managed.readiness != nil)
+        }
+    }
+
+    package func launcher(of member: String) async -> ProcessLauncher? {
+        self.members[member] == nil ? nil : self
     }
 
     package nonisolated func condition(of invocation: UnitInvocation) -> UnitInvocation.Condition {
@@ -27,8 +35,14 @@ extension ProcessLauncher: Host {
                 "\(unitDirectory)/\(unit)",
                 bytesMax: Files.smallFileBytesMax
             )
-            try self.install(MemberService(member: member.name, unitName: unit, text: text))
+            var service = try MemberService(member: member.name, unitName: unit, text: text)
+            // The program of a profile is often a script that calls the user's tools.
+            if cluster.profile != nil, let path = Environment.get("PATH") {
+                service.unit.environment.insert(EnvironmentVariable("PATH", path), at: 0)
+            }
+            try self.install(service)
             self.members[member.name]?.namespace = namespace
+            self.members[member.name]?.ownDirectory = cluster.ownDirectory(of: member)
             guard let interception = cluster.diskInterception else { continue }
             let disk = self.disk(of: member.name) ?? MemberDisk(interception)
             self.members[member.name]?.storage = (disk, cluster.storage(of: member))

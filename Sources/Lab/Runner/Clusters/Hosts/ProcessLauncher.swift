@@ -1,3 +1,5 @@
+import ClusterModel
+import Synchronization
 package import Disks
 import Glibc
 package import LabPlatform
@@ -13,6 +15,14 @@ package actor ProcessLauncher {
         var service: MemberService
         let log: MemberLog
         var namespace: NetworkNamespace?
+        /// A directory to create before each start.
+        var ownDirectory: String?
+        /// The readiness check of a service; nil for a member.
+        var readiness: Service.Readiness?
+        /// Whether the lab has asked the current process of a service to end.
+        var isSignalled = false
+        /// Whether any of its processes has been ready.
+        var wasReady = false
         var state = MemberState.stopped
         var child: ChildProcess?
         /// Its disk and the directories on it, if the lab intercepts its calls.
@@ -44,6 +54,8 @@ package actor ProcessLauncher {
     /// The members' names, in order of installation.
     private var names: [String] = []
     nonisolated let broadcast = Broadcast<MemberEvent>()
+    /// The number of `tern:` lines that the services have printed.
+    nonisolated let lines = Atomic(0)
     private let notifyDirectory: String
     /// A descriptor of that directory, which gives its sockets short paths.
     private var notifyDescriptor: Int32?
@@ -99,7 +111,7 @@ package actor ProcessLauncher {
     }
 
     package nonisolated func events() -> AsyncStream<MemberEvent> {
-        self.broadcast.listen()
+        self.broadcast.listen(buffering: 2 * Service.linesMax)
     }
 
     /// All members as they are now, in the order of the cluster file.
@@ -138,10 +150,12 @@ package actor ProcessLauncher {
         toBe states: Set<MemberState>,
         within limit: Duration
     ) async throws {
-        let deadline = ContinuousClock.now + limit
-        while ContinuousClock.now < deadline {
-            if states.contains(try self.managed(name).state) { return }
-            try await Task.sleep(for: .milliseconds(5))
+        if try await pollUntil(
+            within: limit,
+            every: .milliseconds(5),
+            { states.contains(try self.managed(name).state) }
+        ) {
+            return
         }
         let wanted = states.map(\.rawValue).sorted().joined(separator: " or ")
         throw LaunchError.timedOut(name, wanted)
@@ -202,7 +216,10 @@ extension ProcessLauncher {
         self.members[name]?.startedAt = now
         self.members[name]?.statusText = nil
         let logOffset = Files.size(managed.log.path)
-        let input = try managed.log.openInput()
+        self.members[name]?.isSignalled = false
+        if let directory = managed.ownDirectory { try Files.makeDirectories(directory) }
+        let output = try self.output(ofService: managed)
+        let input = try output?.input ?? managed.log.openInput()
         defer { close(input) }
         let plan = try self.plan(managed.service, output: input)
         let child =
@@ -218,10 +235,15 @@ extension ProcessLauncher {
         var started = MemberEvent(.started, member: name, pid: child.pid, detail: detail)
         started.logOffset = logOffset
         self.broadcast.send(started)
-        if managed.service.unit.type != .notify { self.becomeReady(name) }
+        if let output, let readiness = managed.readiness {
+            self.watch(readiness, of: name, child, plan: plan, output: output)
+        } else if managed.service.unit.type != .notify {
+            self.becomeReady(name)
+        }
         self.members[name]?.watching = Task {
             let exit = await child.wait()
             managed.storage?.disk.processEnded()
+            if let output { await self.drain(name, child, output) }
             self.ended(name, child, exit)
         }
         if let limit = managed.service.unit.timeoutStart { self.expectReady(name, child, limit) }
@@ -300,7 +322,8 @@ extension ProcessLauncher {
         if notification.isReady { self.becomeReady(name) }
     }
 
-    private func becomeReady(_ name: String) {
+    func becomeReady(_ name: String) {
+        self.members[name]?.wasReady = true
         self.members[name]?.storage?.disk.bootstrapped()
         switch self.members[name]?.state {
         case .starting:

@@ -1,3 +1,4 @@
+package import ClusterModel
 /// A member's data or WAL directory, which may also hold the user's files.
 package struct StoreDirectory: Sendable {
     package let path: String
@@ -16,6 +17,13 @@ package struct StoreDirectory: Sendable {
             ["snap", "wal", "wal.tmp", "wal.broken.*", "corrupted-by-tern"].map { "member/\($0)" }
             + fixtures.flatMap { ["\($0)/cert.pem", "\($0)/key.pem"] } + ["half-restored"]
         self.parents = ["member"] + fixtures + (fixtures.isEmpty ? [] : ["fixtures"])
+    }
+
+    /// A directory in which the lab has given a subdirectory to a program whose files it does not know.
+    package init(withOwnDirectory path: String) {
+        self.path = path
+        self.entries = [StoreProfile.ownDirectory]
+        self.parents = []
     }
 
     package init(wal path: String) {
@@ -40,11 +48,11 @@ package struct StoreDirectory: Sendable {
 
     /// The paths in it that are not the store's, without their contents.
     package func otherFiles(on files: any HostFiles) async throws -> [String] {
-        let find =
+        var find =
             ["find", ".", "-mindepth", "1"]
-            + self.parents.flatMap { ["-path", "./\($0)", "-type", "d", "-o"] }
-            + self.entries.flatMap { ["-path", "./\($0)", "-prune", "-o"] }
-            + ["-prune", "-print0"]
+        find += self.parents.flatMap { ["-path", "./\($0)", "-type", "d", "-o"] }
+        find += self.entries.flatMap { ["-path", "./\($0)", "-prune", "-o"] }
+        find += ["-prune", "-print0"]
         return try await self.run(ShellWord.line(find), on: files).split(separator: "\0")
             .map { self.path + $0.dropFirst() }.sorted()
     }
@@ -59,7 +67,11 @@ extension ResolvedCluster {
     /// A member's directories, with the WAL first because it may be inside the data directory.
     package func storeDirectories(of member: ResolvedMember) -> [StoreDirectory] {
         (self.walDirectory(of: member).map { [StoreDirectory(wal: $0)] } ?? [])
-            + [StoreDirectory(dataOf: member)]
+            + [
+                self.ownDirectory(of: member) == nil
+                    ? StoreDirectory(dataOf: member)
+                    : StoreDirectory(withOwnDirectory: member.dataDirectory)
+            ]
     }
 
     /// The paths in a member's directories that are not the store's.

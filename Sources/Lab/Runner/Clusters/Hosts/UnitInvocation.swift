@@ -18,9 +18,12 @@ package struct UnitInvocation: Hashable, Sendable, CustomStringConvertible {
     /// The member and the start time on its host, if systemd started the process.
     private(set) var member: String?
     private(set) var start: Int64?
+    /// Whether it stands for the whole process group, as of a shell script.
+    private var isGroup = false
 
     /// The invocation that a child of the lab represents.
-    package init(local process: ProcessIdentity) {
+    package init(local process: ProcessIdentity, isGroup: Bool = false) {
+        self.isGroup = isGroup
         self.pid = process.pid
         self.process = process
     }
@@ -37,6 +40,15 @@ package struct UnitInvocation: Hashable, Sendable, CustomStringConvertible {
     /// The condition according to this machine's process table.
     package var localCondition: Condition {
         guard self.process?.isAlive == true else { return .ended }
-        return ProcessTable.isFrozen(self.pid) ? .frozen : .running
+        guard self.isGroup else { return ProcessTable.isFrozen(self.pid) ? .frozen : .running }
+        // A parent in vfork waits for its stopped child without being stopped itself.
+        let states = self.localGroup.compactMap(ProcessTable.state(of:))
+        return states.contains(where: \.isStopped)
+            && states.allSatisfy { $0.isStopped || $0.state == "D" } ? .frozen : .running
+    }
+
+    /// The live processes of its group on this machine.
+    package var localGroup: [Int32] {
+        ProcessTable.all().filter { $0.group == self.pid && !$0.isZombie }.map(\.pid)
     }
 }

@@ -1,3 +1,4 @@
+package import ClusterModel
 import Basics
 
 /// The network of a cluster with `links: netns`: a bridge in the hub, and a namespace for each member.

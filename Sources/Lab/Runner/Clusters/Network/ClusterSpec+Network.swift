@@ -1,3 +1,4 @@
+import ClusterModel
 extension ClusterSpec {
     /// The settings of the file that `links: netns` rules out.
     func namespaceProblems(in cluster: ResolvedCluster) -> [YAMLProblem] {

@@ -1,3 +1,4 @@
+package import ClusterModel
 import Basics
 package import EtcdAPI
 package import EtcdClient

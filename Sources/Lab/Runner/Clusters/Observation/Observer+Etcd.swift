@@ -1,3 +1,5 @@
+import Faults
+import ClusterModel
 import EtcdAPI
 import EtcdClient
 import GRPCTransport
@@ -13,7 +15,14 @@ extension MemberClients {
     fileprivate func observe(_ resolved: ResolvedMember) async -> MemberObservation {
         let member = resolved.name
         do {
-            let status = try await self.status(of: resolved)
+            var status = StatusResponse()
+            if self.access.cluster.lacks.contains(.leader) {
+                var read = RangeRequest(key: Array("tern/ready".utf8))
+                read.serializable = true
+                status.header = try await self.client(of: resolved).range(read).header
+            } else {
+                status = try await self.status(of: resolved)
+            }
             var observation = MemberObservation(member: member, isReachable: true)
             observation.clusterID = status.header?.clusterID
             observation.memberID = status.header?.memberID ?? 0

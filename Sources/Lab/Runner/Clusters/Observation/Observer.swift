@@ -1,3 +1,4 @@
+package import ClusterModel
 package import Faults
 import Platform
 import Synchronization

@@ -1,3 +1,4 @@
+package import ClusterModel
 import Basics
 package import EtcdClient
 package import NIOCore

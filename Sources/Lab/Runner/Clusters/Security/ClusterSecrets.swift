@@ -1,3 +1,4 @@
+package import ClusterModel
 import Basics
 import Platform
 import TLS

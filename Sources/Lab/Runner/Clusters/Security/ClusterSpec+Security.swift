@@ -1,3 +1,4 @@
+import ClusterModel
 import Basics
 
 /// What a file's `tls`, `users` and `client` cannot be true with.

@@ -1,23 +1,6 @@
+package import ClusterModel
 import Basics
 package import TLS
-
-/// The one value of `tls` and `users`: the lab makes what is needed.
-package enum Automatic: String, Codable, Sendable, CaseIterable {
-    case auto
-}
-
-/// The files of the lab's client, under the names of etcdctl's flags.
-package struct ClientFiles: Codable, Hashable, Sendable {
-    package var cacert: String?
-    package var cert: String?
-    package var key: String?
-
-    /// Those that are given, each with its name.
-    package var named: [(name: String, path: String)] {
-        [("cacert", self.cacert), ("cert", self.cert), ("key", self.key)]
-            .compactMap { name, path in path.map { (name, $0) } }
-    }
-}
 
 /// One of a member's two ports.
 package enum MemberPort: String, Sendable, CaseIterable {

@@ -1,3 +1,4 @@
+package import ClusterModel
 import Basics
 
 /// The facts about one host that decide whether a cluster can run there under systemd.
@@ -214,7 +215,7 @@ package struct HostSurvey: Sendable {
             return self.finding(
                 unit.member.name,
                 .fail,
-                "\(store.binary) does not run as \(store.kind == .etcd ? "etcd" : "ternd"): \(line.isEmpty ? "--version prints nothing" : line)",
+                "\(store.binary) does not run as \(store.kind.profile.name): \(line.isEmpty ? "--version prints nothing" : line)",
                 lacksLibrary
                     ? "install or upgrade that library on the host"
                     : "correct store.binary, or set copyBinary: true"

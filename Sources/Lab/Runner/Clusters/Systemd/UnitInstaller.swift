@@ -1,3 +1,4 @@
+package import ClusterModel
 import Platform
 import TLS
 

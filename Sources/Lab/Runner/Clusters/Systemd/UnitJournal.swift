@@ -1,3 +1,4 @@
+package import ClusterModel
 import FoundationEssentials
 import Glibc
 import Platform

@@ -1,3 +1,4 @@
+import ClusterModel
 import Platform
 
 /// Where a member reads and writes, and how its unit lets it.
@@ -118,7 +119,8 @@ struct StoragePlan {
     ) -> [String] {
         let flags = cluster.securityFlags(of: member) + member.extraFlags
         let values = flags.map(\.value) + member.environment.map(\.value)
-        return values.flatMap { $0.split(separator: ",") }.filter { $0.first == "/" }
+        let paths: [Substring] = values.flatMap { $0.split(separator: ",") }
+        return paths.filter { $0.first == "/" }
             .map(String.init)
     }
 

@@ -1,3 +1,4 @@
+package import ClusterModel
 /// Renders the units of a cluster: a service per member, a target and a slice.
 package struct UnitRenderer: Sendable {
     package var cluster: ResolvedCluster
@@ -27,7 +28,7 @@ package struct UnitRenderer: Sendable {
         let settings = self.cluster.systemd
         let storage = StoragePlan(member, of: self.cluster)
         let description =
-            "\(self.cluster.store(of: member).kind.rawValue) member \(member.name) of cluster \(self.cluster.name)"
+            "\(self.cluster.profile?.name ?? self.cluster.store(of: member).kind.rawValue) member \(member.name) of cluster \(self.cluster.name)"
         let text = Self.fill(
             UnitTemplates.member,
             lines: [
@@ -57,6 +58,7 @@ package struct UnitRenderer: Sendable {
                 ),
                 "start-limit-burst": "\(settings.startLimitBurst)",
                 "working-directory": storage.workingDirectory,
+                "type": self.cluster.profile(of: member).notifies ? "notify" : "exec",
                 "exec-start": self.command(for: member),
                 "restart": settings.restart.rawValue,
                 "restart-delay": TimeSpan.text(milliseconds: settings.restartDelayMilliseconds),
@@ -128,22 +130,12 @@ package struct UnitRenderer: Sendable {
 
     /// The command line: what Tern derives in a fixed order, then the file's own flags.
     private func command(for member: ResolvedMember) -> String {
-        let state = member.joins == true ? .existing : self.cluster.initialState
-        let derived = [
-            ServerFlag("name", member.name),
-            ServerFlag("data-dir", member.dataDirectory),
-            ServerFlag("listen-client-urls", "\(member.listenClientURL)"),
-            ServerFlag("advertise-client-urls", "\(member.advertiseClientURL)"),
-            ServerFlag("listen-peer-urls", "\(member.listenPeerURL)"),
-            ServerFlag("initial-advertise-peer-urls", "\(member.advertisePeerURL)"),
-            ServerFlag("initial-cluster", self.cluster.initialCluster),
-            ServerFlag("initial-cluster-token", self.cluster.token),
-            ServerFlag("initial-cluster-state", state.rawValue),
-        ]
         let extra = member.extraFlags.map(self.cluster.store(of: member).translated)
-        let flags = (derived + self.cluster.securityFlags(of: member) + extra).map {
-            UnitText.commandWord($0.argument)
-        }
+        let flags =
+            (self.cluster.arguments(of: member)
+            + (self.cluster.securityFlags(of: member) + extra).map(\.argument)).map(
+                UnitText.commandWord
+            )
         // The executable's path is a word too, but `$` means nothing in it.
         return ([UnitText.listItem(self.cluster.executable(of: member))] + flags).joined(
             separator: " \\\n    "

@@ -1,3 +1,4 @@
+import ClusterModel
 /// The unit templates of `units/`, embedded so that `tern` renders from anywhere.
 ///
 /// Generated: edit the files and run
@@ -22,7 +23,7 @@ package enum UnitTemplates {
         StartLimitBurst={{start-limit-burst}}
 
         [Service]
-        Type=notify
+        Type={{type}}
         NotifyAccess=main
         WorkingDirectory={{working-directory}}
         {{environment}}

@@ -1,6 +1,7 @@
+import Board
+import Supervision
 import ArgumentParser
 import Glibc
-import Lab
 
 struct BoardCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

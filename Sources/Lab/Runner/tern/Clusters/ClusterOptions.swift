@@ -1,7 +1,9 @@
+import ClusterCommands
+import ClusterModel
+import Supervision
 import ArgumentParser
 import Basics
 import Clusters
-import Lab
 
 /// Which cluster a command that names members acts on.
 struct ClusterOption: ParsableArguments {

@@ -1,7 +1,7 @@
+import ClusterCommands
 import ArgumentParser
 import Basics
 import Clusters
-import Lab
 
 struct ConfigCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

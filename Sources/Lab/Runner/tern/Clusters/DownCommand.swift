@@ -1,6 +1,8 @@
+import ClusterModel
+import ClusterCommands
+import Supervision
 import ArgumentParser
 import Clusters
-import Lab
 
 struct DownCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

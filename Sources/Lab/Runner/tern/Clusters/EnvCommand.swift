@@ -1,6 +1,7 @@
+import ClusterModel
+import Supervision
 import ArgumentParser
 import Clusters
-import Lab
 
 struct EnvCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,6 @@
+import Supervision
 import ArgumentParser
 import Glibc
-import Lab
 import Platform
 
 struct ExecCommand: AsyncParsableCommand {

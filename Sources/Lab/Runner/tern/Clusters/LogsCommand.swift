@@ -1,5 +1,6 @@
+import Supervision
+import ClusterCommands
 import ArgumentParser
-import Lab
 
 struct LogsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,5 +1,6 @@
+import ClusterCommands
+import Supervision
 import ArgumentParser
-import Lab
 
 struct PsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

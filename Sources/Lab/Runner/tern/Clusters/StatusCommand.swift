@@ -1,5 +1,6 @@
+import ClusterCommands
+import Supervision
 import ArgumentParser
-import Lab
 
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

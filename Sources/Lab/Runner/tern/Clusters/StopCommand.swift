@@ -1,5 +1,5 @@
+import ClusterCommands
 import ArgumentParser
-import Lab
 
 struct StopCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

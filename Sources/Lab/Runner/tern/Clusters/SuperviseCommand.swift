@@ -1,5 +1,5 @@
+import Supervision
 import ArgumentParser
-import Lab
 
 struct SuperviseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,8 @@
+import ClusterCommands
+import ClusterModel
+import Supervision
 import ArgumentParser
 import Clusters
-import Lab
 
 extension UnitsCommand {
     struct Install: AsyncParsableCommand {

@@ -1,7 +1,8 @@
+import ClusterCommands
+import ClusterModel
 import ArgumentParser
 import Basics
 import Clusters
-import Lab
 
 struct UnitsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

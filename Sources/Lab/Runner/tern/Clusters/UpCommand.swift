@@ -1,7 +1,9 @@
+import ClusterCommands
+import ClusterModel
+import Supervision
 import ArgumentParser
 import Clusters
 import Faults
-import Lab
 
 struct UpCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -102,5 +104,6 @@ struct UpCommand: AsyncParsableCommand {
 extension StoreKind: ExpressibleByArgument {
     package init?(argument: String) {
         self.init(rawValue: argument == "ternd" ? "tern" : argument)
+        if self == .custom { return nil }
     }
 }

@@ -1,6 +1,6 @@
+import ClusterCommands
 import ArgumentParser
 import Faults
-import Lab
 
 /// The command that does one kind of fault: the same words as in an experiment file, and its options.
 struct FaultCommand<Verb: FaultVerb>: AsyncParsableCommand {
@@ -9,7 +9,7 @@ struct FaultCommand<Verb: FaultVerb>: AsyncParsableCommand {
             commandName: Verb.kind.rawValue,
             abstract: Verb.kind.summary,
             usage: Verb.kind.synopsis,
-            discussion: Verb.kind.details,
+            discussion: Verb.kind.discussion,
             example: "tern \(Verb.kind.example)"
         )
     }

@@ -1,6 +1,7 @@
+import Supervision
+import ClusterCommands
 import ArgumentParser
 import Faults
-import Lab
 
 /// The options that faults and cluster operations share.
 struct FaultOptions: ParsableArguments {

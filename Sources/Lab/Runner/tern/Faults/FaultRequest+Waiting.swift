@@ -1,5 +1,6 @@
+import ClusterCommands
+import Supervision
 import Faults
-import Lab
 import Platform
 
 extension FaultRequest {

@@ -1,5 +1,5 @@
+import ClusterCommands
 import ArgumentParser
-import Lab
 
 struct HealCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

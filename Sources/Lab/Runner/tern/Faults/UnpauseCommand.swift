@@ -1,5 +1,5 @@
+import ClusterCommands
 import ArgumentParser
-import Lab
 
 struct UnpauseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,9 +1,9 @@
+import ClusterCommands
 import ArgumentParser
 import Basics
 import Checkers
 import Foundation
 import Histories
-import Lab
 import Platform
 import Reports
 import Verdicts

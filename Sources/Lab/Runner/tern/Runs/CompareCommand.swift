@@ -1,5 +1,5 @@
+import Runs
 import ArgumentParser
-import Lab
 import Reports
 
 struct CompareCommand: ParsableCommand {

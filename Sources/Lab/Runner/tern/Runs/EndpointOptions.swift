@@ -1,7 +1,7 @@
+import Runs
 import ArgumentParser
 import Clusters
 import Glibc
-import Lab
 import Platform
 import TLS
 

@@ -1,5 +1,6 @@
+import ClusterCommands
+import Runs
 import ArgumentParser
-import Lab
 
 struct ListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,7 @@
+import ClusterModel
+import Runs
 import ArgumentParser
 import Clusters
-import Lab
 
 struct ReplayCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,7 @@
+import ClusterCommands
+import Runs
 import ArgumentParser
 import Foundation
-import Lab
 import Platform
 import Reports
 import Verdicts

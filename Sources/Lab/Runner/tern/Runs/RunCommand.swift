@@ -1,8 +1,10 @@
+import ClusterCommands
+import ClusterModel
+import Runs
 import ArgumentParser
 import Board
 import Clusters
 import Faults
-import Lab
 import Platform
 import Reports
 import Verdicts
@@ -78,6 +80,9 @@ struct RunCommand: AsyncParsableCommand {
     @Flag(help: "Ignore the experiment's schedule or nemesis.")
     var noFaults = false
 
+    @Flag(help: "Leave out the faults that cannot work on this cluster, and list them.")
+    var skipUnsupported = false
+
     @Flag(help: "Serve a live web page of the run, as tern board does, and print its URL.")
     var board = false
 
@@ -120,6 +125,7 @@ struct RunCommand: AsyncParsableCommand {
             store: self.store
         )
         options.dropsFaults = self.noFaults
+        options.skipsUnsupported = self.skipUnsupported
         options.launcher = self.launcher.launcher
         options.flags = self.flags
         options.program = self.program.command

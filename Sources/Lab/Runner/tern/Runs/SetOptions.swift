@@ -1,5 +1,6 @@
+import ClusterCommands
+import Runs
 import ArgumentParser
-import Lab
 import Reports
 import Verdicts
 

@@ -1,7 +1,8 @@
+import ClusterCommands
+import Runs
 import ArgumentParser
 import Clusters
 import Faults
-import Lab
 
 struct ShrinkCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

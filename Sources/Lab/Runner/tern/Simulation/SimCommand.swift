@@ -1,6 +1,7 @@
+import Runs
+import Simulations
 import ArgumentParser
 import Glibc
-import Lab
 import Platform
 import Simulator
 import Verdicts

@@ -24,7 +24,7 @@ struct SimShape: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "Comma-separated list of faults and operations to disable.",
+            "Comma-separated list of faults and operations to disable. The lab's names, such as power-loss, work too.",
             discussion: Self.partNames
         )
     )
@@ -47,7 +47,7 @@ struct SimShape: ParsableArguments {
             throw ValidationError("--operations must be at least 0, not \(operations)")
         }
         if let run, run < 0 { throw ValidationError("--run must be at least 0, not \(run)") }
-        for name in self.names where SwarmPart(name: name) == nil {
+        for name in self.names where SwarmPart.all(named: name) == nil {
             throw ValidationError(
                 "--without has no fault or operation named '\(name)'"
             )
@@ -88,7 +88,7 @@ struct SimShape: ParsableArguments {
         shape.seconds = self.seconds
         shape.operations = self.operations
         shape.run = self.run
-        shape.without = self.names.compactMap { SwarmPart(name: $0) }
+        shape.without = self.names.flatMap { SwarmPart.all(named: $0) ?? [] }
         return shape
     }
 }

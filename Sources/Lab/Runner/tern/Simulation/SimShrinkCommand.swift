@@ -1,5 +1,5 @@
+import Simulations
 import ArgumentParser
-import Lab
 import Simulator
 
 struct SimShrinkCommand: AsyncParsableCommand {

@@ -1,8 +1,10 @@
+import ClusterModel
+import Runs
+import Supervision
 import Clusters
 import Faults
 import Glibc
 import Histories
-import Lab
 import Platform
 import TestSupport
 import Testing

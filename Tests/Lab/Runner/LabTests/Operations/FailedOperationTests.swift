@@ -1,8 +1,9 @@
+import ClusterModel
+import Supervision
 import Basics
 import Clusters
 import Faults
 import Foundation
-import Lab
 import LabPlatform
 import Platform
 import TestSupport

@@ -1,7 +1,8 @@
+import ClusterModel
+import Supervision
 import Clusters
 import Faults
 import Glibc
-import Lab
 import Platform
 import TestSupport
 import Testing

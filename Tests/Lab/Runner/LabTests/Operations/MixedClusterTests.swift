@@ -1,5 +1,6 @@
+import Supervision
+import ClusterModel
 import Clusters
-import Lab
 import Platform
 import TestSupport
 import Testing

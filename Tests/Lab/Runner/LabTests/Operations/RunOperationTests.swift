@@ -1,7 +1,7 @@
+import Runs
 import Clusters
 import Faults
 import Histories
-import Lab
 import Platform
 import TestSupport
 import Testing

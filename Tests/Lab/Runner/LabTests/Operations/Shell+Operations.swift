@@ -1,6 +1,7 @@
+import ClusterModel
+import Supervision
 import Clusters
 import Glibc
-import Lab
 import Platform
 import TestSupport
 import Testing

@@ -27,6 +27,20 @@ import Testing
         try await bed.run("exits 0 run demo --launcher \(bed.rawValue) --store \(store); clean")
     }
 
+    @Test func `a crash on an installed cluster is a violation`() async throws {
+        try await TestBed.system.run(
+            #"""
+            cluster 'members: 3' 'store: {kind: tern}' 'systemd: {restartDelay: 0s}' >lab.yaml
+            experiment 4s '{at: 0s, fault: "pause n1", for: 100ms}' >short.yaml
+            exits 0 units install lab.yaml
+            (await grep -qs '"fault"' run/history.jsonl; systemctl kill --signal=SEGV tern-lab-n3) &
+            exits 1 run short.yaml --cluster lab.yaml --yes --out run
+            shows 'n3 crashed'
+            exits 0 down lab -v --yes
+            """#
+        )
+    }
+
     @Test func `installed units work without tern, and outlive its faults`() async throws {
         try await TestBed.system.run(
             #"""

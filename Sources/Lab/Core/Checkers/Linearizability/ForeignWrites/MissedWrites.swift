@@ -97,7 +97,7 @@ struct MissedWrites {
         guard got.createRevision > 0, let write = self.last(of: rank, through: got.modRevision)
         else { return nil }
         let puts = write.puts - (self.last(of: rank, through: got.createRevision - 1)?.puts ?? 0)
-        guard puts > 0, puts > got.version else { return nil }
+        guard puts > 0, puts > got.version, !self.history.lacksVersions else { return nil }
         return Violation(
             .lostWrite,
             "\(self.wording.name(id)) \(what), but \(puts) writes of that key were acknowledged "

@@ -7,6 +7,7 @@ struct CertainFacts {
     private let keySpace: KeySpace
     /// The keys that requests of unknown outcome may write, in order.
     private let doubtful: [Int]
+    private let lacksVersions: Bool
 
     static func timeline(
         of history: History,
@@ -41,6 +42,7 @@ struct CertainFacts {
     private init(of history: History, _ maybeWrites: [Int32], _ keySpace: KeySpace) {
         self.history = history
         self.keySpace = keySpace
+        self.lacksVersions = history.lacksVersions
         var isDoubtful = [Bool](repeating: false, count: keySpace.count)
         for id in maybeWrites {
             let operation = history.operations[Int(id)]
@@ -221,7 +223,7 @@ struct CertainFacts {
                 create: keyValue.createRevision,
                 mod: keyValue.modRevision,
                 version: min(versionMax, max(-versionMax, keyValue.version)),
-                kind: isKeysOnly ? .presentWithoutValue : .present
+                kind: self.lacksVersions ? .modOnly : isKeysOnly ? .presentWithoutValue : .present
             )
         )
     }

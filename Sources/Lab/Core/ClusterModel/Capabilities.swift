@@ -1,0 +1,101 @@
+package import Faults
+
+/// The answer to "can this fault work here?", for the command line, runs, the board and `tern doctor`.
+package struct Capabilities: Sendable {
+    package enum Use: Sendable {
+        case byHand
+        /// A cluster that is yet to start, and will intercept the calls that its faults need.
+        case planned
+        case runOnInstalled
+        case boardOfRun
+    }
+
+    private let cluster: ResolvedCluster
+    private let use: Use
+    private let instances: [String]
+    private let machine: @Sendable (Capability) -> String?
+
+    /// `instances` are those of a run's programs. `machine` gives the reason why this machine lacks a capability.
+    package init(
+        of cluster: ResolvedCluster,
+        _ use: Use,
+        instances: [String] = [],
+        machine: @escaping @Sendable (Capability) -> String?
+    ) {
+        self.cluster = cluster
+        self.use = use
+        self.instances = instances
+        self.machine = machine
+    }
+
+    /// Whether a target is an instance of a program, or a dependency.
+    package func isService(_ target: Target) -> Bool {
+        target.needsProgram || self.instances.contains("\(target)") || self.isDependency(target)
+    }
+
+    private func isDependency(_ target: Target) -> Bool {
+        self.cluster.dependencyNames.contains("\(target)")
+    }
+
+    /// The reason why a fault cannot work; nil if it can.
+    package func obstacle(to fault: Fault) -> String? {
+        guard fault.targets.contains(where: self.isService) else {
+            // A run intercepts the file calls of a group of crash points; by hand, its functions may do.
+            let hasCalls = self.use == .planned && fault.process?.point?.group != nil
+            return (fault.requirements + (hasCalls ? [.syncCalls] : [])).lazy.compactMap(
+                self.lack(of:)
+            ).first
+        }
+        if fault.link != nil, fault.targets.contains(where: self.isDependency) {
+            return "the links of a dependency do not pass through the lab; pause it instead"
+        }
+        guard fault.suits(services: self.isService) else {
+            return
+                "programs and dependencies take only process faults, on their own and without --at; a program can also be"
+                + " isolated, or cut off from members in both directions"
+        }
+        return fault.needsLeader ? self.lack(of: .store(.leader)) : nil
+    }
+
+    /// The reason why a capability is missing; nil if it is there.
+    package func lack(of capability: Capability) -> String? {
+        let (cluster, links) = (self.cluster, self.cluster.links)
+        let store = cluster.profile?.name ?? ""
+        switch capability {
+        case .blockedLinks where links == .direct && !cluster.filtersPackets:
+            return cluster.isInstalled == true
+                ? "link faults on an installed cluster need several hosts"
+                : "link faults need \"links: proxy\" or \"links: netns\" in the cluster file"
+        case .delayedLinks where cluster.filtersPackets:
+            return "links between hosts can be cut or reset, but not delayed or throttled"
+        case .delayedLinks where links != .proxy:
+            return
+                "\(links == .netns ? "network namespaces" : "direct links") cannot delay or throttle traffic; use a cluster with \"links: proxy\""
+        case .packetLoss where links != .netns:
+            return
+                "packet loss needs \"links: netns\" in the cluster file, as in the shipped cluster netns"
+        case .peerLinks where cluster.profile?.hasPeers == false:
+            return "the members of \(store) have no peer ports; cut them off from @clients instead"
+        case .localLinks where cluster.filtersPackets, .ownProcesses where cluster.usesSystemd,
+            .builtInStore where cluster.profile != nil:
+            return "it needs \(capability.text)"
+        case .syncCalls where cluster.diskInterception == nil && self.use != .planned,
+            .fileCalls where cluster.diskInterception != .writes && self.use != .planned:
+            return self.machine(capability)
+                ?? (self.use == .boardOfRun
+                    ? "the run's schedule has no such disk fault"
+                    : "it needs tern up --disk-faults, after tern down")
+        case .ownUnits where cluster.hasForeignUnits:
+            return "it changes units or data, and the lab did not render this cluster's units"
+        case .threeVoters where cluster.voters.count < 3:
+            return "only a minority may be damaged, which takes at least three voters"
+        case .changes where self.use == .runOnInstalled:
+            return "a run never changes the members or the data of an installed cluster"
+        case .changes(mustBeScheduled: true) where self.use == .boardOfRun:
+            return "a run can check this only as a part of its schedule"
+        case .store(let feature) where cluster.lacks.contains(feature):
+            return "the profile of \(store) lacks \"\(feature.rawValue)\""
+        default: return self.machine(capability)
+        }
+    }
+}

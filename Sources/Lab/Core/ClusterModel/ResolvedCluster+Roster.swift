@@ -1,0 +1,118 @@
+import Basics
+package import Faults
+
+/// The program that a member runs.
+package struct MemberStore: Codable, Hashable, Sendable {
+    package var kind: StoreKind
+    /// An absolute path on the member's host.
+    package var binary: String
+    /// The etcd version that the program reports; nil when it is not known.
+    package var version: String?
+    /// The name in the profile of a custom store.
+    package var name: String?
+
+    package init(kind: StoreKind, binary: String, version: String?, name: String? = nil) {
+        self.name = name
+        self.kind = kind
+        self.binary = binary
+        self.version = version
+    }
+
+    /// Its kind and version as records give them, such as `etcd 3.4.23` or `tern 3.6.14`.
+    package var recordedName: String {
+        [self.name ?? self.kind.rawValue, self.version].compactMap(\.self).joined(separator: " ")
+    }
+}
+
+/// The state of a cluster operation that is needed to complete it after a crash.
+package struct PendingOperation: Codable, Hashable, Sendable {
+    package var fault: Fault
+    /// The members that are not finished yet, in order.
+    package var members: [String]
+    /// The ID of a replaced member before its replacement, or of the cluster before a restore.
+    package var formerID: UInt64?
+    /// The store revision of the backup that is restored.
+    package var backupRevision: Int64?
+    /// The cluster version before an upgrade.
+    package var clusterVersion: String?
+    /// The store that members are upgraded to.
+    package var store: MemberStore?
+
+    package init(_ fault: Fault, members: [String]) {
+        self.fault = fault
+        self.members = members
+    }
+
+    /// The members that only the operation may start, because their data may be incomplete.
+    package var reservedMembers: [String] {
+        switch self.fault.operation {
+        case .add, .replace, .restore, .corrupt: self.members
+        case .upgrade: Array(self.members.prefix(1))
+        default: []
+        }
+    }
+}
+
+extension ResolvedCluster {
+    package var voters: [ResolvedMember] { self.members.filter { $0.isLearner != true } }
+
+    /// The same cluster without a member that is still being added.
+    package var established: ResolvedCluster {
+        guard let pending = self.pendingOperation, pending.fault.kind == .add else { return self }
+        var cluster = self
+        cluster.members.removeAll { pending.members.contains($0.name) }
+        return cluster
+    }
+
+    package func store(of member: ResolvedMember) -> MemberStore {
+        member.store
+            ?? MemberStore(
+                kind: self.storeKind,
+                binary: self.binary,
+                version: self.version,
+                name: self.profile?.name
+            )
+    }
+
+    /// The distinct stores of the members, in their order.
+    package var stores: [MemberStore] {
+        self.members.map(self.store(of:)).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    }
+
+    /// The cluster as its file describes it, before any operation.
+    package var original: ResolvedCluster {
+        var cluster = self
+        cluster.members = self.originalMembers ?? self.members
+        cluster.originalMembers = nil
+        cluster.pendingOperation = nil
+        return cluster
+    }
+
+    /// Whether operations have made it differ from its file, or one is unfinished.
+    package var isChanged: Bool { self != self.original }
+
+    /// Changes the members, and remembers the original ones.
+    package mutating func changeMembers(_ change: (inout [ResolvedMember]) -> Void) {
+        let original = self.original.members
+        change(&self.members)
+        self.originalMembers = self.members == original ? nil : original
+    }
+
+    package mutating func change(_ name: String, _ change: (inout ResolvedMember) -> Void) {
+        self.changeMembers { members in
+            for index in members.indices where members[index].name == name {
+                change(&members[index])
+            }
+        }
+    }
+
+    /// The member that a new one resembles, and whose host it shares.
+    ///
+    /// With several hosts, this is the first one of the host with the fewest members.
+    package var model: ResolvedMember {
+        guard self.members.contains(where: { !$0.isLocal }) else { return self.members[0] }
+        func load(_ member: ResolvedMember) -> Int { self.members.count { $0.host == member.host } }
+        return (self.members + self.original.members).min { load($0) < load($1) } ?? self.members[0]
+    }
+
+}

@@ -1,0 +1,65 @@
+/// The positional arguments of a kind of fault.
+package struct FaultOperands: Sendable {
+    private static let roles = "@leader, @followers, @any, @majority or @all"
+
+    /// Their form, such as `TARGET... LATENCY`.
+    package let text: String
+    package let help: String
+
+    init(_ text: String, _ help: String) {
+        self.text = text
+        self.help = help
+    }
+
+    static let none = Self("", "")
+    static let members = Self(
+        "TARGET...",
+        "Member names, or roles of running members: \(Self.roles)."
+    )
+    static let member = Self(
+        "TARGET",
+        "One member: its name, or @leader or @any for a running one."
+    )
+    static let link = Self(
+        "A B",
+        """
+        The two ends of the link. Each is a member name, a role (\(Self.roles)), @clients, or one \
+        client of a run, such as c3. Commas join several into one end.
+        """
+    )
+
+    func then(_ text: String, _ help: String) -> Self {
+        Self("\(self.text) \(text)", "\(self.help) Then \(help).")
+    }
+}
+
+/// An option of a kind of fault.
+package struct FaultOption: Sendable {
+    package let name: String
+    /// The name of its value; nil for a flag.
+    package var value: String?
+    package var letter: Character?
+    package let help: String
+
+    var usage: String { "[--\(self.name)\(self.value.map { " " + $0.uppercased() } ?? "")]" }
+
+    static let force = Self(
+        name: "force",
+        help: "Proceed even if the cluster would lose its quorum."
+    )
+    static let oneWay = Self(name: "one-way", help: "Affect only the traffic from <a> to <b>.")
+    static let point = Self(
+        name: "at",
+        value: "point",
+        help:
+            "Wait for a crash point: a write, sync or rename such as 'sync:*.wal#3', a Go function such as"
+            + " wal.WAL.Save, or one of \(CrashPointGroup.allCases.map { "@\($0)" }.joined(separator: ", "))."
+    )
+}
+
+/// The board's button for a kind of fault on a running member or on a link.
+package struct FaultButton: Sendable {
+    package let label: String
+    /// The argument after the targets, which the user may edit.
+    package var value: (name: String, initial: String)?
+}

@@ -1,0 +1,113 @@
+import ClusterModel
+import Runs
+import Supervision
+import Clusters
+import Faults
+import Histories
+import Platform
+import Reports
+import Verdicts
+import WorkloadMessages
+import Workloads
+
+/// A history of a cluster that was started by hand: the supervisor's events, and at most one period of load.
+///
+/// The pause between two periods would count as an outage.
+struct BoardRecording: Sendable {
+    let session: RunSession
+    let history: BoardHistory
+    private let supervision: RunSupervision
+    let supervisor: ProcessIdentity
+
+    var roster: RunRoster { self.supervision.roster }
+
+    /// The board's workload.
+    ///
+    /// With a client for each request of a second, requests keep coming while others time out.
+    static var experiment: Experiment {
+        var experiment = Experiment(name: "board", file: "The board's workload", clusterFile: "")
+        (experiment.rate, experiment.clients) = (40, 40)
+        experiment.duration = 3_600_000_000_000
+        return experiment
+    }
+
+    /// Starts to record into a new directory at `path`; the workload's keys will have this prefix.
+    init(of directory: ClusterDirectory, at path: String, prefix: String) async throws {
+        guard let cluster = try directory.cluster() else {
+            throw ControlError("cluster \(directory.name) is down")
+        }
+        var experiment = Self.experiment
+        experiment.clusterFile = directory.clusterPath
+        if cluster.lacks.contains(where: experiment.workload.features.contains) {
+            experiment.workload.kind = .kubernetes
+        }
+        // Both need the final reads of a run.
+        (experiment.expectations.agreement, experiment.expectations.lostAcks) = (false, nil)
+        let (names, seed) = (cluster.members.map(\.name), UInt64.random(in: 0..<(1 << 53)))
+        let session = try RunSession(
+            experiment,
+            RunScript(experiment, members: names, seed: seed),
+            in: RunDirectory.create(told: path, name: experiment.name),
+            facts: RunSession.Facts(of: cluster, seed: seed, command: "", prefix: prefix)
+        )
+        self.session = session
+        self.history = BoardHistory(session)
+        let status = try await directory.client.status()
+        self.supervisor = status.supervisor
+        self.supervision = try await RunSupervision(
+            session,
+            of: cluster,
+            in: directory,
+            status: status
+        )
+    }
+
+    /// Whether a load can still begin: none has, and no operation has changed the members or their data.
+    var isFresh: Bool {
+        let run = self.session.board.snapshot
+        return run.phase == "setup" && !run.endsEarly && !run.faults.contains(where: \.isOperation)
+    }
+
+    /// Runs and checks the load until `RunBoard.stopLoad`, a violation, a restore or its time limit.
+    func work() async {
+        let session = self.session
+        session.enter(.load)
+        let load = LoadGenerator(
+            session.experiment,
+            target: self.roster,
+            recorder: session.recorder
+        )
+        let initial = await BoardCheck(
+            session,
+            client: self.supervision.client,
+            supervisor: self.supervisor
+        )
+        let checking = Task {
+            var check = initial
+            while (try? await Task.sleep(for: BoardCheck.pace.pauseMin)) != nil {
+                await check.check(isLast: false)
+            }
+            return check
+        }
+        let start = session.recorder.clock.now
+        await load.run(from: start, to: start + session.experiment.duration, board: session.board)
+        session.enter(.idle)
+        checking.cancel()
+        await load.shutdown()
+        var check = await checking.value
+        await check.check(isLast: true)
+    }
+
+    /// Ends the recording, and deletes it unless it has a violation; returns the path of its report then.
+    func close() -> String? {
+        self.supervision.end()
+        self.session.recorder.finish()
+        let directory = self.session.directory
+        guard self.session.board.snapshot.violation != nil else {
+            try? Files.remove(directory.path)
+            return nil
+        }
+        let isWritten = (try? RunFiles(path: directory.path).report().write(to: directory)) != nil
+        return isWritten ? directory.report : directory.history
+    }
+}

@@ -1,0 +1,90 @@
+import ClusterModel
+import Basics
+package import Clusters
+import Faults
+import LabPlatform
+import Platform
+
+/// The proxies between one instance and the members.
+///
+/// A program does not choose its source address, so each instance gets endpoints of its own.
+package struct InstanceLinks: Sendable {
+    private let fabric: LinkFabric
+    private let members: [ResolvedMember]
+
+    package init(_ access: ClusterAccess) async throws {
+        self.members = access.cluster.voters
+        let proxied = self.members.map { member in
+            let target = LinkAddress(member.advertiseClientURL)
+            let side = ProxiedSide(listen: LinkAddress(host: "127.0.0.1", port: 0), target: target)
+            var proxied = FabricMember(name: member.name, serves: target, peer: nil, client: side)
+            proxied.tls[.client] = access.tls(of: member, at: .client)
+            return proxied
+        }
+        self.fabric = try await LinkFabric.start(members: proxied, seed: 0)
+    }
+
+    var names: [String] { self.members.map(\.name) }
+
+    package func endpoints() async -> String {
+        var urls: [String] = []
+        for member in self.members {
+            guard let address = await self.fabric.address(of: member.name, .client) else {
+                continue
+            }
+            urls.append("\(member.advertiseClientURL.isSecure ? "https" : "http")://\(address)")
+        }
+        return urls.joined(separator: ",")
+    }
+
+    func block(_ members: [String], with effect: LinkEffect, fault id: Int) async {
+        let links = members.map { Link(from: .clients, to: .member($0)) }.flatMap {
+            [$0, $0.reversed]
+        }
+        await self.fabric.apply(links.map { LinkRule($0, LinkCondition(effect)) }, id: "\(id)")
+    }
+
+    func heal(fault id: Int) async { await self.fabric.lift("\(id)") }
+
+    /// Sends a request through the proxy, which must hold it during a fault and only then.
+    func probe(
+        _ member: String,
+        _ phase: ProbeResult.Phase,
+        of instance: String
+    ) async -> ProbeResult {
+        var result = ProbeResult(
+            phase: phase,
+            name: "link \(instance)>\(member)",
+            passed: true
+        )
+        if phase != .during,
+            await !self.fabric.condition(of: Link(from: .clients, to: .member(member))).isOpen
+        {
+            result.detail = ProbeResult.notAsked + "another fault interferes"
+            return result
+        }
+        let answer = await self.fabric.probe(
+            from: .clients,
+            to: member,
+            limit: .milliseconds(phase == .during ? 100 : 1_000)
+        )
+        // The member itself may be down or frozen.
+        let passes = answer.map { $0.answered || $0.refused || $0.traffic.forth > 0 } ?? false
+        result.passed = passes == (phase != .during)
+        result.detail = passes ? "a request passed the proxy" : "a request did not pass the proxy"
+        return result
+    }
+
+    /// Whether a process is connected to a member's advertised port, as after member discovery.
+    func isBypassed(_ member: String, by processes: [Int32]) -> Bool {
+        let port = self.members.first { $0.name == member }?.advertiseClientURL.port
+        let sockets = Set(processes.flatMap(ProcessTable.socketInodes(of:)))
+        let tables = ["tcp", "tcp6"].compactMap { try? Files.readText("/proc/self/net/\($0)") }
+        // The third column is the remote address, and the tenth the inode (proc_net(5)).
+        return tables.flatMap { $0.split(separator: "\n") }.contains { line in
+            let columns = line.split(separator: " ")
+            return columns.count > 9 && Int(columns[2].suffix(4), radix: 16) == port
+                && sockets.contains(UInt64(columns[9]) ?? 0)
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package import Supervision
+import Chaos
+import Clusters
+package import Faults
+import Platform
+
+/// The commands that act on a running cluster, for the terminal and for the board.
+///
+/// `note` gets the sentences that a terminal shows on its standard error.
+package struct ClusterActions: Sendable {
+    /// The faults that a command has injected or healed.
+    package struct FaultResult: Sendable {
+        package var records: [FaultRecord]
+        package var text: String
+        /// Says that a fault spares ordinary clients.
+        package var scope: String?
+        /// The error to end with, after the text.
+        package var failure: FaultFailure?
+    }
+
+    /// The cluster after a command on members, and their rows.
+    package struct MemberResult: Sendable {
+        package var status: ClusterStatus
+        package var text: String
+    }
+
+    private let directory: ClusterDirectory
+    private let consent: Consent
+
+    package init(on directory: ClusterDirectory, consent: Consent = Consent(isGiven: false)) {
+        self.directory = directory
+        self.consent = consent
+    }
+
+    /// Injects a fault or runs an operation; `send` delivers the request and waits for its result.
+    package func inject(
+        _ request: FaultRequest,
+        send: (ControlClient) async throws -> FaultRecord
+    ) async throws -> FaultResult {
+        try self.consent.require(for: request.fault, in: self.directory)
+        let record = try await send(self.directory.runningClient())
+        var shown = record
+        shown.fault = request.typed
+        return FaultResult(
+            records: [record],
+            text: FaultText.done(shown, for: request.duration, cluster: self.directory.name),
+            scope: try self.directory.labClientNote(on: request.fault),
+            failure: FaultFailure([shown])
+        )
+    }
+
+    /// Without numbers and without `all`, at most one fault may be active.
+    package func heal(_ ids: [Int], all: Bool) async throws -> FaultResult {
+        let client = try await self.directory.runningClient()
+        let active = try await client.status().activeFaults
+        if ids.isEmpty, !all {
+            // What is ending already is waited for with the rest.
+            let lasting = active.filter { $0.requestedEnd == nil && $0.fault.operation == nil }
+            guard lasting.count < 2 else { throw ChaosError.severalActive(lasting) }
+        }
+        // A number that is no fault's is refused before any fault is ended.
+        let known = ids.filter { id in active.contains { $0.id == id } }
+        return try await Self.heal(ids.filter { !known.contains($0) } + known, through: client)
+    }
+
+    package func unpause(_ targets: [String], note: (String) -> Void) async throws -> FaultResult {
+        let client = try await self.directory.runningClient()
+        let status = try await client.status()
+        let pauses = try ActivePauses(
+            holding: status.members(meantBy: targets, whoAre: .paused),
+            among: status.activeFaults,
+            frozen: status.reachability.frozen,
+            members: status.processes.map(\.member)
+        )
+        if !pauses.woken.isEmpty { try await client.send(.unpause(members: pauses.woken)) }
+        pauses.notes.forEach(note)
+        guard pauses.ending.isEmpty else {
+            return try await Self.heal(pauses.ending.map(\.id), through: client)
+        }
+        return FaultResult(records: [], text: try await Self.rows(pauses.woken, of: client).text)
+    }
+
+    package func start(_ targets: [String], note: (String) -> Void) async throws -> MemberResult {
+        let client = try await self.directory.runningClient()
+        let names = try await client.status().members(meantBy: targets, whoAre: .down)
+        try await StartedMembers(names, of: client).start().forEach(note)
+        return try await Self.rows(names, of: client)
+    }
+
+    package func stop(_ targets: [String]) async throws -> MemberResult {
+        try self.consent.requireToStop(in: self.directory)
+        let client = try await self.directory.runningClient()
+        let names = try await client.members(meantBy: targets)
+        try await client.send(.stop(members: names))
+        return try await Self.rows(names, of: client)
+    }
+
+    package func restart(_ targets: [String], note: (String) -> Void) async throws -> MemberResult {
+        try self.consent.requireToStop(in: self.directory)
+        let client = try await self.directory.runningClient()
+        let names = try await client.members(meantBy: targets)
+        try await StartedMembers(names, of: client).restart().forEach(note)
+        return try await Self.rows(names, of: client)
+    }
+
+    /// Ends these faults, or all if none is given.
+    private static func heal(
+        _ ids: [Int],
+        through client: ControlClient
+    ) async throws -> FaultResult {
+        var healed: [FaultRecord] = []
+        for id in ids.isEmpty ? [nil] : ids.map(Optional.some) {
+            guard case .faults(let records) = try await client.send(.heal(id: id)) else {
+                throw ControlError("the supervisor did not return the healed faults")
+            }
+            healed += records
+        }
+        return FaultResult(
+            records: healed,
+            text: FaultText.healed(healed),
+            failure: FaultFailure(healed)
+        )
+    }
+
+    private static func rows(
+        _ names: [String],
+        of client: ControlClient
+    ) async throws -> MemberResult {
+        let status = try await client.status()
+        return MemberResult(status: status, text: ClusterText.members(status, names))
+    }
+}

@@ -1,0 +1,278 @@
+package import ClusterModel
+package import Supervision
+import Basics
+import Clusters
+import EtcdAPI
+import Faults
+import Platform
+import TerminalText
+import Verdicts
+
+package enum ClusterText {
+    /// What `tern up` prints.
+    package static func up(_ result: ClusterUp.Result) -> String {
+        let status = result.status
+        let time = Figures.duration(Int64(result.milliseconds * 1e6))
+        let state = result.wasUp ? "is already up" : "is up after \(time)"
+        let rows = status.members.map { member in
+            [
+                member.process.member, self.role(member, in: status), self.pid(member),
+                member.clientURL,
+            ]
+        }
+        let security = self.security(status).map { "\nsecurity: \($0)" } ?? ""
+        let store = self.stores(status.members.map { self.store(of: $0, in: status) })
+        return self.warnings(status) + """
+            cluster \(status.name) \(state): \(self.leadership(status))
+            \(self.count(status.members.count)) of \(store)
+
+            \(TextTable.lay(["MEMBER", "ROLE", "PID", "CLIENT URL"], rows))
+            \(security)\(self.network(status).map { "\n\($0)" } ?? "")
+            use it:   \(ClientSettings(of: status).greeting)
+            next:     tern status \(status.name)   or   tern down \(status.name)
+            """
+    }
+
+    /// The distinct stores among these, such as `etcd 3.5.16 and ternd (as etcd 3.6.14)`.
+    package static func stores(_ stores: [MemberStore]) -> String {
+        let names = stores.map(\.recordedName).reduce(into: [String]()) {
+            if !$0.contains($1) { $0.append($1) }
+        }
+        return StoreName.text(names.joined(separator: ", "))
+    }
+
+    /// A member's store, with the version that it reports if it responds.
+    private static func store(of member: MemberStatus, in status: ClusterStatus) -> MemberStore {
+        var store =
+            member.store ?? MemberStore(kind: status.storeKind, binary: "", version: status.version)
+        if let answer = member.observation, answer.isReachable, store.kind != .custom {
+            store.version = answer.version
+        }
+        return store
+    }
+
+    /// The lines that precede everything else when there are two clusters or two leaders.
+    private static func warnings(_ status: ClusterStatus) -> String {
+        (status.conflicts ?? []).map { "warning: \($0)\n" }.joined()
+    }
+
+    private static func security(_ status: ClusterStatus) -> String? {
+        status.security == ResolvedCluster.noSecurity ? nil : status.security
+    }
+
+    private static func network(_ status: ClusterStatus) -> String? {
+        status.links == .netns
+            ? "links:    netns; clients reach the members through tern exec" : nil
+    }
+
+    static func count(_ members: Int) -> String { "\(members) member\(members == 1 ? "" : "s")" }
+
+    private static func leadership(_ status: ClusterStatus) -> String {
+        status.leader.isEmpty
+            ? "no leader" : "\(status.leader) leads in term \(status.term)"
+    }
+
+    /// What `tern down` prints.
+    package static func down(
+        _ results: [ClusterDown.Result],
+        skipping installed: [String] = []
+    ) -> String {
+        let done = results.filter { !$0.removed.isEmpty || !$0.kept.isEmpty }
+        guard !done.isEmpty || !installed.isEmpty else { return "no cluster is running" }
+        let skipped = installed.map {
+            "skipped the installed cluster \($0); stop it with tern down \($0)"
+        }
+        let blocks = done.map { result in
+            let unfinished = result.unfinishedOperation.map {
+                ["warning: tern up \(result.name) will resume the unfinished operation: \($0)"]
+            }
+            let hint =
+                result.kept.isEmpty || !result.hasData
+                ? []
+                : [
+                    "next:     tern up \(result.name)   or   tern down \(result.name) -v to delete the data"
+                ]
+            let heading = result.removed.isEmpty ? "is already down" : "is down"
+            let lines = self.lines(of: result) + (unfinished ?? []) + hint
+            return (["cluster \(result.name) \(heading)"] + lines).joined(separator: "\n")
+        }
+        return (blocks + skipped).joined(separator: "\n")
+    }
+
+    /// The output of `tern units uninstall`.
+    package static func uninstalled(_ result: ClusterDown.Result) -> String {
+        (["cluster \(result.name) is uninstalled"] + self.lines(of: result)).joined(separator: "\n")
+    }
+
+    private static func lines(of result: ClusterDown.Result) -> [String] {
+        result.actions.map { "  \($0)" } + result.kept.map { "  kept    \($0)" }
+    }
+
+    /// What `tern ps` prints.
+    package static func list(_ listings: [ClusterListing]) -> String {
+        guard !listings.isEmpty else { return "no clusters; start one with tern up" }
+        return listings.map { listing in
+            let state = listing.state == .silent ? "not responding" : listing.state.rawValue
+            let supervisor = listing.record.map { ", supervisor pid \($0.supervisor.pid)" } ?? ""
+            let faults = listing.status?.activeFaults ?? []
+            let rows = (listing.status?.members ?? []).map { member in
+                [
+                    member.process.member, self.state(member, under: faults), self.pid(member),
+                    "\(member.process.restarts)", member.clientURL,
+                ]
+            }
+            let head = ["MEMBER", "STATE", "PID", "RESTARTS", "CLIENT URL"]
+            let table = rows.isEmpty ? [] : TextTable.lines([head] + rows)
+            return (["cluster \(listing.name): \(state)\(supervisor)", listing.directory] + table)
+                .joined(separator: "\n  ")
+        }.joined(separator: "\n\n")
+    }
+
+    /// What `tern status` prints; when verbose, also what is behind the links, and what of the units is
+    /// not in force.
+    package static func status(_ status: ClusterStatus, isVerbose: Bool = false) -> String {
+        let faults = status.activeFaults.map { fault in
+            fault.fault.operation == nil
+                ? "fault \(fault.id): \(fault.title)\(fault.requestedEnd == nil ? "" : ", healing")"
+                : "in progress: \(fault.fault)"
+        }
+        let heading =
+            self.warnings(status)
+            + "cluster \(status.name): \(self.leadership(status)), revision \(status.revision), "
+            + self.faultCount(status.activeFaults)
+        let ignored =
+            isVerbose ? UnsupportedDirectives.sentence(status.unsupportedDirectives) : nil
+        let messages = status.members.compactMap { member in
+            member.process.statusText.map { "\(member.process.member) status: \($0)" }
+        }
+        // The addresses alone let nobody in.
+        let entrance = self.security(status).map {
+            "security: \($0)\nuse it:   \(ClientSettings(of: status).greeting)"
+        }
+        let sections: [[String?]] = [
+            [heading, self.lostQuorum(status)],
+            [self.memberTable(status.members, of: status)] + faults + [self.lockout(status)],
+            [self.serviceTable(status.services ?? [])],
+            [self.addressTable(status.members, isVerbose: isVerbose)],
+            isVerbose ? messages : [],
+            [ignored.map { TextWrap.wrapped($0) }],
+            [self.network(status), entrance],
+        ]
+        return sections.map { $0.compactMap(\.self).joined(separator: "\n") }
+            .filter { !$0.isEmpty }.joined(separator: "\n\n")
+    }
+
+    private static func lostQuorum(_ status: ClusterStatus) -> String? {
+        var cluster = status.reachability
+        cluster.members.removeAll { status[$0]?.isRemoved == true }
+        let (running, voters) = (cluster.awake.count, cluster.members.count)
+        if running * 2 <= voters {
+            return
+                "no quorum: it needs \(voters / 2 + 1) of \(voters) voting members, and \(running) \(running == 1 ? "is" : "are") running"
+        }
+        return cluster.possibleLeaders.isEmpty
+            ? "no quorum: the active faults separate every member from a majority" : nil
+    }
+
+    /// Why members that may well serve are unreachable for the lab, if that is its password.
+    private static func lockout(_ status: ClusterStatus) -> String? {
+        let refusal = EtcdError.authFailed.message
+        guard status.members.contains(where: { $0.observation?.problem == refusal }) else {
+            return nil
+        }
+        return "the root password has changed since the cluster started; write the new one to"
+            + " \(status.directory)/\(ClusterSecrets.name)/root.password, then run tern down and tern up"
+    }
+
+    /// How many faults are in force, and how many were ended and wait for their members to answer.
+    private static func faultCount(_ records: [FaultRecord]) -> String {
+        let faults = records.filter { $0.fault.operation == nil }
+        let healing = faults.count { $0.requestedEnd != nil }
+        let count = faults.count - healing
+        let active = "\(count == 0 ? "no" : "\(count)") active fault\(count == 1 ? "" : "s")"
+        return active + (healing == 0 ? "" : ", \(healing) healing")
+    }
+
+    /// What `tern start` and its relatives print.
+    package static func members(_ status: ClusterStatus, _ names: [String]) -> String {
+        let members = status.members.filter { names.contains($0.process.member) }
+        let services = self.serviceTable(
+            (status.services ?? []).filter { names.contains($0.member) }
+        )
+        let tables = [
+            members.isEmpty && services != nil ? nil : self.memberTable(members, of: status),
+            services,
+        ]
+        return self.warnings(status) + tables.compactMap(\.self).joined(separator: "\n\n")
+    }
+
+    private static func serviceTable(_ services: [MemberSnapshot]) -> String? {
+        let rows = services.map {
+            [$0.member, $0.state.rawValue, $0.pid.map { "\($0)" } ?? "-", "\($0.restarts)"]
+        }
+        return rows.isEmpty ? nil : TextTable.lay(["SERVICE", "STATE", "PID", "RESTARTS"], rows)
+    }
+
+    /// Each member's state and progress, followed by the last exit of each member that is down.
+    ///
+    /// The addresses have their own table, so that both fit 80 columns.
+    private static func memberTable(_ members: [MemberStatus], of status: ClusterStatus) -> String {
+        let columns = ["MEMBER", "STATE", "ROLE", "STORE", "TERM", "REVISION", "LAG", "PID"]
+        let table = TextTable.lay(columns, members.map { self.cells($0, of: status) })
+        let exits = members.map(\.process).filter { !$0.state.hasProcess }.compactMap { process in
+            process.lastExit.map { "\(process.member) last exit: \($0)" }
+        }
+        return ([table] + exits).joined(separator: "\n")
+    }
+
+    /// The URLs that clients connect to; when verbose, also the URLs behind the proxies, which link
+    /// faults do not affect.
+    private static func addressTable(_ members: [MemberStatus], isVerbose: Bool) -> String {
+        let columns = ["MEMBER", "CLIENT URL"] + (isVerbose ? ["LISTEN URL", "RESTARTS"] : [])
+        let rows = members.map { member in
+            [member.process.member, member.clientURL]
+                + (isVerbose ? [member.listenClientURL, "\(member.process.restarts)"] : [])
+        }
+        return TextTable.lay(columns, rows)
+    }
+
+    private static func pid(_ member: MemberStatus) -> String {
+        member.process.pid.map { "\($0)" } ?? "-"
+    }
+
+    /// A member that a fault has killed is `down`, as in reports; `failed` is for one that ended by itself.
+    private static func state(_ member: MemberStatus, under faults: [FaultRecord]) -> String {
+        let process = member.process
+        guard process.hostProblem == nil else { return "unknown" }
+        let isKilled = faults.contains {
+            $0.fault.keepsDown && $0.resolved.contains(process.member)
+        }
+        return process.state == .failed && isKilled ? "down" : process.state.rawValue
+    }
+
+    private static func role(_ member: MemberStatus, in status: ClusterStatus) -> String {
+        guard member.process.state.hasProcess else { return "-" }
+        if member.isLeader { return "leader" }
+        guard let answer = member.observation, answer.isReachable else { return "unreachable" }
+        if member.isForeign == true { return "other cluster" }
+        if member.isLearner == true { return "learner" }
+        if answer.term == 0, status.storeKind == .custom { return "-" }
+        guard answer.claimsToLead else { return "follower" }
+        return status.leader.isEmpty ? "stale leader" : "second leader"
+    }
+
+    package static func cells(_ member: MemberStatus, of status: ClusterStatus) -> [String] {
+        let process = member.process
+        let answer = member.observation.flatMap {
+            $0.isReachable && process.state.hasProcess ? $0 : nil
+        }
+        let store = self.store(of: member, in: status)
+        return [
+            process.member, self.state(member, under: status.activeFaults),
+            self.role(member, in: status),
+            StoreName.text(store.recordedName, short: true),
+            answer.map { "\($0.term)" } ?? "-", answer.map { "\($0.revision)" } ?? "-",
+            member.lag.map { "\($0)" } ?? "-", self.pid(member),
+        ]
+    }
+}

@@ -1,0 +1,235 @@
+import ClusterModel
+package import Supervision
+import Basics
+import Clusters
+import Disks
+import Faults
+import Platform
+
+/// Brings a cluster up, or finds that it is.
+package struct ClusterUp: Sendable {
+    package struct Result: Codable, Hashable, Sendable {
+        package var status: ClusterStatus
+        package var wasUp: Bool
+        /// How long it took until every member answered a linearizable read, in milliseconds.
+        package var milliseconds: Double
+    }
+
+    /// What to do when the time is over.
+    private static let advice = "; use --timeout to wait longer"
+
+    private let request: UpRequest
+    private let timeout: Duration
+    private let catalog: ClusterCatalog
+    private let progress: @Sendable (String) -> Void
+
+    /// An attempt to bring up what was asked for, reporting each step.
+    package init(
+        _ request: UpRequest,
+        timeout: Duration = ClusterReadiness.usualLimit,
+        catalog: ClusterCatalog = ClusterCatalog(),
+        progress: @escaping @Sendable (String) -> Void = { _ in }
+    ) {
+        self.request = request
+        self.timeout = timeout
+        self.catalog = catalog
+        self.progress = progress
+    }
+
+    /// Returns when a linearizable read has succeeded through every member; in a cluster that was up,
+    /// through every one that no fault keeps from serving.
+    ///
+    /// Throws one sentence otherwise, and then leaves nothing behind but what was there before and the
+    /// logs, which may say why; a cluster whose members had data stays as it is.
+    package func run() async throws -> Result {
+        let directory = try self.request.directory(in: self.catalog)
+        return try await self.catalog.withLock(on: directory, progress: self.progress) {
+            try await self.run(in: directory)
+        }
+    }
+
+    private func run(in directory: ClusterDirectory) async throws -> Result {
+        let begun = ContinuousClock.now
+        if self.request.installs {
+            try await self.detach(from: directory)
+        } else {
+            try self.request.checkIsUpAsAsked(in: directory, of: self.catalog)
+        }
+        if directory.isSupervised || directory.isInstalled && !self.request.installs {
+            if self.request.allowsDiskFaults == true,
+                try directory.cluster()?.diskInterception != .writes
+            {
+                throw ControlError(
+                    "cluster \(directory.name) is already up without --disk-faults; stop it first with tern down \(directory.name)",
+                    exitCode: 64
+                )
+            }
+            _ = try await directory.runningClient()
+            let status = try await self.join(directory)
+            return Self.result(status, wasUp: true, since: begun)
+        }
+        if case .stale(let record) = directory.supervision() {
+            self.progress(
+                "cleaning up after a killed supervisor (pid \(record.supervisor.pid))"
+            )
+            try directory.cleanUpAfterDeath(of: record)
+        }
+        if !self.catalog.owns(directory) { try directory.checkIsOwn() }
+        var hadData = Files.exists(directory.clusterPath)
+        // What an attempt before this one left to be read would be taken for this one's.
+        if !hadData {
+            for path in directory.logs {
+                try self.catalog.owns(directory) ? Files.remove(path) : directory.removeOwn(path)
+            }
+        }
+        // Rendered units write data here without a record of the cluster.
+        hadData = hadData || self.catalog.owns(directory) && Files.exists(directory.dataPath)
+        hadData = hadData || Files.exists(directory.secretsPath)
+        // An earlier failure may have left an empty directory.
+        var needsUndo =
+            (try? Files.list(directory.path).isEmpty) == true && self.catalog.owns(directory)
+        do {
+            var (cluster, reservation) = try self.request.resolve(
+                previous: directory.cluster(),
+                in: directory
+            )
+            defer { withExtendedLifetime(reservation) {} }
+            // Somebody may have put a backup where the members of a new cluster look for their data.
+            hadData = hadData || cluster.localStorage.contains(where: Files.exists)
+            try cluster.checkIsLaunchable()
+            try cluster.interceptDisks(asTold: self.request.allowsDiskFaults)
+            let units = try await self.survey(&cluster)
+            hadData = hadData || units.contains { $0.occupiedPath != nil }
+            try cluster.checkOwnership(of: units, recorded: directory.cluster())
+            try await cluster.checkNewWALDirectories()
+            if units.contains(where: \.isActive) {
+                // Members that were running before keep running after a failure.
+                needsUndo = false
+            } else {
+                try cluster.checkPortsAreFree(self.request.portOrigin)
+                needsUndo = true
+            }
+            let status = try await self.launch(cluster, in: directory, reservation, units)
+            return Self.result(status, wasUp: false, since: begun)
+        } catch {
+            if needsUndo {
+                await self.undo(directory, hadData: hadData, keepsLogs: !Task.isCancelled)
+            }
+            throw error
+        }
+    }
+
+    private static func result(
+        _ status: ClusterStatus,
+        wasUp: Bool,
+        since begun: ContinuousClock.Instant
+    ) -> Result {
+        let elapsed = ContinuousClock.now - begun
+        return Result(
+            status: status,
+            wasUp: wasUp,
+            milliseconds: (elapsed / .milliseconds(1) * 10).rounded() / 10
+        )
+    }
+
+    /// Ends the supervisor of an installed cluster, whose units are about to change.
+    private func detach(from directory: ClusterDirectory) async throws {
+        guard directory.isInstalled || !directory.isSupervised else {
+            throw ControlError(
+                "cluster \(directory.name) is up; stop it first with tern down \(directory.name)",
+                exitCode: 64
+            )
+        }
+        if directory.isSupervised {
+            try await ClusterDown(directory, catalog: self.catalog).detach()
+        }
+    }
+
+    /// Checks the hosts of a cluster under systemd, and notes whether its units are installed there.
+    private func survey(_ cluster: inout ResolvedCluster) async throws -> [HostSurvey.Unit] {
+        if self.request.installs { try InstalledUnits(cluster).checkCanBeInstalled() }
+        guard cluster.usesSystemd else { return [] }
+        let surveys = try await HostSurvey.all(of: cluster)
+        try surveys.checkAreReady(to: "starting cluster \(cluster.name)")
+        cluster.version = cluster.version ?? surveys.storeVersion
+        let units = surveys.flatMap(\.units)
+        guard !self.request.installs, !cluster.hasForeignUnits else {
+            cluster.isInstalled = true
+            return units
+        }
+        guard let installed = units.first(where: \.isInstalled) else { return units }
+        guard units.allSatisfy(\.isInstalled), cluster.links == .direct else {
+            throw ControlError(
+                "\(installed.path) already exists on \(installed.member.remoteHost ?? "this machine");"
+                    + " adopt it with tern units install, or choose another --name",
+                exitCode: 64
+            )
+        }
+        cluster.isInstalled = true
+        return units
+    }
+
+    /// Starts what does not run of a cluster that has its supervisor.
+    private func join(_ directory: ClusterDirectory) async throws -> ClusterStatus {
+        let members = try await directory.client.status().processes
+        let down = members.filter { !$0.state.hasProcess }.map(\.member)
+        if !down.isEmpty { self.progress("starting \(down.joined(separator: ", "))") }
+        try await StartedMembers(members.map(\.member), of: directory.client)
+            .start(within: self.timeout, advice: Self.advice)
+            .forEach(self.progress)
+        return try await directory.client.status()
+    }
+
+    private func launch(
+        _ cluster: ResolvedCluster,
+        in directory: ClusterDirectory,
+        _ reservation: PortReservation?,
+        _ units: [HostSurvey.Unit]
+    ) async throws -> ClusterStatus {
+        for member in cluster.members where !member.isLocal && !cluster.usesSystemd {
+            self.progress("\(member.name) is on remote host \(member.host); not starting it")
+        }
+        try self.catalog.register(cluster.name, at: directory)
+        try directory.prepare(cluster, source: self.request.source)
+        let isRunning = !units.isEmpty && units.allSatisfy(\.isActive)
+        if self.request.installs, !cluster.hasForeignUnits {
+            try await InstalledUnits(cluster).install(from: directory)
+            self.progress(
+                "installed the units, which start at boot until tern units uninstall \(cluster.name)"
+            )
+            if units.contains(where: \.isActive) {
+                self.progress("running members keep their old settings until tern restart")
+            }
+        }
+        self.progress(
+            "\(isRunning ? "attaching to" : "starting") \(ClusterText.count(cluster.launchedMembers.count))"
+        )
+        let supervisor = try await SupervisorProcess.start(
+            in: directory,
+            ownership: .detached,
+            reservation: reservation,
+            executable: self.request.executable
+        )
+        defer { withExtendedLifetime(supervisor) {} }
+        if let pending = cluster.pendingOperation {
+            self.progress("resuming the interrupted operation: \(pending.fault)")
+            do { try await directory.client.send(.resume) } catch let error as ControlError {
+                self.progress("warning: \(error)")
+            }
+        }
+        if cluster.isInstalled == true { return try await self.join(directory) }
+        try await ClusterReadiness(client: directory.client)
+            .wait(within: self.timeout, advice: Self.advice)
+        return try await directory.client.status()
+    }
+
+    private func undo(_ directory: ClusterDirectory, hadData: Bool, keepsLogs: Bool) async {
+        // Installed units stay, so that their state can be examined.
+        guard !directory.isInstalled else { return }
+        // Also when the attempt was cancelled: a fresh task is not.
+        await Task {
+            _ = try? await ClusterDown(directory, catalog: self.catalog, isForced: true)
+                .run(deletesData: !hadData, keepsLogs: keepsLogs, isOrderly: false)
+        }.value
+    }
+}

@@ -1,0 +1,116 @@
+package import ClusterModel
+import Supervision
+package import Clusters
+import Platform
+
+/// The unit files of a cluster on all its hosts.
+package struct InstalledUnits: Sendable {
+    package struct Difference: Codable, Sendable {
+        /// The ssh destination; absent for this machine.
+        package var host: String?
+        package var path: String
+        /// A unified diff from the installed file to the rendered one.
+        package var diff: String
+    }
+
+    private let cluster: ResolvedCluster
+    /// The hosts that `remove` and `deleteFiles` leave alone.
+    private(set) var skippedHosts: [String] = []
+
+    package init(_ cluster: ResolvedCluster) {
+        self.cluster = cluster
+    }
+
+    func checkCanBeInstalled() throws {
+        guard self.cluster.usesSystemd, self.cluster.links == .direct else {
+            throw ControlError(
+                "cannot install cluster \(self.cluster.name): it needs the launcher systemd or"
+                    + " systemd-user, and a cluster file instead of a name",
+                exitCode: 64
+            )
+        }
+    }
+
+    /// Writes the units that `directory` holds, with certificates and binaries, and enables them.
+    func install(from directory: ClusterDirectory) async throws {
+        for installer in try self.cluster.installers() {
+            try await installer.install(installer.files(from: directory.unitsPath))
+            try await installer.enable()
+        }
+    }
+
+    /// Finds the hosts that cannot be reached, and skips them if forced or if they have no member any more.
+    ///
+    /// - Returns: The other hosts that cannot be reached.
+    mutating func skipLostHosts(isForced: Bool) async throws -> [String] {
+        let tasks = try self.cluster.installers().filter { $0.shell.host != nil }.map { installer in
+            (installer, Task { try await installer.shell.run("true", for: "connecting") })
+        }
+        var lost: [String] = []
+        for (installer, task) in tasks where (try? await task.value) == nil {
+            if isForced || installer.isFormer {
+                self.skippedHosts.append(installer.shell.name)
+            } else {
+                lost.append(installer.shell.name)
+            }
+        }
+        return lost
+    }
+
+    /// Stops the members and removes their units, and returns a phrase for each host.
+    func remove() async throws -> [String] {
+        try await self.onEachHost { installer in
+            try await installer.uninstall()
+            return "units on \(installer.shell.name)"
+        }
+    }
+
+    /// Deletes the files on other hosts unless any is in use, and returns phrases for what is gone and kept.
+    func deleteFiles() async throws -> (deleted: [String], kept: [String]) {
+        _ = try await self.onEachHost { try await $0.checkFilesAreUnused() }
+        let hosts = try await self.onEachHost {
+            (host: $0.shell.host, old: try await $0.deleteFiles())
+        }
+        return (
+            hosts.compactMap(\.host).map { "data on \($0)" },
+            hosts.flatMap { host, old in old.map { "old data in \(host ?? ""):\($0)" } }
+        )
+    }
+
+    /// Acts on all hosts at once, and throws the first failure after all others are done.
+    private func onEachHost<Value: Sendable>(
+        _ action: @escaping @Sendable (UnitInstaller) async throws -> Value
+    ) async throws -> [Value] {
+        try await self.cluster.installers().filter { !self.skippedHosts.contains($0.shell.name) }
+            .map { installer in Task { try await action(installer) } }.values()
+    }
+
+    /// A phrase for each thing that stays on the hosts when the cluster is down.
+    var remains: [String] {
+        let units = self.cluster.isInstalled == true ? ["its installed units"] : []
+        return units
+            + self.cluster.members.filter { !$0.isLocal && $0.unit == nil }
+            .map { "data of \($0.name) in \($0.host):\($0.dataDirectory)" }
+    }
+
+    /// Compares the installed files with rendered units.
+    package func differences(to units: [UnitRenderer.Unit]) async throws -> [Difference] {
+        var installed = self.cluster
+        installed.isInstalled = true
+        var differences: [Difference] = []
+        for installer in try installed.installers() {
+            for unit in units where installer.units.contains(unit.name) {
+                let diff = try await installer.diff(to: unit)
+                guard !diff.isEmpty else { continue }
+                differences.append(
+                    Difference(
+                        host: installer.shell.host,
+                        path: installer.path(of: unit.name),
+                        diff: diff
+                    )
+                )
+            }
+        }
+        return differences
+    }
+}

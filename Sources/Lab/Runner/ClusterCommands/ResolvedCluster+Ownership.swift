@@ -1,0 +1,51 @@
+import ClusterModel
+import Supervision
+import Clusters
+import Platform
+
+extension ResolvedCluster {
+    /// Throws if etcd would delete the user's files: it replaces the directory in which it creates a WAL.
+    func checkNewWALDirectories() async throws {
+        for member in self.localMembers
+        where self.store(of: member).kind == .etcd && member.unit == nil {
+            guard let path = self.walDirectory(of: member),
+                (try? Files.list(path))?.contains(where: { $0.hasSuffix(".wal") }) == false,
+                let other = try await StoreDirectory(wal: path).otherFiles(on: LocalFiles()).first
+            else { continue }
+            throw ControlError(
+                "etcd would delete \(other); set the wal-dir of \(member.name) to an empty directory",
+                exitCode: 64
+            )
+        }
+    }
+
+    /// Throws if a start would adopt data or replace secrets that the lab has no record of.
+    ///
+    /// - Parameters:
+    ///   - units: The members as their hosts have them.
+    ///   - recorded: The cluster as it was last started from this state directory.
+    /// - Throws: `ControlError` that names the files.
+    func checkOwnership(of units: [HostSurvey.Unit], recorded: ResolvedCluster?) throws {
+        guard !units.isEmpty, !self.hasForeignUnits else { return }
+        if units.contains(where: \.isInstalled), self.tls != nil || self.users != nil,
+            recorded == nil,
+            !Files.exists(ClusterSecrets(self).path)
+        {
+            throw ControlError(
+                "cluster \(self.name) was installed with certificates or a password that are not here;"
+                    + " copy its state directory to \(self.stateDirectory)",
+                exitCode: 64
+            )
+        }
+        for unit in units where !unit.isInstalled {
+            let known = (recorded?.members ?? []).filter { $0.host == unit.member.host }
+                .flatMap { recorded?.remotePaths(of: $0) ?? [] }
+            guard let path = unit.occupiedPath, !known.contains(path) else { continue }
+            throw ControlError(
+                "\(path) on \(unit.member.host) has files that the lab has no record of; move them, or"
+                    + " set dataDirectory or unit for \(unit.member.name)",
+                exitCode: 64
+            )
+        }
+    }
+}

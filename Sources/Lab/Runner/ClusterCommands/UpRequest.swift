@@ -1,0 +1,311 @@
+package import ClusterModel
+package import Supervision
+import Basics
+package import Clusters
+import Platform
+
+/// Which cluster to bring up: a file, a name, or a number of members.
+package struct UpRequest: Sendable {
+    private enum Definition: Sendable {
+        case spec(ClusterSpec)
+        /// Only its name is known: what was running under it last is to run again.
+        case known(String)
+    }
+
+    private var definition: Definition
+    /// What rendered units say they come from.
+    let source: String
+    /// The `tern` that is to supervise; this process's own file when nil.
+    package var executable: String?
+    /// A link mode that wins over the file's.
+    package var links: LinkMode?
+    /// Whether the units are written to stay, as by `tern units install`.
+    package var installs = false
+    /// Whether all disk faults are possible, or none; nil for those that need only syncs.
+    package var allowsDiskFaults: Bool?
+
+    package init(_ spec: ClusterSpec) {
+        self.init(definition: .spec(spec), source: spec.file)
+    }
+
+    /// What `tern up [FILE|NAME] [--nodes N] [--name NAME]` means.
+    ///
+    /// - Parameters:
+    ///   - word: A file, the name of a shipped one, or of a cluster that was up before.
+    ///   - nodes: How many members, without any file.
+    ///   - name: A name that wins over the file's.
+    ///   - store: A kind of store that wins over the file's.
+    ///   - catalog: Where clusters that were up before are known.
+    /// - Throws: `YAMLError` when the file is wrong, `ControlError` when there is none.
+    package init(
+        word: String?,
+        nodes: Int?,
+        name: String?,
+        store: StoreKind? = nil,
+        catalog: ClusterCatalog
+    ) throws {
+        try self.init(word, nodes, name, catalog)
+        guard let store else {
+            guard case .spec(let spec) = self.definition else { return }
+            // A record that cannot be read is told of when the cluster is started.
+            let previous = try? self.directory(in: catalog).cluster()
+            self.definition = .spec(spec.onStoreAtHand(ResolutionOptions(previous: previous)))
+            return
+        }
+        guard case .spec(let spec) = self.definition else {
+            throw ControlError(
+                "cannot change the store of cluster \(self.source); use --store with a cluster"
+                    + " file, or first delete the cluster with tern down \(self.source) -v",
+                exitCode: 64
+            )
+        }
+        self.definition = .spec(spec.running(store))
+    }
+
+    private init(
+        _ word: String?,
+        _ nodes: Int?,
+        _ name: String?,
+        _ catalog: ClusterCatalog
+    ) throws {
+        if let nodes {
+            guard word == nil else {
+                throw ControlError("give either a cluster file or --nodes, not both", exitCode: 64)
+            }
+            self.init(try Self.spec(nodes: nodes, name: name))
+            return
+        }
+        let known = try catalog.names()
+        if let file = Self.file(meantBy: word, known: known) {
+            var spec = try ClusterSpec.load(file)
+            if let name { spec.name = try Self.checked(name) }
+            self.init(word == file ? spec : try Self.keepingStore(spec, catalog))
+            return
+        }
+        guard let word else {
+            self.init(try Self.keepingStore(Self.spec(nodes: 3, name: name), catalog))
+            return
+        }
+        guard known.contains(word) else { throw Self.unknown(word, known) }
+        guard name == nil || name == word else {
+            throw ControlError(
+                "cannot rename cluster \(word); use --name with a cluster file",
+                exitCode: 64
+            )
+        }
+        self.init(definition: .known(word), source: word)
+    }
+
+    /// The cluster on the store that it has, unless it is new: whoever names no file and no store
+    /// means the cluster as it is.
+    private static func keepingStore(
+        _ spec: ClusterSpec,
+        _ catalog: ClusterCatalog
+    ) throws -> ClusterSpec {
+        try catalog.directory(of: spec.name).cluster().map { spec.running($0.storeKind) } ?? spec
+    }
+
+    private init(definition: Definition, source: String) {
+        self.definition = definition
+        self.source = source
+    }
+
+    /// What was up before wins over what is shipped elsewhere, but not over a file that is here.
+    private static func file(meantBy word: String?, known: [String]) -> String? {
+        let here = "\(ShippedFiles.directory)/\(word ?? "three").yaml"
+        guard let word else { return Files.isFile(here) ? here : nil }
+        if Files.isFile(word) { return word }
+        if Files.isFile(here) { return here }
+        let isName = !word.contains("/") && !known.contains(word)
+        return isName ? ShippedFiles.file(word) : nil
+    }
+
+    private static func unknown(_ word: String, _ known: [String]) -> ControlError {
+        if Files.isDirectory(word) {
+            return ControlError(
+                "\(word) is a directory; give a cluster file",
+                exitCode: 64
+            )
+        }
+        if ShippedFiles.isPath(word) {
+            return ControlError("\(word): no such file", exitCode: 64)
+        }
+        if ShippedFiles.file(word, in: ExperimentCatalog.subdirectory) != nil {
+            return ControlError(
+                "\(word) is an experiment, not a cluster; use tern run \(word)",
+                exitCode: 64
+            )
+        }
+        if let count = Int(word), count > 0 {
+            return ControlError(
+                "\"\(word)\" is neither a file nor a cluster; did you mean \"--nodes \(count)\"?",
+                exitCode: 64
+            )
+        }
+        let choices = Set(known + ShippedFiles.names()).sorted()
+        let hint = Suggestion.clause(for: word, in: choices)
+        let list = choices.isEmpty ? "" : " (known: \(choices.joined(separator: ", ")))"
+        return ControlError(
+            "\"\(word)\" is neither a file nor a cluster\(hint)\(list)",
+            exitCode: 64
+        )
+    }
+
+    private static func spec(nodes: Int, name: String?) throws -> ClusterSpec {
+        guard (1...99).contains(nodes) else {
+            throw ControlError("--nodes must be between 1 and 99, not \(nodes)", exitCode: 64)
+        }
+        let words = [1: "one", 3: "three", 5: "five"]
+        let name = try self.checked(name ?? words[nodes] ?? "nodes-\(nodes)")
+        let text = "apiVersion: tern/v1\nkind: Cluster\nname: \(name)\nmembers: \(nodes)\n"
+        return try ClusterSpec(parsing: text, file: "--nodes").withoutPlaces()
+    }
+
+    /// The name, if a cluster file could give it too.
+    private static func checked(_ name: String) throws -> String {
+        let text = "apiVersion: tern/v1\nkind: Cluster\nname: \"\(name)\"\nmembers: 1\n"
+        do {
+            return try ClusterSpec(parsing: text, file: "--name").name
+        } catch {
+            throw ControlError(
+                "invalid cluster name \"\(name)\": use lower-case letters and digits, separated by"
+                    + " single dashes",
+                exitCode: 64
+            )
+        }
+    }
+
+    /// Selects the launcher.
+    ///
+    /// Without one, a cluster that is up or installed keeps its own.
+    package mutating func choose(_ launcher: Launcher?, in catalog: ClusterCatalog) throws {
+        let directory = try self.directory(in: catalog)
+        let previous = try? directory.cluster()
+        let isKept = previous?.isInstalled == true || directory.isSupervised
+        let isFixed =
+            if case .known = self.definition { true } else { previous?.isInstalled == true }
+        if isFixed, let previous, let links = self.links, links != previous.links {
+            throw ControlError(
+                "cluster \(previous.name) has links: \(previous.links.rawValue); use --links with a cluster file and another --name",
+                exitCode: 64
+            )
+        }
+        guard case .spec(let spec) = self.definition else {
+            guard launcher == nil || launcher == previous?.launcher ?? .process else {
+                throw ControlError(
+                    "cannot change the launcher of cluster \(self.source); use --launcher with its cluster file",
+                    exitCode: 64
+                )
+            }
+            return
+        }
+        let fallback = isKept ? previous?.launcher : nil
+        let chosen = launcher ?? spec.launcher ?? fallback ?? (self.installs ? .systemd : nil)
+        self.definition = .spec(spec.launched(by: chosen))
+        // The proxies end with the supervisor, and installed members must work without it.
+        if self.installs || previous?.isInstalled == true { self.links = .direct }
+    }
+
+    /// Where the ports come from when the cluster has data; without its file, from the data.
+    var portOrigin: PortOrigin {
+        guard case .spec(let spec) = self.definition else { return .data }
+        return spec.portOrigin
+    }
+
+    /// Throws one sentence when a cluster is up, there or under this name, and is not the one asked for.
+    package func checkIsUpAsAsked(in directory: ClusterDirectory, of catalog: ClusterCatalog) throws
+    {
+        guard case .spec(let spec) = self.definition else { return }
+        let home = [directory, catalog.directory(of: spec.name)].first {
+            $0.isSupervised || $0.isInstalled
+        }
+        guard let home, let running = try home.cluster()?.original else { return }
+        // The catalog's link leads to a state directory that the file does not name.
+        let isInPlace = home == directory && (spec.stateDirectory != nil || catalog.owns(home))
+        let options = ResolutionOptions(
+            stateDirectory: isInPlace ? running.stateDirectory : directory.path,
+            links: self.links
+        )
+        guard let difference = try spec.difference(from: running, options) else { return }
+        guard running.isInstalled != true || running.hasForeignUnits else {
+            throw ControlError(
+                "cluster \(running.name) is installed \(difference.phrase); compare with tern units"
+                    + " diff, and apply the file with tern units install",
+                exitCode: 64
+            )
+        }
+        let down =
+            running.hasForeignUnits
+            ? "tern units uninstall \(running.name)" : "tern down \(running.name)"
+        let advice =
+            running.hasForeignUnits
+            ? "forget it first with \(down)"
+            : difference.fitsData
+                ? "stop it first with \(down)" : "stop it and delete its data first with \(down) -v"
+        throw ControlError(
+            "cluster \(running.name) is already up, \(difference.phrase); \(advice), or start the"
+                + " new cluster with a different --name",
+            exitCode: 64
+        )
+    }
+
+    package func directory(in catalog: ClusterCatalog) throws -> ClusterDirectory {
+        switch self.definition {
+        case .known(let name):
+            return catalog.directory(of: name)
+        case .spec(let spec):
+            guard let written = spec.stateDirectory else {
+                return catalog.directory(of: spec.name)
+            }
+            // As everything in the file, relative to the file.
+            let parent = try Files.absolute(Files.parent(of: spec.file))
+            let path = written.hasPrefix("/") ? written : "\(parent)/\(written)"
+            return ClusterDirectory(path: try Files.absolute(path))
+        }
+    }
+
+    /// Everything derived, and the ports held until they are bound.
+    ///
+    /// Members that have data keep the ports they had, since a store remembers its peers' URLs.
+    func resolve(
+        previous: ResolvedCluster?,
+        in directory: ClusterDirectory
+    ) throws -> (ResolvedCluster, PortReservation?) {
+        switch self.definition {
+        case .known(let name):
+            guard let previous else {
+                throw ControlError(
+                    "cluster \(name) has no saved configuration; give its cluster file"
+                )
+            }
+            return (previous, nil)
+        case .spec(let spec):
+            var options = ResolutionOptions(
+                stateDirectory: directory.path,
+                links: self.links,
+                previous: previous
+            )
+            if let previous, previous.isChanged {
+                return (try Self.resuming(previous, as: spec, options), nil)
+            }
+            options.reservation = try spec.reservePorts(options)
+            return (try spec.resolve(options), options.reservation)
+        }
+    }
+
+    /// A cluster that operations have changed, provided that its file still describes its origin.
+    private static func resuming(
+        _ cluster: ResolvedCluster,
+        as spec: ClusterSpec,
+        _ options: ResolutionOptions
+    ) throws -> ResolvedCluster {
+        guard let difference = try spec.difference(from: cluster.original, options) else {
+            return cluster
+        }
+        throw ControlError(
+            "cluster \(cluster.name) was created \(difference.phrase), and its members have changed since;"
+                + " use its original file, or delete it with tern down \(cluster.name) -v",
+            exitCode: 64
+        )
+    }
+}

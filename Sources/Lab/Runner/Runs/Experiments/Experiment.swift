@@ -1,0 +1,80 @@
+package import ClusterModel
+import Clusters
+package import Faults
+package import Verdicts
+package import Workloads
+
+/// What to run, with every value drawn or derived that its file left open.
+package struct Experiment: Sendable, Hashable {
+    /// Its name: that of its file, without the suffix.
+    package var name: String
+    /// The file it was read from, as the user named it.
+    package var file: String
+    /// The cluster file, as a path that can be opened from here.
+    package var clusterFile: String
+    /// The kind of store that wins over the cluster file's.
+    package var store: StoreKind?
+    package var flags: [Flag] = []
+    package var workload = WorkloadOptions()
+    /// How many operations the clients together begin in a second.
+    package var rate: Double = 200
+    package var clients = 6
+    /// The members that clients are pinned to, in turn; nil for all members.
+    package var pinning: [String]?
+    /// How long the clients work, in nanoseconds.
+    package var duration: Int64 = 30_000_000_000
+    /// The seed that everything is drawn from; nil until it is drawn.
+    package var seed: UInt64?
+    package var disturbance = Disturbance.none
+    package var expectations = Expectations()
+    package var programs: [Program] = []
+
+    /// What happens to the cluster, before and after it is drawn.
+    package enum Disturbance: Sendable, Hashable {
+        case none
+        case schedule(FaultSchedule)
+        case nemesis(Nemesis)
+    }
+
+    /// Where its file names members, in the order of the file.
+    var mentions: [Mention] = []
+
+    /// A place of the file that names a member, which only the cluster can tell to exist.
+    struct Mention: Sendable, Hashable {
+        var member: String
+        /// What names it, as the beginning of a sentence.
+        var subject: String
+        var position: SourcePosition
+    }
+
+    package init(name: String, file: String, clusterFile: String) {
+        self.name = name
+        self.file = file
+        self.clusterFile = clusterFile
+    }
+
+    var nemesis: Nemesis? {
+        if case .nemesis(let nemesis) = self.disturbance { nemesis } else { nil }
+    }
+
+    /// The schedule for these members; the same seed gives the same one.
+    package func schedule(members: [String], seed: UInt64) -> FaultSchedule {
+        switch self.disturbance {
+        case .none: FaultSchedule([])
+        case .schedule(let schedule): schedule
+        case .nemesis(let nemesis):
+            nemesis.schedule(members: members, length: self.duration, seed: seed)
+        }
+    }
+
+    /// What a run of it is held to: its promises, and that a tenth of what was asked for was
+    /// acknowledged, or a hundred operations, whichever is less.
+    package var held: Expectations {
+        var expectations = self.expectations
+        // The board's workload has no final reads, and no end at which to prove anything.
+        expectations.progress = expectations.lostAcks != nil
+        let asked = self.rate * Double(self.duration) / 1e9
+        expectations.operationsMin = max(1, min(100, Int(asked / 10)))
+        return expectations
+    }
+}

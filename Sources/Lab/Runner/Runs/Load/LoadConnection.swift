@@ -1,0 +1,133 @@
+import NIOCore
+import Verdicts
+import EtcdAPI
+import EtcdClient
+import Histories
+package import WorkloadMessages
+
+/// The one place where the requests of a run's clients leave.
+///
+/// With a namespace it confines each request to it, or fails the request without sending it.
+package struct LoadConnection: Sendable {
+    package struct Failure: Error {
+        var outcome: Outcome
+        /// The error as a history records it.
+        var label: String
+        /// Nil if the request was not sent.
+        var cause: EtcdClientError?
+
+        /// Compares only the text, because etcd's grpc-proxy loses the status code of some errors.
+        func matches(_ error: EtcdError) -> Bool { self.cause?.message == error.message }
+    }
+
+    /// An open watch.
+    struct Watch: Sendable {
+        fileprivate let stream: WatchStream
+        fileprivate let namespace: Namespace?
+
+        var created: WatchResponse { self.stream.created }
+
+        func next() async throws(Failure) -> WatchResponse? {
+            let response = try await LoadConnection.sending { try await self.stream.next() }
+            return response.map { self.namespace?.stripped($0) ?? $0 }
+        }
+
+        /// A failure shows in the stream itself.
+        func requestProgress() async { try? await self.stream.requestProgress() }
+    }
+
+    private let client: EtcdClient
+    private let namespace: Namespace?
+    private let space: SpaceGuard?
+
+    init(_ client: EtcdClient, namespace: Namespace?, space: SpaceGuard? = nil) {
+        self.space = space
+        self.client = client
+        self.namespace = namespace
+    }
+
+    package func perform(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
+        let response = try await self.storing(request.storedBytes) {
+            try await self.client.perform(self.namespace?.confined(request) ?? request)
+        }
+        return self.namespace?.stripped(response) ?? response
+    }
+
+    package func perform(_ message: LeaseMessage) async throws(Failure) -> LeaseReply {
+        let reply = try await self.storing(0) {
+            try await self.client.perform(self.namespace?.confined(message) ?? message)
+        }
+        return self.namespace?.stripped(reply) ?? reply
+    }
+
+    package func perform(_ message: LockMessage) async throws(Failure) -> LockReply {
+        // A lock that stayed held would block the other clients, so its calls are counted but always sent.
+        _ = self.space?.admit(SpaceGuard.recordBytes)
+        let reply = try await self.storing(0) {
+            try await self.client.perform(self.namespace?.confined(message) ?? message)
+        }
+        return self.namespace?.stripped(reply) ?? reply
+    }
+
+    package func perform(_ change: AccessMessage) async throws(Failure) {
+        try await Self.sending {
+            guard self.namespace == nil else { throw Namespace.Refusal.access }
+            try await self.client.perform(change)
+        }
+    }
+
+    func watch(_ request: WatchCreateRequest) async throws(Failure) -> Watch {
+        let request = self.namespace?.confined(request) ?? request
+        let stream = try await Self.sending {
+            try await self.client.watch(request, fragments: .passed)
+        }
+        return Watch(stream: stream, namespace: self.namespace)
+    }
+
+    /// Connects and logs in; the first request repeats whatever has failed.
+    func open() async { _ = try? await self.client.status(timeout: .seconds(5)) }
+
+    func status() async throws(EtcdClientError) -> StatusResponse { try await self.client.status() }
+
+    func members() async throws(EtcdClientError) -> [Member] {
+        try await self.client.memberList().members
+    }
+
+    func hashKV(_ request: HashKVRequest) async throws(EtcdClientError) -> HashKVResponse {
+        try await self.client.hashKV(request)
+    }
+
+    package func shutdown() async { await self.client.shutdown() }
+
+    private func storing<Reply>(
+        _ bytes: Int,
+        _ body: () async throws -> Reply
+    ) async throws(Failure) -> Reply {
+        guard self.space?.admit(bytes) != false else {
+            throw Failure(
+                outcome: .fail,
+                label: History.notSent + "the run has reached its space limit"
+            )
+        }
+        do throws(Failure) {
+            return try await Self.sending(body)
+        } catch {
+            if error.matches(.noSpace) { self.space?.noteAlarm() }
+            throw error
+        }
+    }
+
+    private static func sending<Reply>(
+        _ body: () async throws -> Reply
+    ) async throws(Failure) -> Reply {
+        do {
+            return try await body()
+        } catch let refusal as Namespace.Refusal {
+            throw Failure(outcome: .fail, label: History.notSent + refusal.reason)
+        } catch let error as EtcdClientError {
+            throw Failure(outcome: Outcome(error), label: error.label, cause: error)
+        } catch {
+            throw Failure(outcome: .info, label: "\(error)")
+        }
+    }
+}

@@ -1,0 +1,98 @@
+import ClusterModel
+import ClusterCommands
+import Supervision
+import Basics
+import Clusters
+import Faults
+import Platform
+package import Reports
+import Verdicts
+import WorkloadMessages
+import Workloads
+
+/// A run on a cluster that the lab starts.
+package struct ExperimentRun: Sendable {
+    package let plan: RunPlan
+    package let session: RunSession
+
+    private var printer: ProgressPrinter { self.session.printer }
+
+    /// Prepares a run: its directory says what will happen, but nothing is started.
+    package init(_ plan: RunPlan) throws {
+        self.plan = plan
+        let sharesStore =
+            !plan.experiment.programs.isEmpty || plan.cluster.lacks.contains(.emptyStart)
+        var facts = RunSession.Facts(
+            of: plan.cluster,
+            seed: plan.seed,
+            command: plan.command,
+            prefix: sharesStore ? "/tern-workload/" : nil
+        )
+        facts.settings = plan.settings
+        self.session = try RunSession(
+            plan.experiment,
+            plan.script,
+            in: plan.directory,
+            facts: facts
+        )
+    }
+
+    /// Runs it to its verdict; cancelling the task ends everything and throws.
+    package func run() async throws -> RunReport {
+        let cluster = self.plan.cluster
+        let program =
+            self.plan.experiment.programs.map {
+                "program \($0.text) as \($0.names.joined(separator: ", ")), with its output in logs/"
+            }
+        self.session.announce(
+            on:
+                "\(cluster.name) (\(cluster.members.count) × \(ClusterText.stores(cluster.stores)))",
+            seed: self.plan.seed,
+            program + self.plan.schedule.steps.map { "  \($0)" }
+                + self.plan.forecast.sentences.map { "note: \($0)" }
+        )
+        let report = try await self.session.record {
+            try await self.runOnNewCluster()
+        }
+        try self.tidyData(keeps: report.status != .holds || self.plan.options.keepsData)
+        return report
+    }
+
+    private func tidyData(keeps: Bool) throws {
+        let directory = ClusterDirectory(path: self.plan.directory.path)
+        if keeps, self.plan.cluster.filtersPackets {
+            self.printer.say(
+                "note: the data on other hosts is never kept; the members' logs are in logs/"
+            )
+        }
+        if !keeps, let use = try DirectoryUse.first(among: [directory.dataPath]) {
+            self.printer.say("note: the data of this run is kept: \(use)")
+        } else if !keeps {
+            try [directory.dataPath, directory.secretsPath].forEach(Files.remove)
+        } else if Files.exists(directory.secretsPath) {
+            self.printer.say(
+                "note: tern-secrets/ and data/ of this run contain its keys and passwords;"
+                    + " exclude them when you share the run"
+            )
+        }
+    }
+
+    private func runOnNewCluster() async throws {
+        self.session.enter(.setup)
+        let directory = ClusterDirectory(path: self.plan.directory.path)
+        try directory.prepare(self.plan.cluster, source: self.plan.experiment.clusterFile)
+        let supervisor = try await SupervisorProcess.start(
+            in: directory,
+            ownership: .owned,
+            reservation: self.plan.reservation,
+            executable: self.plan.options.executable
+        )
+        // Only so that tern ps can list it; a run does not fail because it cannot be shown.
+        let catalog = ClusterCatalog()
+        try? catalog.announce(run: directory)
+        defer { catalog.withdraw(run: directory) }
+        try await RunSupervision.owning(supervisor, of: self.plan.cluster, self.session) {
+            try await RunPhases(self.session, on: $0.roster, under: $0).run()
+        }
+    }
+}

@@ -1,0 +1,255 @@
+import Supervision
+import LabPlatform
+import Verdicts
+import Clusters
+import Faults
+import Histories
+
+/// Carries out a schedule through the supervisor, which heals each fault when its time is over.
+///
+/// Injecting and probing a fault can take longer than the time to the next one, so faults run
+/// concurrently. After a violation no new one starts, and those in progress finish.
+final class NemesisDriver: Sendable {
+    private let schedule: FaultSchedule
+    /// The duration of the load, in nanoseconds.
+    private let duration: Int64
+    private let client: ControlClient
+    private let events: RunEvents
+    private let roster: RunRoster
+    private let session: RunSession
+    private let queue: FaultQueue
+
+    /// How long an optional fault that is aimed at the leader waits for there to be one, at least, in
+    /// nanoseconds.
+    private static let leaderWaitMin: Int64 = 2_000_000_000
+    /// How long a violation may go unnoticed, in nanoseconds.
+    private static let napMax: Int64 = 100_000_000
+
+    init(_ supervision: RunSupervision) {
+        self.session = supervision.session
+        self.schedule = supervision.session.script.schedule
+        self.duration = supervision.session.experiment.duration
+        self.queue = FaultQueue(self.schedule)
+        self.client = supervision.client
+        self.events = supervision.events
+        self.roster = supervision.roster
+    }
+
+    private var recorder: RunRecorder { self.session.recorder }
+    private var board: RunBoard { self.session.board }
+
+    /// Does every fault of the schedule, `start` being its time zero on the run's clock.
+    func run(from start: Int64) async {
+        await withDiscardingTaskGroup { group in
+            for (index, step) in self.schedule.steps.enumerated() {
+                guard await self.waits(until: start + step.at) else { return }
+                let mayBeLeftOut =
+                    step.isOptional && step.fault.needsLeader && !step.fault.runsToCompletion
+                if !mayBeLeftOut { self.queue.enter(index) }
+                group.addTask {
+                    defer { self.queue.leave(index) }
+                    let isDue =
+                        mayBeLeftOut
+                        ? await self.awaitLeader(for: index)
+                        : await self.awaitTurn(of: index, start: start)
+                    guard isDue else { return }
+                    if let record = await self.inject(index), let duration = step.duration {
+                        await self.awaitEnd(of: record, after: duration, start: start)
+                    }
+                }
+            }
+        }
+    }
+
+    /// Waits for a moment of the run's clock; false when the faults end before.
+    private func waits(until due: Int64) async -> Bool {
+        let clock = self.recorder.clock
+        while !self.board.endsEarly {
+            let now = clock.now
+            if now >= due { return !Task.isCancelled }
+            let next = min(due, now + Self.napMax)
+            guard (try? await clock.sleep(until: next)) != nil else { return false }
+        }
+        return false
+    }
+
+    /// Waits until a condition holds; false when the deadline or the end of the faults comes first.
+    private func waits(until deadline: Int64, for condition: () async -> Bool) async -> Bool {
+        while !self.board.endsEarly, !Task.isCancelled {
+            if await condition() { return true }
+            guard self.recorder.clock.now < deadline else { break }
+            try? await Task.sleep(for: .milliseconds(10))
+        }
+        return false
+    }
+
+    /// Waits for the faults that are to end before this one; false when the load ends first.
+    private func awaitTurn(of index: Int, start: Int64) async -> Bool {
+        let end = start + self.duration
+        if await self.waits(until: end, for: { self.queue.isClear(index) }) { return true }
+        guard !self.board.endsEarly, !Task.isCancelled else { return false }
+        let step = self.schedule.steps[index]
+        guard !step.isOptional else {
+            self.skip(step, because: "the load ended first")
+            return false
+        }
+        self.doubt(
+            "The test harness delayed the fault \"\(step.fault)\" at"
+                + " \(SpanText.print(step.at)) past the end of the load, because earlier faults"
+                + " overran."
+        )
+        return false
+    }
+
+    /// Waits until an optional fault has a leader to hit; false when it is left out.
+    ///
+    /// It holds up no other fault meanwhile.
+    private func awaitLeader(for index: Int) async -> Bool {
+        let step = self.schedule.steps[index]
+        let limit = max(Self.leaderWaitMin, step.duration ?? 0)
+        let begin = self.recorder.clock.now
+        var isLed = false
+        let isDue = await self.waits(until: begin + limit) {
+            isLed = !self.board.snapshot.leader.isEmpty
+            return isLed && self.queue.enterIfClear(index)
+        }
+        if isDue {
+            // The board may still show a leader that is gone.
+            if (try? await self.client.send(.resolve(targets: [.leader]))) != nil { return true }
+            isLed = false
+        }
+        guard !self.board.endsEarly, !Task.isCancelled else { return false }
+        let reason = isLed ? "other faults were active" : "there was no leader"
+        let waited = min(limit, (self.recorder.clock.now - begin) / 1_000_000 * 1_000_000)
+        self.skip(step, because: "\(reason) for \(SpanText.print(waited))")
+        return false
+    }
+
+    private func skip(_ step: ScheduledFault, because reason: String) {
+        self.recorder.record(
+            NoteEvent(text: "\(step): skipped because \(reason)", skipped: "\(step)")
+        )
+    }
+
+    /// Waits until the supervisor has undone a fault, at most to the end of the load.
+    private func awaitEnd(of record: FaultRecord, after duration: Int64, start: Int64) async {
+        let end = start + self.duration
+        let begun = record.start - self.recorder.clock.origin
+        guard await self.waits(until: begun + min(duration, end - begun)) else { return }
+        _ = await self.waits(until: end) {
+            let active = (try? await self.client.status())?.activeFaults ?? []
+            return !active.contains { $0.id == record.id && $0.effectiveEnd == nil }
+        }
+    }
+
+    /// Does a fault; nil when it could not be done.
+    private func inject(_ index: Int) async -> FaultRecord? {
+        let step = self.schedule.steps[index]
+        self.queue.noteStart(of: index)
+        // These discard a member's data, which would hide a divergence.
+        if [.corrupt, .remove, .replace, .restore].contains(step.fault.kind),
+            !self.session.lacks.contains(.hashes),
+            await HashComparison.findsDifference(in: self.roster, session: self.session)
+        {
+            return nil
+        }
+        do {
+            var fault = step.fault
+            var since: Int64?
+            if case .compact(let revision) = fault.operation {
+                since = self.recorder.clock.origin + self.recorder.clock.now
+                let compaction = RecordedCompaction(
+                    roster: self.roster,
+                    recorder: self.recorder,
+                    step: index
+                )
+                fault = fault.with(.compact(revision: try await compaction.perform(upTo: revision)))
+            }
+            let request = ControlRequest.inject(
+                fault: fault,
+                forMilliseconds: step.duration.map { Int($0 / 1_000_000) },
+                seed: step.seed ?? 0,
+                since: since,
+                holder: fault.targets.contains(.holder)
+                    ? await self.events.services.awaitHolder() : nil
+            )
+            guard case .fault(let record) = try await self.client.send(request) else { return nil }
+            await self.events.take(record)
+            return record
+        } catch {
+            self.doubt(step, error)
+            return nil
+        }
+    }
+
+    private func doubt(_ step: ScheduledFault, _ error: any Error) {
+        self.doubt(
+            "The fault \"\(step.fault)\" at \(SpanText.print(step.at)) could not be injected: \(error)."
+        )
+    }
+
+    /// Every fault that the supervisor has begun.
+    func faults() async throws -> [FaultRecord] { try await self.client.faults() }
+
+    /// Whether a member has exited and its unit will not restart it.
+    func hasFailed(_ member: String) async -> Bool {
+        (try? await self.client.status())?[member]?.process.state == .failed
+    }
+
+    /// Heals whatever is still in force and learns what became of every fault.
+    ///
+    /// - Returns: Whether the lab has undone everything, so that recovery is up to the store.
+    @discardableResult
+    func healAll() async -> Bool {
+        do {
+            _ = try await self.client.send(.heal(id: nil))
+            try await self.awaitReplacements()
+            let records = try await self.faults()
+            for record in records { await self.events.take(record) }
+            let aimed = records.filter { $0.fault.process?.point?.group != nil }
+            if !aimed.isEmpty, aimed.allSatisfy(\.missedItsPoint) {
+                self.doubt("No crash point of the shipped groups was reached.")
+            }
+            return try await self.startMembersLeftDown(by: records)
+        } catch {
+            self.doubt("The faults could not be healed: \(error).")
+            return false
+        }
+    }
+
+    /// Waits while the supervisor replaces a member that has crashed on damaged files.
+    private func awaitReplacements() async throws {
+        guard self.schedule.steps.contains(where: { $0.fault.kind == .corrupt }) else { return }
+        try await pollUntil(within: ClusterAdmin.runLimit, every: .milliseconds(100)) {
+            let (records, status) = (try await self.faults(), try await self.client.status())
+            let isDue = status.members.map(\.process).contains {
+                !$0.state.hasProcess && records.haveDamaged($0.member, at: .max)
+            }
+            return !isDue && status.activeFaults.isEmpty
+        }
+    }
+
+    /// Tries once more to start the members of faults that could not be undone; false when one stays down.
+    private func startMembersLeftDown(by records: [FaultRecord]) async throws -> Bool {
+        let failed = records.filter(\.isStuck)
+        var areStarted = true
+        for process in try await self.client.status().members.map(\.process)
+        where !process.state.hasProcess
+            && failed.contains(where: { $0.resolved.contains(process.member) })
+        {
+            do {
+                try await self.client.send(.start(members: [process.member]))
+            } catch {
+                self.doubt("The lab could not restart \(process.member): \(error).")
+                areStarted = false
+            }
+        }
+        return areStarted
+    }
+
+    /// Makes the run doubtful, and says why where it is watched.
+    private func doubt(_ sentence: String) {
+        self.recorder.doubt(sentence)
+        self.session.printer.say(sentence)
+    }
+}

@@ -1,0 +1,81 @@
+import LabPlatform
+import Workloads
+
+/// The end of a run: whether the cluster recovers, what every member then holds, and whether they
+/// agree.
+struct RunFinale: Sendable {
+
+    /// How long the cluster may take to serve linearizable reads through every member again.
+    static let recoveryMax: Int64 = 60_000_000_000
+
+    private let readers: [FinalClient]
+    private let session: RunSession
+    private var recorder: RunRecorder { self.session.recorder }
+
+    init(target: any LoadTarget, session: RunSession) {
+        self.session = session
+        self.readers = FinalClient.all(of: target, session: session)
+    }
+
+    func shutdown() async {
+        for reader in self.readers { await reader.shutdown() }
+    }
+
+    /// Waits until a linearizable read succeeds through every member; returns the names of those
+    /// through which none did in time.
+    ///
+    /// It does not wait for a member that `hasFailed`, and so will not start again, nor for any
+    /// member if the failed ones leave no quorum.
+    func awaitRecovery(hasFailed: (String) async -> Bool = { _ in false }) async throws -> [String]
+    {
+        let deadline = self.recorder.clock.now + Self.recoveryMax
+        var silent: [String] = []
+        var failed: [String] = []
+        for reader in self.readers where await hasFailed(reader.name) { failed.append(reader.name) }
+        guard failed.count * 2 < self.readers.count else { return failed }
+        for reader in self.readers {
+            while await !reader.catchesUp() {
+                guard self.recorder.clock.now < deadline, await !hasFailed(reader.name) else {
+                    silent.append(reader.name)
+                    break
+                }
+                try await Task.sleep(for: .milliseconds(50))
+            }
+        }
+        return silent
+    }
+
+    /// Waits until a linearizable read succeeds through any member, or the time for it is over.
+    func awaitAnyMember() async {
+        await pollUntil(within: .nanoseconds(Self.recoveryMax), every: .milliseconds(50)) {
+            for reader in self.readers where await reader.catchesUp() { return true }
+            return false
+        }
+    }
+
+    /// Reads every key through every member, and then proves progress.
+    ///
+    /// - Returns: The members through which no read succeeded.
+    func finish(needsOnlyOne: Bool) async -> [String] {
+        var serving: [FinalClient] = []
+        var silent: [String] = []
+        for reader in self.readers {
+            let isRead = await reader.perform(attempts: needsOnlyOne ? 2 : 5) { symbols, _ in
+                .readEverything(symbols: &symbols)
+            }
+            if isRead { serving.append(reader) } else { silent.append(reader.name) }
+        }
+        // Its writes come after the final reads, because they may overwrite the trace of a lost write.
+        if !self.session.board.endsEarly {
+            await ProgressProof(clients: serving, session: self.session).run(
+                of: self.readers.map(\.name),
+                needsOnlyOne: needsOnlyOne
+            )
+        }
+        return silent
+    }
+
+    func compareMembers() async {
+        await HashComparison(readers: self.readers, recorder: self.recorder).recordFinal()
+    }
+}

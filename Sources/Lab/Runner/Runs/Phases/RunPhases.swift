@@ -1,0 +1,106 @@
+import Supervision
+import Faults
+import Histories
+import Verdicts
+import Workloads
+
+/// The phases of every run on a cluster that is ready: load, recovery and final reads.
+struct RunPhases: Sendable {
+    private let session: RunSession
+    private let target: any LoadTarget
+    /// These three are nil if the lab knows only the cluster's endpoints.
+    private let supervision: RunSupervision?
+    private let nemesis: NemesisDriver?
+    private let programs: ProgramRun?
+
+    init(_ session: RunSession, on target: any LoadTarget, under supervision: RunSupervision?) {
+        self.session = session
+        self.target = target
+        self.supervision = supervision
+        self.nemesis = supervision.map(NemesisDriver.init)
+        self.programs = supervision.map {
+            ProgramRun(session: session, client: $0.client, journal: $0.events.services)
+        }
+    }
+
+    func run() async throws {
+        let (session, recorder) = (self.session, self.session.recorder)
+        let users = LoadUsers(session.experiment.workload.users)
+        let load = LoadGenerator(
+            session.experiment,
+            target: self.target,
+            users: users.all,
+            recorder: recorder
+        )
+        try await RunSession.doing {
+            if let access = self.supervision?.roster.access { try await users.add(to: access) }
+            try await self.programs?.start()
+            let start = recorder.clock.now
+            try await self.target.guarding(session) { try await session.work(load, self.nemesis) }
+            try await self.close()
+            session.record(recorder.delays, since: start)
+            await self.supervision?.recordDelays(since: start)
+        } cleanUp: { succeeded in
+            if !succeeded { await self.programs?.stop() }
+            await load.shutdown()
+            // The keys can be deleted only with a quorum.
+            await self.target.cleanUp(session) { if !succeeded { await self.nemesis?.healAll() } }
+        }
+    }
+
+    /// Heals, waits for the cluster to come back, and reads what it ended with.
+    private func close() async throws {
+        let session = self.session
+        session.enter(.recovery)
+        if session.board.snapshot.commands > 0 {
+            // A fault from the board may be waiting for this heal, and must not land after the last one.
+            await self.nemesis?.healAll()
+            while session.board.snapshot.commands > 0 {
+                try await Task.sleep(for: .milliseconds(20))
+            }
+        }
+        // The event of the last operation may still be on its way.
+        if let cluster = try self.supervision?.directory.cluster() {
+            try self.supervision?.roster.follow(cluster)
+        }
+        let isHealed = await self.nemesis?.healAll()
+        let finale = RunFinale(target: self.target, session: session)
+        defer { Task { await finale.shutdown() } }
+        // The store is not held to a recovery that the lab prevents.
+        if let nemesis = self.nemesis, isHealed == true {
+            try await self.awaitRecovery(finale, nemesis)
+        }
+        // The owner of a cluster may leave members down.
+        let needsOnlyOne = self.supervision == nil
+        if needsOnlyOne { await finale.awaitAnyMember() }
+        try await self.programs?.finish()
+
+        session.enter(.final)
+        let unread = await finale.finish(needsOnlyOne: needsOnlyOne)
+        try Task.checkCancellation()
+        let names = unread.joined(separator: ", ")
+        if needsOnlyOne ? unread.count == self.target.routes.count : !unread.isEmpty {
+            session.recorder.doubt(
+                "No final read succeeded through \(needsOnlyOne ? "any endpoint" : names)."
+            )
+        } else if !unread.isEmpty {
+            session.note("no final read succeeded through \(names)")
+        }
+        if session.experiment.expectations.agreement, !session.lacks.contains(.hashes) {
+            await finale.compareMembers()
+        }
+        try Task.checkCancellation()
+    }
+
+    private func awaitRecovery(_ finale: RunFinale, _ nemesis: NemesisDriver) async throws {
+        let silent = try await finale.awaitRecovery(hasFailed: nemesis.hasFailed)
+        guard !silent.isEmpty else { return }
+        var failed: [String] = []
+        for member in silent where await nemesis.hasFailed(member) { failed.append(member) }
+        let reason =
+            failed.isEmpty
+            ? "no linearizable read succeeded through \(silent.joined(separator: ", ")) within \(RunFinale.recoveryMax / 1_000_000_000) s after all faults were healed"
+            : "\(failed.joined(separator: ", ")) exited and stayed down"
+        self.session.recorder.doubt("The cluster did not recover: \(reason).")
+    }
+}

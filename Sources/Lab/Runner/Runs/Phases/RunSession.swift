@@ -1,0 +1,253 @@
+package import ClusterModel
+import WorkloadMessages
+import Basics
+import Clusters
+import Faults
+import Foundation
+import Histories
+import Platform
+import Reports
+package import Verdicts
+import Workloads
+
+/// The part of a run that is the same on every cluster: its history, load, online check and report.
+package struct RunSession: Sendable {
+    struct Interrupted: ExitCoded {
+        let description = "interrupted"
+        var exitCode: Int32 { 130 }
+    }
+
+    /// What a history's header says about the run, besides its experiment.
+    package struct Facts {
+        var seed: UInt64
+        var cluster: String
+        var store: String
+        var security: String
+        /// The header fields of the store flags.
+        var settings: [LabEvent.Field] = []
+        /// The command that repeats the run.
+        var command: String
+        /// The key prefix of a run in a store that has other clients.
+        var prefix: String?
+        /// The kind of links; nil for a cluster that the lab did not start.
+        var links: String?
+        var lacks: [StoreFeature] = []
+    }
+
+    package let experiment: Experiment
+    package let directory: RunDirectory
+    let script: RunScript
+    let lacks: [StoreFeature]
+    /// The confinement of the workload in a store that has other clients.
+    let namespace: Namespace?
+    package let recorder: RunRecorder
+    package let board = RunBoard()
+    package let printer = ProgressPrinter()
+
+    /// Writes the resolved experiment and the history's header.
+    package init(
+        _ experiment: Experiment,
+        _ script: RunScript,
+        in directory: RunDirectory,
+        facts: Facts
+    ) throws {
+        self.experiment = experiment
+        self.directory = directory
+        self.script = script
+        self.lacks = facts.lacks
+        self.namespace = facts.prefix.map { Namespace(prefix: Array($0.utf8), random: facts.seed) }
+        let text = experiment.resolvedText(schedule: script.schedule, seed: facts.seed)
+        try Files.writeAtomically(Array(text.utf8), to: directory.experiment)
+        let clock = RunClock()
+        var header: [LabEvent.Field] = [
+            .init("run", directory.id),
+            .init("experiment", experiment.name),
+            .init("seed", "\(facts.seed)"),
+            .init("cluster", facts.cluster),
+            .init("store", facts.store),
+            .init("security", facts.security),
+            .init("workload", experiment.workload.kind.rawValue),
+            .init("reads", experiment.workload.reads.rawValue),
+            .init("clients", "\(experiment.clients)"),
+            .init("rate", experiment.rateText),
+            .init("startedAt", ISO8601DateFormatter().string(from: Date())),
+            .init("command", facts.command),
+            .init("lab", Release.text),
+            experiment.held.field,
+            .init("epoch", "\(clock.epoch)"),
+        ]
+        header += facts.settings
+        if !experiment.programs.isEmpty {
+            header.append(.init("program", experiment.programs.map(\.text).joined(separator: "; ")))
+        }
+        if !facts.lacks.isEmpty {
+            header.append(
+                .init(History.lacksField, facts.lacks.map(\.rawValue).joined(separator: " "))
+            )
+        }
+        self.recorder = try RunRecorder(
+            path: directory.history,
+            clock: clock,
+            header: header + (facts.prefix.map { [.init("prefix", $0)] } ?? [])
+                + (facts.links.map { [LabEvent.Field("links", $0)] } ?? []),
+            members: script.members,
+            workload: experiment.workload.workload(
+                clients: experiment.clients,
+                seed: script.workloadSeed
+            ),
+            hasForeignWrites: facts.prefix != nil
+        )
+        for event in script.unsupported { self.recorder.record(event) }
+    }
+
+    /// Prints the run, its cluster and its workload, and then `details`.
+    func announce(on cluster: String, seed: UInt64, _ details: [String]) {
+        let experiment = self.experiment
+        let lines = [
+            "run \(self.directory.id): \(experiment.name) on \(cluster), seed \(seed)",
+            "workload \(experiment.workload.kind.rawValue), "
+                + "\(Figures.quantity(experiment.clients, "client")), \(experiment.rateText) op/s for "
+                + SpanText.print(experiment.duration),
+        ]
+        let flags = experiment.flags.map { "flag \($0.chosen(seed: seed).argument)" }
+        let unsupported = self.script.unsupported.map { "left out \($0.step): \($0.reason)" }
+        for line in lines + flags + details + unsupported { self.printer.say(line) }
+    }
+
+    /// Records a sentence, and prints it.
+    func note(_ sentence: String) {
+        self.recorder.note(sentence)
+        self.printer.say("note: \(sentence)")
+    }
+
+    /// Records `body`, then reads the run back from its directory, checks it and writes its reports.
+    ///
+    /// Cancelling the task throws `Interrupted`.
+    func record(_ body: () async throws -> Void) async throws -> RunReport {
+        do {
+            defer {
+                self.recorder.finish()
+                self.printer.clear()
+            }
+            try await body()
+        } catch {
+            guard Task.isCancelled || error is CancellationError else { throw error }
+            self.printer.say("partial history: \(self.directory.history)")
+            throw Interrupted()
+        }
+        if let failure = self.recorder.failure { throw failure }
+        let report = try RunFiles(path: self.directory.path).report()
+        try report.write(to: self.directory)
+        return report
+    }
+
+    /// Runs `body` and then `cleanUp`, which neither an error nor a cancellation cuts short.
+    static func doing<Result>(
+        _ body: () async throws -> Result,
+        cleanUp: @escaping @Sendable (_ succeeded: Bool) async -> Void
+    ) async throws -> Result {
+        do {
+            let result = try await body()
+            await Task { await cleanUp(true) }.value
+            return result
+        } catch {
+            await Task { await cleanUp(false) }.value
+            throw error
+        }
+    }
+
+    /// Runs the load, with the online check, the progress line and the faults, if there are any.
+    func work(_ load: LoadGenerator, _ nemesis: NemesisDriver? = nil) async throws {
+        await load.prepare()
+        self.enter(.load)
+        let start = self.recorder.clock.now
+        let end = start + self.experiment.duration
+        let watching = [
+            Task {
+                await self.checkMeanwhile {
+                    try await nemesis?.faults().map(\.fault.kind) ?? []
+                }
+            },
+            Task { await self.showProgress(from: start) },
+        ]
+        defer { for task in watching { task.cancel() } }
+        await withDiscardingTaskGroup { group in
+            group.addTask { await load.run(from: start, to: end, board: self.board) }
+            group.addTask { await nemesis?.run(from: start) }
+        }
+        try Task.checkCancellation()
+        if let failure = self.recorder.failure { throw failure }
+    }
+
+    /// Ends the load at the first violation: what comes after it shows nothing more.
+    private func checkMeanwhile(
+        _ faultsBegun: @escaping @Sendable () async throws -> [FaultKind]
+    ) async {
+        var sweeper = RunSweeper(
+            path: self.directory.history,
+            held: self.experiment.held,
+            faultsBegun: faultsBegun
+        )
+        do {
+            let violation = try await sweeper.run { self.board.checked(until: $0) }
+            guard let violation else { return }
+            self.board.violated(violation)
+            let sentence = "the load stops because of a violation: \(violation.sentence)"
+            self.recorder.note(sentence)
+            self.printer.say("load stopped at the first violation")
+        } catch {
+            guard !Task.isCancelled else { return }
+            self.board.stopChecking("\(error)")
+            let sentence = "the online check stopped: \(error)"
+            self.recorder.note(sentence)
+        }
+    }
+
+    /// Records the harness delays since `start`.
+    func record(_ delays: [LabDelay], since start: Int64) {
+        for delay in delays where delay.time >= start {
+            self.recorder.record(delay, at: delay.time)
+        }
+    }
+
+    package func enter(_ phase: RunPhase) {
+        self.board.enter(phase.rawValue)
+        self.recorder.record(phase)
+    }
+
+    private func showProgress(from start: Int64) async {
+        var before = self.recorder.counts
+        var time = self.recorder.clock.now
+        while (try? await Task.sleep(nanoseconds: UInt64(self.printer.interval))) != nil {
+            let counts = self.recorder.counts
+            let now = self.recorder.clock.now
+            let ended = counts.total - before.total
+            self.printer.show(
+                RunProgress(
+                    elapsed: now - start,
+                    duration: self.experiment.duration,
+                    operationsPerSecond: Double(ended) * 1e9 / Double(max(1, now - time)),
+                    counts: counts,
+                    board: self.board.snapshot
+                )
+            )
+            (before, time) = (counts, now)
+        }
+    }
+}
+
+extension RunSession.Facts {
+    /// The facts of a cluster that the lab runs.
+    package init(of cluster: ResolvedCluster, seed: UInt64, command: String, prefix: String?) {
+        self.init(
+            seed: seed,
+            cluster: cluster.name,
+            store: cluster.stores.map(\.recordedName).joined(separator: ", "),
+            security: cluster.security,
+            command: command,
+            prefix: prefix,
+            links: cluster.recordedLinks,
+            lacks: cluster.lacks
+        )
+    }
+}

@@ -1,0 +1,110 @@
+import ClusterCommands
+package import ClusterModel
+package import Supervision
+import Faults
+import Clusters
+import LabPlatform
+import Verdicts
+import WorkloadMessages
+
+/// A run's connection to the supervisor of its cluster, whose events it records.
+package struct RunSupervision: Sendable {
+    let session: RunSession
+    let directory: ClusterDirectory
+    package let roster: RunRoster
+    let events: RunEvents
+    private let following: Task<Void, Never>
+
+    package var client: ControlClient { self.directory.client }
+
+    /// Begins to record. `status` is the state of a cluster that is older than the run, and that its user may end.
+    package init(
+        _ session: RunSession,
+        of cluster: ResolvedCluster,
+        in directory: ClusterDirectory,
+        status: ClusterStatus? = nil
+    ) async throws {
+        self.session = session
+        self.directory = directory
+        self.roster = RunRoster(
+            try ClusterAccess(cluster),
+            names: session.script.members,
+            namespace: session.namespace
+        )
+        let events = RunEvents(session, roster: self.roster)
+        self.events = events
+        await events.record(cluster, at: 0)
+        if let status { await events.record(status) }
+        self.following = Task {
+            await events.follow(directory.client, mayEnd: status != nil)
+            // The next cluster on these ports must not get the load.
+            session.board.stopLoad()
+        }
+    }
+
+    package func end() { self.following.cancel() }
+
+    /// Runs `body` under a supervisor that ends with it, and then records the members' crashes.
+    static func owning(
+        _ supervisor: SupervisorProcess,
+        of cluster: ResolvedCluster,
+        _ session: RunSession,
+        _ body: (RunSupervision) async throws -> Void
+    ) async throws {
+        let directory = ClusterDirectory(path: session.directory.path)
+        let events = try await RunSession.doing {
+            let supervision = try await RunSupervision(session, of: cluster, in: directory)
+            defer { supervision.end() }
+            try await supervision.awaitCluster(cluster)
+            try await body(supervision)
+            return supervision.events
+        } cleanUp: {
+            await supervisor.end(isOrderly: $0 || cluster.isInstalled == true)
+        }
+        await events.recordLogs(in: directory.logsPath)
+    }
+
+    private func awaitCluster(_ cluster: ResolvedCluster) async throws {
+        if cluster.isInstalled != true {
+            try await ClusterReadiness(client: self.client).wait()
+        } else if try await !pollUntil(
+            within: .seconds(10),
+            { try await !self.client.status().leader.isEmpty }
+        ) {
+            throw ControlError(
+                "no member of cluster \(cluster.name) reports a leader to the lab's client"
+            )
+        }
+        let status = try await self.client.status()
+        self.session.board.leads(status.leader, term: Int64(clamping: status.term))
+        // The leader was elected before the run, so no event may ever name it.
+        if cluster.isInstalled == true {
+            self.session.recorder.record(LeaderEvent(member: status.leader, term: status.term))
+        }
+        for service in status.services ?? [] where service.state == .failed {
+            throw ControlError(
+                "\(service.member) terminated with \(service.lastExit ?? "an error"); its log is \(self.directory.logPath(of: service.member))"
+            )
+        }
+    }
+
+    /// Records how late the supervisor was since `start`.
+    func recordDelays(since start: Int64) async {
+        let recorder = self.session.recorder
+        do {
+            guard case .delays(let delays) = try await self.client.send(.delays) else { return }
+            self.session.record(
+                delays.map {
+                    LabDelay(
+                        place: $0.place,
+                        time: $0.time - recorder.clock.origin,
+                        length: $0.length
+                    )
+                },
+                since: start
+            )
+        } catch {
+            recorder.doubt("The supervisor's delays could not be retrieved: \(error).")
+        }
+    }
+}

@@ -1,0 +1,234 @@
+import ClusterCommands
+package import ClusterModel
+import Basics
+import Clusters
+package import Faults
+import Histories
+import Platform
+import Verdicts
+import Workloads
+
+/// A run with nothing left to decide: its directory is made and says what will happen.
+package struct RunPlan: Sendable {
+    package struct Options: Sendable {
+        /// The experiment as the user named it.
+        package var argument: String
+        /// The seed that wins over the file's.
+        package var seed: UInt64?
+        /// The duration that wins over the file's, in nanoseconds.
+        package var duration: Int64?
+        /// The run's directory; nil for a fresh one among the working directory's runs.
+        package var directory: String?
+        /// Whether the members' data is kept although nothing is wrong.
+        package var keepsData: Bool
+        /// The cluster that wins over the experiment's: a file, or the name of a shipped one.
+        package var cluster: String?
+        /// The kind of store that wins over the cluster file's.
+        package var store: StoreKind?
+        /// The `tern` that supervises; this process's own file when nil.
+        package var executable: String?
+        /// Whether the experiment's schedule or nemesis is ignored.
+        package var dropsFaults = false
+        /// Whether faults that cannot work on the cluster are left out, instead of refusing the run.
+        package var skipsUnsupported = false
+        /// The launcher that wins over the cluster file's.
+        package var launcher: Launcher?
+        /// The store flags that override the files.
+        package var flags: [ServerFlag] = []
+        /// The command, the number of instances and the wait that override the experiment's program.
+        package var program: [String] = []
+        package var instances: Int?
+        package var wait: Int64?
+        /// Whether a set checks the percentiles instead of this run.
+        package var dropsPercentiles = false
+        /// Whether the runs of a set may inject faults into an installed cluster.
+        package var hasConsent = false
+        /// The most bytes to write into a cluster that already runs.
+        package var writeBudget: Int?
+        /// The version of the store on other hosts, as a survey found it.
+        var storeVersion: String?
+
+        package init(
+            argument: String,
+            seed: UInt64? = nil,
+            duration: Int64? = nil,
+            directory: String? = nil,
+            keepsData: Bool = false,
+            cluster: String? = nil,
+            store: StoreKind? = nil,
+            executable: String? = nil
+        ) {
+            self.argument = argument
+            self.seed = seed
+            self.duration = duration
+            self.directory = directory
+            self.keepsData = keepsData
+            self.cluster = cluster
+            self.store = store
+            self.executable = executable
+        }
+    }
+
+    /// The experiment, with what the command line changed.
+    package let experiment: Experiment
+    package let options: Options
+    package let seed: UInt64
+    package let script: RunScript
+    package let cluster: ResolvedCluster
+    /// The cluster's ports, held as long as this plan lives; nil when its file names them all.
+    let reservation: PortReservation?
+    package let directory: RunDirectory
+    /// The store flags, for the history's header.
+    let settings: [LabEvent.Field]
+
+    /// Reads and resolves everything, and makes the run's directory.
+    package init(_ options: Options) throws {
+        var options = options
+        let (experiment, written) = try options.experimentAndCluster()
+        let seed = options.seed(for: experiment)
+        // A run needs an empty store, and the cluster file's directories may hold a user's data.
+        let spec = try experiment.applyingFlags(to: written, seed: seed).withoutData()
+        self.experiment = experiment
+        self.options = options
+        self.settings = spec.headerFields
+        self.seed = seed
+        var script = RunScript(experiment, members: spec.members.map(\.name), seed: seed)
+        var resolution = ResolutionOptions()
+        resolution.runID = String(UInt32.random(in: 0x10_0000...0xFF_FFFF), radix: 16)
+        resolution.reservation = try spec.reservePorts(resolution)
+        // Whatever is wrong shows here, before a directory is made for a run that cannot be.
+        let draft = try spec.resolve(resolution)
+        try experiment.fit(&script, to: draft, .planned, skipsUnsupported: options.skipsUnsupported)
+        self.script = script
+        try draft.checkIsLaunchable()
+        try draft.checkPortsAreFree()
+        let directory = try RunDirectory.create(told: options.directory, name: experiment.name)
+        resolution.stateDirectory = directory.path
+        self.reservation = resolution.reservation
+        self.directory = directory
+        var cluster = try spec.resolve(resolution)
+        cluster.version = cluster.version ?? options.storeVersion
+        cluster.interceptDisks(for: self.script.schedule.steps.map(\.fault))
+        self.cluster = cluster
+    }
+
+    package var schedule: FaultSchedule { self.script.schedule }
+
+    fileprivate static func clusterFile(_ word: String) throws -> String {
+        if Files.isFile(word) { return word }
+        guard !ShippedFiles.isPath(word) else {
+            throw UnfitExperiment(description: "there is no file \(word)")
+        }
+        if let file = ShippedFiles.file(word) { return file }
+        let hint = Suggestion.clause(for: word, in: ShippedFiles.names())
+        throw UnfitExperiment(
+            description: "\"\(word)\" is neither a file nor a shipped cluster\(hint)"
+        )
+    }
+
+    /// What can be told of the schedule before it begins.
+    var forecast: ScheduleForecast {
+        let policy = self.cluster.systemd.restart
+        let capabilities = self.cluster.capabilities(.planned, instances: self.experiment.instances)
+        var forecast = ScheduleForecast(
+            FaultSchedule(
+                self.schedule.steps.filter {
+                    !$0.fault.targets.contains(where: capabilities.isService)
+                }
+            ),
+            members: self.cluster.members.map(\.name),
+            restarts: { policy.applies(to: .signaled($0)) }
+        )
+        // What may be left out is no news.
+        forecast.impossible.removeAll { $0.step.isOptional }
+        return forecast
+    }
+
+    /// The command that repeats this run.
+    package var command: String { self.options.command(seed: self.seed) }
+
+    /// The store's kind and version, such as `etcd 3.4.23`.
+    package var store: String {
+        self.cluster.stores.map(\.recordedName).joined(separator: ", ")
+    }
+}
+
+extension RunPlan.Options {
+    func experiment() throws -> Experiment {
+        var experiment = try Experiment.load(
+            ExperimentCatalog.path(of: self.argument),
+            duration: self.duration,
+            dropsFaults: self.dropsFaults
+        )
+        for flag in self.flags {
+            experiment.flags.removeAll { $0.name == flag.name }
+            experiment.flags.append(
+                .init(flag.name, values: [flag.value], position: .none(in: "--flag"))
+            )
+        }
+        if self.dropsPercentiles || self.dropsFaults { experiment.expectations.percentiles = [] }
+        try experiment.adaptToPrograms(self)
+        return experiment
+    }
+
+    /// Throws the error of a run that cannot start, and starts nothing.
+    func check() async throws {
+        var options = self
+        guard try await options.surveyHosts() == nil else { return }
+        let (experiment, written) = try options.experimentAndCluster()
+        let seed = options.seed(for: experiment)
+        let cluster = try experiment.applyingFlags(to: written, seed: seed).withoutData().resolve()
+        var script = RunScript(experiment, members: cluster.members.map(\.name), seed: seed)
+        try experiment.fit(&script, to: cluster, .planned, skipsUnsupported: self.skipsUnsupported)
+        try cluster.checkIsLaunchable()
+    }
+
+    /// The experiment and its cluster, with the command line applied to both.
+    mutating func experimentAndCluster() throws -> (Experiment, ClusterSpec) {
+        var experiment = try self.experiment()
+        experiment.clusterFile = try self.cluster.map(RunPlan.clusterFile) ?? experiment.clusterFile
+        let written = try ClusterSpec.load(experiment.clusterFile).launched(by: self.launcher)
+        // As if it had been told, so that the run is repeated on this store where etcd is, too.
+        let atHand = written.onStoreAtHand().store.kind
+        if self.store == nil, experiment.store == nil, atHand != written.store.kind {
+            self.store = atHand
+        }
+        // The store of an experiment must not silently replace the one that a profile is to test.
+        experiment.store =
+            self.store
+            ?? (self.cluster != nil && written.store.profile != nil ? nil : experiment.store)
+        let spec = experiment.store.map { written.running($0) } ?? written
+        if spec.store.profile?.lacks.contains(.emptyStart) == true {
+            _ = try experiment.shareStore("on a store with keys of its own")
+        }
+        return (experiment, spec)
+    }
+
+    /// A random seed is below 2^53, so that every JSON reader keeps it exactly.
+    func seed(for experiment: Experiment) -> UInt64 {
+        self.seed ?? experiment.seed ?? UInt64.random(in: 0..<(1 << 53))
+    }
+
+    /// The command that repeats a run with these options.
+    func command(seed: UInt64, adding more: [String] = []) -> String {
+        (["tern"] + self.arguments(seed: seed, adding: more)).map(ShellWord.quoted).joined(
+            separator: " "
+        )
+    }
+
+    func arguments(seed: UInt64?, adding more: [String] = []) -> [String] {
+        var words = ["run", self.argument]
+        if let seed { words += ["--seed", "\(seed)"] }
+        if let duration = self.duration { words += ["--duration", SpanText.print(duration)] }
+        if let cluster = self.cluster { words += ["--cluster", cluster] }
+        if let store = self.store { words += ["--store", store.rawValue] }
+        if let launcher = self.launcher { words += ["--launcher", launcher.rawValue] }
+        if self.dropsFaults { words.append("--no-faults") }
+        if self.skipsUnsupported { words.append("--skip-unsupported") }
+        for flag in self.flags { words += ["--flag", "\(flag.name)=\(flag.value)"] }
+        if let instances = self.instances { words += ["--instances", "\(instances)"] }
+        if let wait = self.wait { words += ["--wait", SpanText.print(wait)] }
+        if let budget = self.writeBudget { words += ["--write-budget", "\(budget)"] }
+        return words + more + (self.program.isEmpty ? [] : ["--"] + self.program)
+    }
+}

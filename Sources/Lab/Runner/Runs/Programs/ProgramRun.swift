@@ -1,0 +1,90 @@
+import ClusterModel
+import Supervision
+import Clusters
+import Faults
+import LabPlatform
+import Platform
+
+/// Starts and ends the user's programs through a run's supervisor.
+struct ProgramRun: Sendable {
+    let session: RunSession
+    let client: ControlClient
+    let journal: ServiceJournal
+
+    private var programs: [Program] { self.session.experiment.programs }
+
+    /// Starts each program when the one before it is ready.
+    func start() async throws {
+        guard !self.programs.isEmpty else { return }
+        let shared = self.session.directory.file("program.data")
+        try Files.makeDirectories(shared)
+        var environment = Environment.all()
+        for (name, value) in try await ClientSettings(of: self.client.status()).variables() {
+            environment[name] = value
+        }
+        environment["TERN_SHARED_DIR"] = shared
+        environment["TERN_DURATION"] =
+            "\((self.session.experiment.duration - 1) / 1_000_000_000 + 1)"
+        environment["PYTHONUNBUFFERED"] = "1"
+        let cutOff = self.session.script.schedule.steps.filter { $0.fault.link != nil }.flatMap(
+            \.fault.targets
+        )
+        for program in self.programs {
+            environment["TERN_INSTANCES"] = "\(program.count)"
+            var service = try program.service.located()
+            let instances = program.names.map { name in
+                service.name = name
+                return service
+            }
+            let hasProxies = cutOff.contains { $0.needsProgram || program.names.contains("\($0)") }
+            try await self.client.send(
+                .launch(instances: instances, environment: environment, hasProxies: hasProxies)
+            )
+        }
+    }
+
+    /// Waits for the instances that are to exit by themselves, and stops the rest.
+    func finish() async throws {
+        let start = ContinuousClock.now
+        for program in self.programs {
+            guard let wait = program.wait else { continue }
+            for name in program.names
+            where await !self.isOver(name) && !self.session.board.endsEarly {
+                self.session.printer.say(
+                    "waiting up to \(SpanText.print(wait)) for \(name) to exit"
+                )
+                if await pollUntil(
+                    within: start + .nanoseconds(wait) - .now,
+                    { await self.isOver(name) }
+                ) {
+                    continue
+                }
+                try Task.checkCancellation()
+                self.journal.recordOverdue(name, after: SpanText.print(wait))
+            }
+        }
+        await self.stop()
+    }
+
+    /// Whether an instance has no process, and gets none by itself.
+    private func isOver(_ name: String) async -> Bool {
+        let state = try? await self.client.status().services?.first { $0.member == name }?.state
+        return [nil, .stopped, .failed].contains(state)
+    }
+
+    /// Stops the programs in reverse order, and waits until their exits are on record.
+    func stop() async {
+        for program in self.programs.reversed() {
+            await withDiscardingTaskGroup { group in
+                for name in program.names {
+                    group.addTask {
+                        guard (try? await self.client.send(.stop(members: [name]))) != nil else {
+                            return
+                        }
+                        await pollUntil(within: .seconds(10)) { self.journal.hasEnded(name) }
+                    }
+                }
+            }
+        }
+    }
+}

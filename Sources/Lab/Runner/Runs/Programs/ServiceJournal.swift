@@ -1,0 +1,137 @@
+import ClusterModel
+import Clusters
+import LabPlatform
+import Platform
+import Synchronization
+import Verdicts
+
+/// Records the events of a run's services, and tracks the claims of its programs.
+final class ServiceJournal: Sendable {
+    private struct State {
+        var lines = 0
+        /// The latest claim of each instance, unless it was released; the newest is last.
+        var claims: [ProgramEvent] = []
+        var hasMissedHolder = false
+        /// The instances that have started, and whether each has ended since.
+        var hasEnded: [String: Bool] = [:]
+        /// The lab's last signal to each current process.
+        var signals: [String: Int32] = [:]
+        /// Exits without a signal from the lab, until it is known whether a restart follows.
+        var exits: [String: MemberEvent] = [:]
+    }
+
+    private let session: RunSession
+    private let instances: [String]
+    private let state = Mutex(State())
+
+    init(_ session: RunSession) {
+        self.session = session
+        self.instances = session.experiment.instances
+    }
+
+    /// Whether the end of an instance is on record.
+    func hasEnded(_ name: String) -> Bool { self.state.withLock { $0.hasEnded[name] ?? false } }
+
+    /// The instance with the newest claim, or after a few seconds without one, the first instance.
+    func awaitHolder() async -> String? {
+        var holder: String?
+        await pollUntil(within: .seconds(5)) {
+            self.state.withLock {
+                holder = $0.claims.last?.instance
+                return holder != nil || $0.hasMissedHolder
+            }
+        }
+        self.state.withLock { $0.hasMissedHolder = holder == nil }
+        guard holder == nil, let first = self.instances.first else { return holder }
+        self.session.note("no instance holds a claim, so @holder means \(first)")
+        return first
+    }
+
+    func take(_ event: MemberEvent) {
+        let name = event.member
+        switch event.kind {
+        case .status: self.take(line: event)
+        case .started:
+            self.state.withLock { $0.signals[name] = nil }
+            self.record(.started, event)
+        case .stopping, .killed:
+            self.state.withLock { $0.signals[name] = event.signal ?? Signals.terminate }
+        case .exited:
+            guard let signal = self.state.withLock({ $0.signals[name] }) else {
+                return self.state.withLock { $0.exits[name] = event }
+            }
+            self.record(signal == Signals.terminate ? .stopped : .killed, event)
+        case .waiting, .failed:
+            guard let exit = self.state.withLock({ $0.exits.removeValue(forKey: name) }) else {
+                return
+            }
+            self.record(event.kind == .waiting ? .restarting : .exited, exit)
+        case .ready, .paused, .running, .unreachable: break
+        }
+    }
+
+    private func take(line event: MemberEvent) {
+        let count = self.state.withLock { state in
+            state.lines += 1
+            return state.lines
+        }
+        guard count <= Service.linesMax else {
+            return self.session.recorder.doubt(
+                "The program printed more than \(Figures.count(Service.linesMax)) lines for the lab, and the rest were not checked."
+            )
+        }
+        ProgramEvent(
+            line: event.detail ?? "",
+            of: event.member,
+            at: event.time - self.session.recorder.clock.origin
+        ).map(self.record)
+    }
+
+    private func record(_ kind: ProgramEvent.Kind, _ event: MemberEvent) {
+        let status = event.exitStatus ?? event.signal.map { 128 + $0 }
+        self.record(
+            ProgramEvent(
+                kind,
+                of: event.member,
+                at: event.time - self.session.recorder.clock.origin,
+                text: event.detail ?? "",
+                number: status.map { Int64($0) }
+            )
+        )
+    }
+
+    private func record(_ event: ProgramEvent) {
+        let name = event.instance
+        guard self.instances.contains(name) else {
+            if [.exited, .restarting].contains(event.kind), event.number != 0 {
+                self.session.recorder.doubt(
+                    "The dependency \(name) ended with \(event.text); see logs/\(name).log."
+                )
+            }
+            return
+        }
+        self.session.recorder.record(event, at: event.time)
+        self.state.withLock { state in
+            state.claims.removeAll {
+                $0.instance == name
+                    && (event.endsProcess || event.kind == .claim
+                        || event.kind == .release && $0.text == event.text)
+            }
+            if event.kind == .claim { state.claims.append(event) }
+            if event.kind == .started || event.endsProcess {
+                state.hasEnded[name] = event.endsProcess
+            }
+        }
+        if event.violates(exitStatus: self.session.experiment.expectations.exitStatus ?? 0) {
+            self.session.board.violated(
+                Finding(kind: "exitStatus", sentence: "\(name) failed.", witness: [])
+            )
+        }
+    }
+
+    func recordOverdue(_ name: String, after time: String) {
+        self.record(
+            ProgramEvent(.overdue, of: name, at: self.session.recorder.clock.now, text: time)
+        )
+    }
+}

@@ -1,0 +1,36 @@
+import ClusterModel
+import Checkers
+import Clusters
+import Histories
+import Reports
+
+extension ClusterSpec {
+    /// The header fields for the store flags, automatic compaction, and the Raft timing if all members share it.
+    var headerFields: [LabEvent.Field] {
+        var flags: [String: String] = [:]
+        for flag in self.store.flags { flags[flag.name] = flag.value }
+        for member in self.members {
+            for flag in member.flags { flags["\(member.name):\(flag.name)"] = flag.value }
+        }
+        var fields = flags.sorted { $0.key < $1.key }.map {
+            LabEvent.Field(RunDetails.flagPrefix + $0.key, $0.value)
+        }
+        func settings(_ name: String) -> [String?] {
+            let variable = ResolvedMember.variable(for: name)
+            return self.members.map { member -> String? in
+                let flag = flags["\(member.name):\(name)"] ?? flags[name]
+                return flag
+                    ?? (self.store.environment + member.environment).last { $0.name == variable }?
+                    .value
+            }
+        }
+        fields.append(
+            Compactions.field(retentions: settings(Compactions.retentionFlag).compactMap(\.self))
+        )
+        for (name, standard) in [("heartbeat-interval", "100"), ("election-timeout", "1000")] {
+            let values = settings(name).map { $0 ?? standard }
+            if Set(values).count == 1 { fields.append(.init(name, values[0])) }
+        }
+        return fields
+    }
+}

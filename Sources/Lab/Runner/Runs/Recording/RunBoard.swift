@@ -1,0 +1,110 @@
+package import Faults
+import Platform
+import Synchronization
+package import Verdicts
+
+/// What is going on in a run right now, for the progress line and for deciding.
+package final class RunBoard: Sendable {
+    package struct Snapshot: Sendable, Equatable {
+        /// The part of the run: setup, load, recovery or final.
+        package var phase = "setup"
+        /// Who leads; empty while nobody does.
+        package var leader = ""
+        /// The newest term seen.
+        package var term: Int64 = 0
+        /// The faults that have begun, by number, each in its newest state.
+        package var faults: [FaultRecord] = []
+        /// The first violation the online check found.
+        package var finding: Finding?
+        /// The reason why the online check has stopped.
+        package var checkProblem: String?
+        /// The online check has seen the operations that returned by this time of the run's clock.
+        package var checkedUntil = Int64.min
+        /// What its last check left undecided.
+        package var checkDoubt: String?
+        /// The number of commands from the live board that are in progress.
+        package var commands = 0
+        /// The start of the load on the monotonic clock.
+        package var loadStart: Int64?
+        var isLoadStopped = false
+        /// The members whose hosts were lost, which makes the run inconclusive.
+        var lostMembers: Set<String> = []
+        var hasSupervisor = true
+
+        package var violation: String? { self.finding?.sentence }
+
+        package var endsEarly: Bool {
+            self.finding != nil || !self.hasSupervisor || self.isLoadStopped
+        }
+
+        package var active: [FaultRecord] {
+            self.faults.filter { $0.effectiveStart != nil && $0.effectiveEnd == nil }
+        }
+
+        package init() {}
+    }
+
+    private let state = Mutex(Snapshot())
+
+    package init() {}
+
+    package var snapshot: Snapshot { self.state.withLock { $0 } }
+
+    package func enter(_ phase: String) {
+        self.state.withLock {
+            $0.phase = phase
+            if phase == "load" { $0.loadStart = MonotonicClock.now() }
+        }
+    }
+
+    /// Notes who leads, nobody with an empty name.
+    package func leads(_ member: String, term: Int64) {
+        self.state.withLock {
+            $0.leader = member
+            $0.term = max($0.term, term)
+        }
+    }
+
+    func lose(_ member: String) {
+        self.state.withLock { _ = $0.lostMembers.insert(member) }
+    }
+
+    package func fault(_ record: FaultRecord) {
+        self.state.withLock { state in
+            if let index = state.faults.firstIndex(where: { $0.id == record.id }) {
+                state.faults[index] = record
+            } else {
+                state.faults.append(record)
+            }
+        }
+    }
+
+    func loseSupervisor() { self.state.withLock { $0.hasSupervisor = false } }
+
+    package func stopLoad() { self.state.withLock { $0.isLoadStopped = true } }
+
+    package func stopChecking(_ reason: String) { self.state.withLock { $0.checkProblem = reason } }
+
+    package func checked(until time: Int64, doubt: String? = nil) {
+        self.state.withLock { ($0.checkedUntil, $0.checkDoubt) = (time, doubt) }
+    }
+
+    /// Admits a command from the live board, until `endCommand`; false unless the load is running.
+    package func beginCommand() -> Bool {
+        self.state.withLock {
+            guard $0.phase == "load", !$0.endsEarly else { return false }
+            $0.commands += 1
+            return true
+        }
+    }
+
+    package func endCommand() { self.state.withLock { $0.commands -= 1 } }
+
+    /// Whether load and faults must end: a violation was found, the supervisor is gone, or it was asked for.
+    package var endsEarly: Bool { self.state.withLock { $0.endsEarly } }
+
+    /// Notes what the online check found; the first finding stays.
+    package func violated(_ finding: Finding) {
+        self.state.withLock { $0.finding = $0.finding ?? finding }
+    }
+}

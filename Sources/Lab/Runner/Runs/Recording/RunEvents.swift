@@ -1,0 +1,154 @@
+import ClusterModel
+import Supervision
+import Clusters
+import Faults
+import Histories
+import Verdicts
+
+/// Writes what the supervisor tells into a run's history, and keeps the board up to date.
+actor RunEvents {
+    private let recorder: RunRecorder
+    private let board: RunBoard
+    private let roster: RunRoster
+    nonisolated let services: ServiceJournal
+    /// When each backup file was last completed, on the run's clock.
+    private var backupTimes: [String: Int64] = [:]
+    /// The lost connections to hosts, which several members may share.
+    private var losses: Set<String> = []
+    private var lives = ProcessLives()
+    private var recorded: [Int: FaultRecord] = [:]
+
+    init(_ session: RunSession, roster: RunRoster) {
+        self.roster = roster
+        self.recorder = session.recorder
+        self.board = session.board
+        self.services = ServiceJournal(session)
+    }
+
+    /// Follows the supervisor's events until it ends or the task is cancelled.
+    ///
+    /// Its end makes a run inconclusive, unless `mayEnd`: the user takes a board's cluster down at will.
+    func follow(_ client: ControlClient, mayEnd: Bool = false) async {
+        do {
+            for try await event in client.events() { self.take(event) }
+        } catch {
+            guard !Task.isCancelled else { return }
+            self.recorder.note("the supervisor's event stream ended: \(error)")
+        }
+        guard (try? await client.status()) == nil, !Task.isCancelled else { return }
+        if !mayEnd { self.recorder.doubt("The cluster's supervisor ended during the run.") }
+        self.board.loseSupervisor()
+    }
+
+    private func take(_ event: SupervisorEvent) {
+        switch event {
+        case .member(let event): self.take(event)
+        case .service(let event): self.services.take(event)
+        case .leader(let change):
+            self.board.leads(change.member, term: Int64(clamping: change.term))
+            self.recorder.record(
+                LeaderEvent(member: change.member, term: change.term),
+                at: change.time - self.recorder.clock.origin
+            )
+        case .fault(let record): self.take(record)
+        case .caughtUp(let catchUp):
+            let time = catchUp.time - self.recorder.clock.origin
+            self.recorder.record(CatchUpEvent(member: catchUp.member), at: time)
+        case .roster(let cluster, let time):
+            self.record(cluster, at: time - self.recorder.clock.origin)
+            do { try self.roster.follow(cluster) } catch {
+                self.recorder.doubt("The clients could not follow a change of members: \(error).")
+            }
+        case .restore(let restore):
+            let event = RestoreEvent(
+                revision: restore.revision,
+                bump: restore.bump,
+                compacted: restore.bump > 0,
+                backupTime: self.backupTimes[restore.file]
+            )
+            self.recorder.record(
+                event,
+                at: restore.time - self.recorder.clock.origin
+            )
+        }
+    }
+
+    /// Records a cluster's members, their roles and their stores.
+    func record(_ cluster: ResolvedCluster, at time: Int64) {
+        let event = RosterEvent(
+            entries: cluster.members.map { member in
+                let store = cluster.store(of: member)
+                return RosterEvent.Entry(
+                    member: member.name,
+                    isLearner: member.isLearner ?? false,
+                    kind: store.name ?? store.kind.rawValue,
+                    version: store.version ?? ""
+                )
+            }
+        )
+        self.recorder.record(event, at: time)
+        self.recorder.record(VotersEvent(members: event.voters), at: time)
+    }
+
+    /// Records the state of a cluster that is older than the history.
+    func record(_ status: ClusterStatus) {
+        let origin = self.recorder.clock.origin
+        self.recorder.record(
+            LeaderEvent(member: status.leader, term: status.term),
+            at: 0
+        )
+        for process in status.members.map(\.process)
+        where !process.state.hasProcess || process.state == .paused {
+            let kind: MemberEvent.Kind = process.state == .paused ? .paused : .exited
+            var event = MemberEvent(kind, member: process.member, pid: nil)
+            event.time = origin
+            self.take(event)
+        }
+        for fault in status.activeFaults where fault.effectiveStart != nil { self.take(fault) }
+    }
+
+    private func take(_ event: MemberEvent) {
+        // What a member says about itself is in its log; here it would drown the rest.
+        guard let state = MemberStateEvent.State(rawValue: event.kind.rawValue) else { return }
+        self.lives.take(event)
+        if event.kind == .unreachable { self.board.lose(event.member) }
+        if event.kind == .unreachable, let detail = event.detail,
+            self.losses.insert(detail).inserted
+        {
+            self.recorder.doubt("The lab \(detail.hasSuffix(".") ? detail : detail + ".")")
+        }
+        var change = MemberStateEvent(state, of: event.member)
+        (change.pid, change.signal, change.detail) = (event.pid, event.signal, event.detail)
+        self.recorder.record(change, at: event.time - self.recorder.clock.origin)
+    }
+
+    /// Records the members' crashes and symptoms; the logs are complete only when the supervisor has ended.
+    func recordLogs(in directory: String) {
+        let origin = self.recorder.clock.origin
+        let end = self.recorder.inspect { $0.events.last?.time ?? 0 }
+        for member in self.roster.names {
+            let log = MemberOutput(path: "\(directory)/\(member).log")
+            for (time, crash) in self.lives.crashes(of: member, log: log, origin: origin) {
+                self.recorder.record(crash, at: time ?? end)
+            }
+            for kind in SymptomEvent.Kind.allCases {
+                let count = log.count(of: kind)
+                if count > 0 {
+                    self.recorder.record(SymptomEvent(kind, of: member, count: count), at: end)
+                }
+            }
+        }
+    }
+
+    /// Records a fault's newest state unless it is recorded already.
+    func take(_ record: FaultRecord) {
+        guard self.recorded[record.id] != record else { return }
+        self.recorded[record.id] = record
+        self.board.fault(record)
+        let origin = self.recorder.clock.origin
+        if case .backup(let file) = record.fault.operation, record.outcome == .effective {
+            self.backupTimes[file] = record.start - origin
+        }
+        self.recorder.record(FaultStateEvent(record, origin: origin))
+    }
+}

@@ -1,0 +1,77 @@
+package import ClusterModel
+package import Clusters
+package import Faults
+package import Platform
+
+package struct ClusterStatus: Codable, Hashable, Sendable {
+    package var name: String
+    package var directory: String
+    /// The members' store; in a mixed cluster, the default of the cluster file.
+    package var storeKind: StoreKind
+    /// The store's version, when known.
+    package var version: String?
+    /// Whether the lab's proxies carry its traffic.
+    package var links: LinkMode
+    /// What secures it, in words; an older supervisor does not say.
+    package var security: String?
+    package var supervisor: ProcessIdentity
+    /// The process that ends the members should the supervisor be killed.
+    package var guardian: ProcessIdentity?
+    /// Whether it ends together with the run that started it.
+    package var isOwnedByRun: Bool
+    /// The moment of this status, monotonic nanoseconds.
+    package var time: Int64
+    /// A sentence for each second cluster or leader among the members; an older supervisor does not say.
+    package var conflicts: [String]?
+    /// The id that most members have; leader, term and revision are those of that cluster.
+    package var clusterID: UInt64?
+    /// Who leads; empty while nobody does.
+    package var leader: String
+    /// The leader's term; without a leader, the highest term of any member.
+    package var term: UInt64
+    /// The highest revision anybody has.
+    package var revision: Int64
+    /// The members, in the order of the cluster file.
+    package var members: [MemberStatus]
+    package var activeFaults: [FaultRecord]
+    /// Directives of the units that a process launcher cannot honour.
+    package var unsupportedDirectives: [String]
+    /// The dependencies and the instances of programs; nil if there are none.
+    package var services: [MemberSnapshot]?
+
+    /// The members' processes, and then the services.
+    package var processes: [MemberSnapshot] { self.members.map(\.process) + (self.services ?? []) }
+
+    package subscript(name: String) -> MemberStatus? {
+        self.members.first { $0.process.member == name }
+    }
+}
+
+package struct MemberStatus: Codable, Hashable, Sendable {
+    package var process: MemberSnapshot
+    /// What clients connect to.
+    package var clientURL: String
+    /// Where its process really listens for clients.
+    package var listenClientURL: String
+    /// What it last said about itself; nil when it was never asked, or has no process.
+    package var observation: MemberObservation?
+    package var isLeader: Bool
+    /// Whether it answers with another cluster id; an older supervisor does not say.
+    package var isForeign: Bool?
+    /// How many log entries its state is behind the furthest member; nil when it does not answer.
+    package var lag: UInt64?
+    package var logPath: String
+    /// Its store; an older supervisor does not say.
+    package var store: MemberStore?
+    /// Whether it is a learner; an older supervisor does not say.
+    package var isLearner: Bool?
+    /// True if it does not answer and the leader's member list lacks it; otherwise nil.
+    package var isRemoved: Bool?
+
+    var removalText: String? {
+        guard self.isRemoved == true else { return nil }
+        let name = self.process.member
+        return "\(name) was removed from the cluster's member list; add it again with"
+            + " tern replace \(name), or delete it with tern remove \(name)"
+    }
+}

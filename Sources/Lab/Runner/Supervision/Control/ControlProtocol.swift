@@ -1,0 +1,96 @@
+package import ClusterModel
+import Basics
+package import Clusters
+package import Faults
+
+/// What a supervisor is asked, one JSON object on one line.
+package enum ControlRequest: Codable, Hashable, Sendable {
+    case status
+    /// Whom these targets stand for now; answered by `members`.
+    case resolve(targets: [Target])
+    /// Start these members; answered by `done`.
+    case start(members: [String])
+    /// Stop these members in an orderly way; answered by `done` when they are gone.
+    case stop(members: [String])
+    /// Stop and start these members, one after the other; answered by `done`.
+    case restart(members: [String])
+    /// Let these members run on, whatever froze them; answered by `done`.
+    case unpause(members: [String])
+    /// Do this fault, healing it after so many milliseconds when told; answered by `fault`.
+    ///
+    /// `since` is the monotonic time at which the caller began the fault, if it did a part itself.
+    case inject(
+        fault: Fault,
+        forMilliseconds: Int?,
+        seed: UInt64,
+        since: Int64? = nil,
+        holder: String? = nil
+    )
+    /// Heal the fault with this number, or all of them; answered by `faults`.
+    case heal(id: Int?)
+    /// Every fault so far; answered by `faults`.
+    case faults
+    /// Start the instances of a program; answered by `done` when they are ready.
+    case launch(instances: [Service], environment: [String: String], hasProxies: Bool)
+    /// How late the lab itself was so far; answered by `delays`.
+    case delays
+    /// Wait for the operation that an earlier supervisor left unfinished; answered by `done`.
+    case resume
+    /// Wait until these members serve, for a caller outside their network; answered by `done`.
+    case awaitReady(members: [String], limit: Duration, advice: String)
+    /// What happens from now on; answered by `event` until the connection is closed.
+    case events
+    /// End everything; answered by `done` when it has ended. With `isOrderly` false by SIGKILL.
+    case down(isOrderly: Bool)
+}
+
+/// What a supervisor answers, one JSON object on one line.
+package enum ControlResponse: Codable, Hashable, Sendable {
+    case done
+    /// It could not be done: one sentence, and the exit status it stands for.
+    case refused(sentence: String, exitCode: Int32)
+    case status(ClusterStatus)
+    case members([String])
+    case fault(FaultRecord)
+    case faults([FaultRecord])
+    /// The lab's own delays, their times on the monotonic clock.
+    case delays([LabDelay])
+    case event(SupervisorEvent)
+}
+
+package enum SupervisorEvent: Codable, Hashable, Sendable {
+    case member(MemberEvent)
+    /// A dependency or an instance has changed its state, or with `status` has printed a `tern:` line.
+    case service(MemberEvent)
+    /// Somebody else leads, or nobody, or a new term has begun.
+    case leader(LeaderChange)
+    /// A fault was done, or healed.
+    case fault(FaultRecord)
+    case caughtUp(CatchUp)
+    /// The members or their stores changed, at that time of the monotonic clock.
+    case roster(ResolvedCluster, time: Int64)
+    case restore(Restore)
+
+    /// The moment of a restore at which all members are stopped.
+    package struct Restore: Codable, Hashable, Sendable {
+        /// Monotonic nanoseconds.
+        package var time: Int64
+        package var file: String
+        /// The store revision of the backup.
+        package var revision: Int64
+        package var bump: Int64
+    }
+}
+
+/// The supervisor refused, or could not be reached.
+package struct ControlError: ExitCoded, Hashable {
+    package let description: String
+    package let exitCode: Int32
+    package let isUnreachable: Bool
+
+    package init(_ description: String, exitCode: Int32 = 3, isUnreachable: Bool = false) {
+        self.description = description
+        self.exitCode = exitCode
+        self.isUnreachable = isUnreachable
+    }
+}

@@ -1,0 +1,186 @@
+import ClusterModel
+import Chaos
+import Clusters
+import EtcdAPI
+import EtcdClient
+import Faults
+import FoundationEssentials
+import Glibc
+import Platform
+
+extension ClusterAdmin {
+    /// The path of a backup file; a relative one is in the cluster's or the run's directory.
+    func path(ofBackup file: String) -> String {
+        file.hasPrefix("/") ? file : "\(self.roster.directory.path)/\(file)"
+    }
+
+    /// Saves the leader's snapshot.
+    ///
+    /// An existing file is replaced only by a complete one.
+    func backUp(to file: String) async throws -> ProbeResult {
+        guard let path = try OutputFile.replaceablePath(self.path(ofBackup: file)) else {
+            throw ControlError("\(file) is not a regular file", exitCode: 64)
+        }
+        let partial = "\(path).\(getpid()).part"
+        defer { try? Files.remove(partial) }
+        let (leader, size, revision) = try await self.retry("save a snapshot") {
+            let (leader, client) = try await self.leader()
+            let revision = try await Self.read(through: client)
+            try Files.writeAtomically([], to: partial, mode: 0o600)
+            let descriptor = try Files.openForAppending(partial)
+            defer { Files.close(descriptor) }
+            for try await chunk in try await client.snapshot(timeout: Self.transferLimit) {
+                try Files.write(chunk.blob, to: descriptor, path: partial)
+            }
+            guard fsync(descriptor) == 0 else { throw PlatformError("syncing", partial) }
+            return (leader.name, Files.size(partial) ?? 0, revision)
+        }
+        let note = Files.exists(path) ? ", which replaced the old file" : ""
+        try LocalFiles().move(partial, to: path)
+        if self.isOwnedByRun { await self.roster.noteBackup(file, after: revision) }
+        return .result(leader, "sent a snapshot of \(size) bytes\(note)", passed: size > 0)
+    }
+
+    /// Restores a backup beside each member's directories, which verifies it while the members still run.
+    ///
+    /// The new token gives the cluster new IDs, so that no old member could join it.
+    func stageRestore(from file: String, bump: Int64) async throws {
+        let cluster = await self.roster.cluster
+        let shared =
+            ["snapshot", "restore", self.path(ofBackup: file)]
+            + ["--initial-cluster", cluster.initialCluster]
+            + ["--initial-cluster-token", "\(cluster.token)-\(UInt64.random(in: .min ... .max))"]
+            + (bump > 0 ? ["--bump-revision", "\(bump)", "--mark-compacted"] : [])
+        try await self.discardStaged()
+        do {
+            for member in cluster.members { try await self.stage(member, of: cluster, shared) }
+        } catch {
+            try await self.discardStaged()
+            let reason = (error as? ClustersError)?.reason ?? "\(error)"
+            throw ControlError("cannot restore \(file), and no member was stopped: \(reason)")
+        }
+    }
+
+    /// Restores one member's directories on this machine, and sends them to its host if that is another.
+    private func stage(
+        _ member: ResolvedMember,
+        of cluster: ResolvedCluster,
+        _ shared: [String]
+    ) async throws {
+        let scratch = "\(self.roster.directory.runtimePath)/restore"
+        defer { try? Files.remove(scratch) }
+        let staged = cluster.storage(of: member).map(ResolvedCluster.staged)
+        let local = member.isLocal ? staged : staged.indices.map { "\(scratch)/\($0)" }
+        let own =
+            ["--name", member.name, "--initial-advertise-peer-urls", "\(member.advertisePeerURL)"]
+            + zip(["--data-dir", "--wal-dir"], local).flatMap { [$0, $1] }
+        _ = try await LocalFiles().run(Ternctl.path(), shared + own)
+        for (directory, path) in zip(local, staged) {
+            try await self.host.files(of: member).receive(
+                directory,
+                at: path,
+                owner: cluster.systemd.owner
+            )
+        }
+    }
+
+    func isBackup(_ file: String) async -> Bool {
+        (try? await self.revision(ofBackup: file)) != nil
+    }
+
+    /// The store revision in a backup.
+    func revision(ofBackup file: String) async throws -> Int64 {
+        struct Status: Decodable {
+            var revision: Int64
+        }
+        let arguments = ["snapshot", "status", self.path(ofBackup: file), "--write-out", "json"]
+        let output = try await LocalFiles().run(Ternctl.path(), arguments)
+        // The status gives the newest revision of a key. An empty store has none, and a compaction may have
+        // discarded a deletion at the store's revision.
+        let floor = await self.roster.revisionsAtBackup[file] ?? 1
+        return max(floor, try JSONDecoder().decode(Status.self, from: Data(output.utf8)).revision)
+    }
+
+    /// Stops all members, moves the staged directories into place, and starts the members as voters.
+    func restore(_ pending: PendingOperation, bump: Int64) async throws -> [ProbeResult] {
+        for name in pending.members { await self.injector.claim(name, for: self.faultID) }
+        for name in pending.members { try await self.destroy(name) }
+        // All directories are replaced before any member starts, so a second pass loses nothing.
+        var asides: [String: String] = [:]
+        for (path, member, files) in try await self.directories() {
+            let staged = ResolvedCluster.staged(path)
+            guard try await files.exists(staged) else { continue }
+            let aside = try await self.discard(path, of: member)
+            if path == member.dataDirectory { asides[member.name] = aside }
+            try await files.move(staged, to: path)
+        }
+        let learners = await self.roster.cluster.members.filter { $0.isLearner == true }.map(\.name)
+        try await self.roster.update { cluster in
+            for name in pending.members { cluster.change(name) { $0.isLearner = nil } }
+        }
+        // etcd holds a request until it has reached the Raft index in the request's token.
+        await self.clients.reconnect()
+        self.roster.observer.reset()
+        let revision = pending.backupRevision ?? 1
+        if case .restore(let file, _) = pending.fault.operation {
+            let event = SupervisorEvent.Restore(
+                time: MonotonicClock.now(),
+                file: file,
+                revision: revision,
+                bump: bump
+            )
+            self.roster.announce(.restore(event))
+        }
+        for name in pending.members { try await self.injector.start(name) }
+        var results: [ProbeResult] = []
+        var hadUsers = true
+        for member in await self.roster.cluster.members {
+            let status = try await self.startAndCatchUp(member) {
+                while try await !self.logIn(at: member) { hadUsers = false }
+            }
+            guard status.header?.clusterID != pending.formerID else {
+                throw ControlError("\(member.name) still has its old data; run the restore again")
+            }
+            let current = status.header?.revision ?? 0
+            let detail =
+                "serves the restored data, at revision \(current)"
+                + (learners.contains(member.name) ? ", as a voter" : "")
+                + (asides[member.name].map { "; its old data is in \($0)" } ?? "")
+            results.append(.result(member.name, detail, passed: current >= revision + bump))
+        }
+        guard !hadUsers else { return results }
+        return results + [.result("root", "was created, and authentication enabled again")]
+    }
+
+    /// Reads through a restored member; false if it had to enable authentication, which the backup lacked.
+    private func logIn(at member: ResolvedMember) async throws -> Bool {
+        let client = self.clients.client(of: member)
+        // With a password, the first request after authentication is enabled lacks a token.
+        let refusals: [EtcdError?] =
+            self.clients.access.root == nil ? [.userEmpty, .permissionDenied] : [.authFailed]
+        do {
+            try await Self.read(through: client)
+            guard let root = self.clients.access.root else { return true }
+            return try await RootUser.establish(root, through: client)
+        } catch let error as EtcdClientError where refusals.contains(error.etcdError) {
+            throw ControlError(
+                "the backup was restored, but it has users and the lab has no password for them;"
+                    + " give ternctl --user to reach the data, or restore another backup"
+            )
+        }
+    }
+
+    func hasStagedDirectories(for pending: PendingOperation) async -> Bool {
+        guard pending.fault.kind == .restore else { return false }
+        for (path, _, files) in (try? await self.directories()) ?? []
+        // A host that does not answer may have one.
+        where (try? await files.exists(ResolvedCluster.staged(path))) ?? true { return true }
+        return false
+    }
+
+    private func discardStaged() async throws {
+        for (path, _, files) in try await self.directories() {
+            try await files.remove(ResolvedCluster.staged(path))
+        }
+    }
+}

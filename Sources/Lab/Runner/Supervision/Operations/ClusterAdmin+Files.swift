@@ -1,0 +1,83 @@
+import ClusterModel
+import Clusters
+import Platform
+
+/// The members' directories, on whichever host they are.
+extension ClusterAdmin {
+    /// Discards a member's data and WAL, and returns the place of its data if that is kept.
+    func wipe(_ member: ResolvedMember) async throws -> String? {
+        let cluster = await self.roster.cluster
+        guard cluster.protectsData else {
+            // The WAL comes first, because it may lie in the data directory.
+            for directory in cluster.storeDirectories(of: member) {
+                try await self.discard(directory.path, of: member)
+            }
+            return nil
+        }
+        var places: [String?] = []
+        for path in cluster.storage(of: member) {
+            places.append(try await self.discard(path, of: member))
+        }
+        return places.first ?? nil
+    }
+
+    /// Deletes the store's files; on an installed or remote cluster, renames their directory and returns its new path.
+    @discardableResult
+    func discard(_ path: String, of member: ResolvedMember) async throws -> String? {
+        let files = try await self.host.files(of: member)
+        let cluster = await self.roster.cluster
+        guard cluster.protectsData else {
+            try await cluster.storeDirectories(of: member).first { $0.path == path }?.delete(
+                on: files
+            )
+            return nil
+        }
+        guard try await files.exists(path) else { return nil }
+        let aside = "\(path).old-\(Int(MonotonicClock.wallSeconds()))"
+        try await files.move(path, to: aside)
+        return aside
+    }
+
+    /// The reason why a member's directories cannot be deleted or renamed; nil if they can.
+    func obstacleToDiscarding(_ member: ResolvedMember, isRestore: Bool) async throws -> String? {
+        let paths = await self.roster.cluster.storage(of: member)
+        let script = """
+            for path; do
+                if [ -L "$path" ]; then echo "$path is a symbolic link; name its target"
+                elif mountpoint -q -- "$path"; then echo "$path is a mount point; name a subdirectory"
+                fi
+            done
+            """
+        let found = try await self.host.files(of: member).run(
+            "/bin/sh",
+            ["-c", script, "sh"] + paths
+        )
+        if let line = found.split(separator: "\n").last(where: { $0.contains("; name ") }) {
+            return "\(line) in the cluster file"
+        }
+        let cluster = await self.roster.cluster
+        // These directories are renamed or replaced whole. etcd does so with that of a new WAL.
+        let whole = isRestore || cluster.protectsData ? paths : Array(paths.dropFirst())
+        for other in try await cluster.otherFiles(of: member, on: self.host.files(of: member))
+        where whole.contains(where: { other.hasPrefix("\($0)/") }) {
+            return "\(other) is not a file of the store; move it out of that directory"
+        }
+        guard member.isLocal, try await self.host.absence(of: member.name) != nil else {
+            return nil
+        }
+        return try DirectoryUse.first(among: paths)?.description
+    }
+
+    /// Every data and WAL directory, with its member and the files of its host.
+    func directories() async throws -> [(
+        path: String, member: ResolvedMember, files: any HostFiles
+    )] {
+        let cluster = await self.roster.cluster
+        var directories: [(String, ResolvedMember, any HostFiles)] = []
+        for member in cluster.members {
+            let files = try await self.host.files(of: member)
+            directories += cluster.storage(of: member).map { ($0, member, files) }
+        }
+        return directories
+    }
+}

@@ -1,0 +1,151 @@
+import ClusterModel
+import Chaos
+import Clusters
+import EtcdAPI
+import EtcdClient
+import Faults
+
+extension ClusterAdmin {
+    /// Registers a member that is already in the roster, and starts it.
+    func add(_ member: ResolvedMember) async throws -> ProbeResult {
+        await self.injector.claim(member.name, for: self.faultID)
+        do {
+            if await !self.isAwaited(member) { _ = try await self.register(member) }
+        } catch {
+            // While the outcome is unknown it stays in the roster, from which `remove` can take it.
+            if case .some(nil) = await self.entryIfKnown(of: member) {
+                try await self.roster.update {
+                    $0.changeMembers { $0.removeAll { $0.name == member.name } }
+                }
+            }
+            throw error
+        }
+        let status = try await self.startAndCatchUp(member)
+        let role = member.isLearner == true ? "learner" : "voter"
+        return .result(
+            member.name,
+            "joined as a \(role) and caught up to index \(status.raftAppliedIndex)"
+        )
+    }
+
+    func promote(_ member: ResolvedMember) async throws -> ProbeResult {
+        try await self.retry("promote \(member.name)") { () -> Void? in
+            guard let entry = try await self.entry(of: member) else {
+                throw ControlError("cannot promote \(member.name): the cluster does not list it")
+            }
+            guard entry.isLearner else { return () }
+            _ = try await self.leader().client
+                .memberPromote(MemberPromoteRequest(id: entry.id), timeout: .seconds(5))
+            return nil
+        }
+        try await self.roster.update { $0.change(member.name) { $0.isLearner = nil } }
+        _ = try await self.retry("read through \(member.name)") {
+            try await Self.read(through: self.clients.client(of: member))
+        }
+        return .result(member.name, "is listed as a voter and serves linearizable reads")
+    }
+
+    func remove(_ member: ResolvedMember) async throws -> ProbeResult {
+        try await self.unregister(member)
+        let remains: String
+        if await self.isOnLostHost(member.name) {
+            remains = "its unit and data remain on \(member.host), which cannot be reached"
+        } else {
+            try await self.destroy(member.name)
+            remains = "its data is " + (try await self.wipe(member).map { "in \($0)" } ?? "deleted")
+        }
+        try await self.roster.update {
+            $0.changeMembers { $0.removeAll { $0.name == member.name } }
+        }
+        return .result(member.name, "is no longer listed, and \(remains)")
+    }
+
+    func isOnLostHost(_ name: String) async -> Bool {
+        (try? await self.host.snapshot(of: name))?.hostProblem != nil
+    }
+
+    /// Replaces a member; an ID other than `formerID` shows that only its start is left to do.
+    func replace(_ member: ResolvedMember, formerID: UInt64?) async throws -> ProbeResult {
+        if await self.isAwaited(member) {
+            _ = try await self.startAndCatchUp(member)
+        }
+        let current = try await self.listedID(of: member)
+        var aside: String?
+        if current == nil || current == formerID {
+            try await self.unregister(member)
+            try await self.destroy(member.name)
+            try await self.roster.update { $0.change(member.name) { $0.joins = true } }
+            aside = try await self.wipe(member)
+        }
+        let id = try await self.register(member)
+        let status = try await self.startAndCatchUp(member)
+        return .result(
+            member.name,
+            "was replaced, has the new ID \(String(id, radix: 16)) and caught up to index \(status.raftAppliedIndex)"
+                + (aside.map { "; its old data is in \($0)" } ?? ""),
+            passed: id != formerID && status.header?.memberID == id
+        )
+    }
+
+    /// A member's ID in the cluster; nil when the cluster does not list it.
+    func listedID(of member: ResolvedMember) async throws -> UInt64? {
+        try await self.retry("list the members") { .some(try await self.entry(of: member)?.id) }
+    }
+
+    /// The leader's entry for a member, found by name or, since a new member has none there, by peer URL.
+    private func entry(of member: ResolvedMember) async throws -> Member? {
+        try await self.entry(of: member, at: self.leader().client)
+    }
+
+    private func entry(of member: ResolvedMember, at client: EtcdClient) async throws -> Member? {
+        try await client.memberList(timeout: .seconds(2)).members
+            .first { $0.name == member.name || $0.peerURLs.contains("\(member.advertisePeerURL)") }
+    }
+
+    /// Whether a member is listed as one of two voters, so that there is no leader until it starts.
+    private func isAwaited(_ member: ResolvedMember) async -> Bool {
+        let voters = await self.roster.cluster.voters
+        guard voters.count == 2, let other = voters.first(where: { $0.name != member.name }) else {
+            return false
+        }
+        let id = try? await self.retry("list the members", within: .seconds(5)) {
+            .some(try await self.entry(of: member, at: self.clients.client(of: other))?.id)
+                as UInt64??
+        }
+        return id != nil
+    }
+
+    private func entryIfKnown(of member: ResolvedMember) async -> Member?? {
+        do { return .some(try await self.entry(of: member)) } catch { return nil }
+    }
+
+    /// Adds a member to the cluster unless it is listed, and returns its ID.
+    private func register(_ member: ResolvedMember) async throws -> UInt64 {
+        var request = MemberAddRequest()
+        request.peerURLs = ["\(member.advertisePeerURL)"]
+        request.isLearner = member.isLearner ?? false
+        return try await self.retry("add \(member.name)") {
+            if let entry = try await self.entry(of: member) { return entry.id }
+            return try await self.leader().client.memberAdd(request, timeout: .seconds(5)).member?
+                .id
+        }
+    }
+
+    /// Removes a member from the cluster if it is listed.
+    private func unregister(_ member: ResolvedMember) async throws {
+        await self.injector.claim(member.name, for: self.faultID)
+        try await self.retry("remove \(member.name)") { () -> Void? in
+            guard let entry = try await self.entry(of: member) else { return () }
+            _ = try await self.leader().client
+                .memberRemove(MemberRemoveRequest(id: entry.id), timeout: .seconds(5))
+            return nil
+        }
+    }
+
+    /// Ends a member whose data is about to be discarded, without waiting for a graceful shutdown.
+    func destroy(_ name: String) async throws {
+        // It may have exited by itself.
+        try? await self.host.kill(name, signal: 9, hold: true)
+        try await self.host.stop(name)
+    }
+}

@@ -1,0 +1,75 @@
+import ClusterModel
+import Chaos
+import Clusters
+import EtcdAPI
+import EtcdClient
+import Faults
+
+extension ClusterAdmin {
+    /// The members that respond, are connected to a possible leader, and are not about to be hit by a fault.
+    func healthyMembers() async -> [String] {
+        let cluster = await self.roster.cluster
+        let voters = await self.injector.reachability(of: cluster.voters.map(\.name))
+        let all = await self.injector.reachability(of: cluster.members.map(\.name))
+        let census = self.roster.observer.census
+        return all.awake.filter { name in
+            census.own.contains { $0.member == name && $0.isReachable }
+                && voters.possibleLeaders.contains { all.hear(name, $0) }
+        }
+    }
+
+    /// Throws `FaultNotReady` if the cluster has no quorum, which no `--force` can make up for.
+    func requireLeader() async throws {
+        guard await self.healthyMembers().isEmpty else { return }
+        throw FaultNotReady(
+            "the cluster has no quorum; start its members, heal its faults or restore a backup"
+        )
+    }
+
+    /// Throws `FaultNotReady` unless a quorum remains while a member is down.
+    func requireQuorum(without member: String) async throws {
+        let voters = await self.roster.cluster.voters.map(\.name)
+        try await self.requireQuorum(of: voters, without: [member])
+    }
+
+    /// Throws `FaultNotReady` unless a majority of these voters is healthy, apart from those excluded.
+    func requireQuorum(of voters: [String], without excluded: [String] = []) async throws {
+        let healthy = await self.healthyMembers()
+        let count = healthy.count { voters.contains($0) && !excluded.contains($0) }
+        guard count * 2 <= voters.count else { return }
+        let absent = await self.absentVoters().filter { !excluded.contains($0) }
+        throw FaultNotReady(
+            "the cluster would lose its quorum, with \(count) of \(voters.count) voters available"
+                + (absent.isEmpty ? "" : " (not \(absent.joined(separator: ", ")))")
+        )
+    }
+
+    private func absentVoters() async -> [String] {
+        let healthy = await self.healthyMembers()
+        return await self.roster.cluster.voters.map(\.name).filter { !healthy.contains($0) }
+    }
+
+    /// Throws if the store rejects a membership change because of a voter that is unavailable.
+    ///
+    /// The same error also lasts for 5 s after a voter connects, and in a run until a fault is healed.
+    func explainReconfigurationCheck(_ error: EtcdClientError, goal: String) async throws {
+        guard !self.isOwnedByRun,
+            error.etcdError == .unhealthy || error.etcdError == .memberNotEnoughStarted,
+            await self.roster.cluster.pendingOperation?.fault.isForced == true
+        else { return }
+        let changed = await self.roster.cluster.pendingOperation?.members ?? []
+        guard let absent = await self.absentVoters().first(where: { !changed.contains($0) })
+        else { return }
+        throw ControlError(
+            "cannot \(goal): the store's strict-reconfig-check rejects it while \(absent) is"
+                + " unavailable; start, replace or remove \(absent) first"
+        )
+    }
+
+    /// Throws `FaultNotReady` unless these members are healthy.
+    func requireHealth(of members: [String], _ reason: String = "") async throws {
+        let healthy = await self.healthyMembers()
+        guard let name = members.first(where: { !healthy.contains($0) }) else { return }
+        throw FaultNotReady("\(name) is down, paused or partitioned\(reason)")
+    }
+}

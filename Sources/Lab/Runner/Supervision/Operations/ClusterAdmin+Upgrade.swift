@@ -1,0 +1,174 @@
+import TerminalText
+import ClusterModel
+import Basics
+import Chaos
+import Clusters
+import EtcdAPI
+import Faults
+
+extension ClusterAdmin {
+    /// The setting with which `ternd` reports another version than 3.6.
+    private static let compatibility = "compat-version"
+
+    /// Throws unless a store can take the place of each of these members.
+    func checkUpgrade(of members: [ResolvedMember], to store: MemberStore) async throws {
+        let cluster = await self.roster.cluster
+        let current = try await self.clusterVersion()
+        for member in members {
+            func refusal(_ reason: String) -> ControlError {
+                ControlError("cannot upgrade \(member.name): \(reason)", exitCode: 64)
+            }
+            let changed = Self.member(member, of: cluster, running: store, clusterVersion: current)
+            if let objection = try await self.objection(of: store, to: changed) {
+                throw refusal("\(store.binary) rejects its flags: \(objection)")
+            }
+            do { try await self.host.copyProgram(of: changed, isTrial: true) } catch {
+                throw refusal("\(error)")
+            }
+            if store.kind == .tern, let version = MinorVersion(changed.setting(Self.compatibility)),
+                version < current
+            {
+                throw refusal(
+                    "its \(Self.compatibility) is \(version), but the cluster is at version \(current)"
+                )
+            }
+            guard store.kind == .etcd, let version = MinorVersion(store.version) else { continue }
+            guard version >= current else {
+                let advice =
+                    current.minor == 6 && cluster.stores.contains { $0.kind == .tern }
+                    ? "for a way back to etcd 3.5, create the cluster with the flag compat-version: \"3.5\""
+                    : "give --binary with the path of etcd \(current)"
+                throw refusal(
+                    "etcd \(version) cannot join a cluster at version \(current); \(advice)"
+                )
+            }
+            guard version.minor <= current.minor + 1 else {
+                throw refusal(
+                    "a cluster at version \(current) can go up only one minor version, not to \(version)"
+                )
+            }
+            guard cluster.store(of: member).kind == .tern else { continue }
+            if version.minor >= 6, await self.hasV2Keys(member) {
+                throw refusal(
+                    "etcd \(version) does not start with API v2 keys or users; delete them first"
+                )
+            }
+            let ternctl = member.isLocal ? try Ternctl.path() : "ternctl"
+            do { _ = try await self.host.files(of: member).run(ternctl, ["version"]) } catch {
+                throw refusal("converting its data needs ternctl on \(member.host)")
+            }
+        }
+    }
+
+    /// A store's complaint about a member's flags, from the machine that has the binary.
+    private func objection(of store: MemberStore, to member: ResolvedMember) async throws -> String?
+    {
+        guard !member.isLocal, await self.roster.cluster.copiesBinary != true else {
+            return try store.objection(to: member)
+        }
+        do {
+            _ = try await self.host.files(of: member).run(
+                store.binary,
+                store.trialArguments(for: member)
+            )
+            return nil
+        } catch {
+            return "\(error)"
+        }
+    }
+
+    /// Finds the store of an upgrade: on this machine, or on a member's host if binaries are not copied.
+    func findStore(
+        kind: StoreKind?,
+        binary: String?,
+        for member: ResolvedMember
+    ) async throws -> MemberStore {
+        guard !member.isLocal, await self.roster.cluster.copiesBinary != true else {
+            return try MemberStore.find(kind: kind, binary: binary)
+        }
+        let path = binary ?? "/usr/bin/\(kind == .tern ? "ternd" : "etcd")"
+        let output = try await self.host.files(of: member).run(path, ["--version"])
+        return try MemberStore(binary: path, kind: kind, versionOutput: output)
+    }
+
+    /// Stops a member gracefully, converts its data if necessary, and starts it on the new store.
+    func upgrade(_ member: ResolvedMember, _ pending: PendingOperation) async throws -> ProbeResult
+    {
+        guard let store = pending.store else {
+            throw ControlError("\(pending.fault) has no store on record")
+        }
+        // A member that is down costs the quorum nothing more.
+        if try await self.host.absence(of: member.name) == nil, !pending.fault.isForced {
+            try await self.retry("stop \(member.name)") {
+                try await self.requireQuorum(without: member.name)
+            }
+        }
+        // A resumed upgrade may have no leader to ask.
+        let version = (try? await self.clusterVersion()) ?? MinorVersion(pending.clusterVersion)
+        await self.injector.claim(member.name, for: self.faultID)
+        try await self.host.stop(member.name)
+        let cluster = await self.roster.cluster
+        if store.kind == .etcd, cluster.store(of: member).kind == .tern {
+            try await self.migrateToEtcd(member, of: cluster, version: MinorVersion(store.version))
+        }
+        let changed = Self.member(member, of: cluster, running: store, clusterVersion: version)
+        try await self.host.copyProgram(of: changed, isTrial: false)
+        try await self.roster.update { $0.change(member.name) { $0 = changed } }
+        let status = try await self.startAndCatchUp(changed)
+        let name = StoreName.text("\(store.kind.rawValue) \(status.version)")
+        let note =
+            try await self.awaitClusterVersion() ? "" : "; the cluster version has not risen yet"
+        return .result(member.name, "runs \(name) and has caught up\(note)")
+    }
+
+    /// Converts a stopped member's data for etcd.
+    ///
+    /// If that is refused, the member is started as it was.
+    private func migrateToEtcd(
+        _ member: ResolvedMember,
+        of cluster: ResolvedCluster,
+        version: MinorVersion?
+    ) async throws {
+        let arguments =
+            ["util", "migrate", "--to", "etcd", "--data-dir", member.dataDirectory]
+            + (cluster.walDirectory(of: member).map { ["--wal-dir", $0] } ?? [])
+            + (version.map { ["--target-version", "\($0)"] } ?? [])
+        do {
+            let files = try await self.host.files(of: member)
+            _ = try await files.run(member.isLocal ? Ternctl.path() : "ternctl", arguments)
+            if let owner = cluster.systemd.owner, cluster.usesSystemd {
+                _ = try await files.run("chown", ["-R", owner] + cluster.storage(of: member))
+            }
+        } catch {
+            _ = try await self.startAndCatchUp(member)
+            throw ControlError("\(member.name) stays on ternd: \(error)")
+        }
+    }
+
+    /// A member as it runs on another store.
+    ///
+    /// `ternd` takes over from etcd 3.4 or 3.5 reporting 3.5, which keeps the way back open.
+    /// From a cluster at 3.7 it takes over reporting that version.
+    private static func member(
+        _ member: ResolvedMember,
+        of cluster: ResolvedCluster,
+        running store: MemberStore,
+        clusterVersion: MinorVersion?
+    ) -> ResolvedMember {
+        var changed = member
+        let former = cluster.store(of: member)
+        let variable = ResolvedMember.variable(for: Self.compatibility)
+        let version = clusterVersion ?? MinorVersion(former.version)
+        if store.kind == .etcd {
+            changed.extraFlags.removeAll { $0.name == Self.compatibility }
+            changed.environment.removeAll { $0.name == variable }
+        } else if former.kind == .etcd, let minor = version?.minor, minor != 6,
+            member.setting(Self.compatibility) == nil
+        {
+            changed.environment.append(EnvironmentVariable(variable, "3.\(max(5, minor))"))
+        }
+        changed.store = nil
+        if cluster.store(of: changed) != store { changed.store = store }
+        return changed
+    }
+}

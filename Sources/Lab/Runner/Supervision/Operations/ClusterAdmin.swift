@@ -1,0 +1,200 @@
+import ClusterModel
+import Chaos
+import Clusters
+import EtcdAPI
+package import EtcdClient
+import Faults
+
+/// Performs cluster operations as an operator would: step by step, waiting for each to take effect.
+///
+/// An operation that changes members is recorded as pending before its first step. Every step can be
+/// repeated, so `complete` serves both a new operation and one that a killed supervisor left behind.
+package struct ClusterAdmin: Sendable {
+    /// How long a step may take in a run, where faults delay it.
+    package static let runLimit = Duration.seconds(60)
+    /// How long a member may take to catch up, or to defragment or send its backend.
+    static let transferLimit = Duration.seconds(120)
+    /// Deleting a key that does not exist takes a Raft entry, but no revision.
+    static let filler = DeleteRangeRequest(key: Array("\0tern/log-filler".utf8))
+
+    let roster: Roster
+    let injector: FaultInjector
+    let isOwnedByRun: Bool
+    /// The operation's number among the faults; 0 for a resumed operation.
+    var faultID = 0
+
+    /// How long a step may take.
+    var limit: Duration { self.isOwnedByRun ? Self.runLimit : .seconds(30) }
+    var host: any Host { self.roster.host }
+    var clients: MemberClients { self.roster.clients }
+
+    /// Performs the remaining steps of a pending operation, and returns the results that were observed.
+    ///
+    /// After a failure the roster still describes the cluster, so that another operation can repair it.
+    func complete(_ pending: PendingOperation) async throws -> [ProbeResult] {
+        do {
+            let results = try await self.steps(of: pending)
+            try await self.roster.update { $0.pendingOperation = nil }
+            return results
+        } catch {
+            // Until all directories are replaced, only the rest of a restore gives a consistent cluster.
+            if await !self.hasStagedDirectories(for: pending) {
+                try? await self.roster.update { $0.pendingOperation = nil }
+            }
+            throw error
+        }
+    }
+
+    private func steps(of pending: PendingOperation) async throws -> [ProbeResult] {
+        if case .restore(_, let bump) = pending.fault.operation {
+            return try await self.restore(pending, bump: bump)
+        }
+        var results: [ProbeResult] = []
+        for name in pending.members {
+            // A removal may have been complete except for its record.
+            guard let member = await self.roster.cluster[name] else { continue }
+            switch pending.fault.operation {
+            case .add: results.append(try await self.add(member))
+            case .promote: results.append(try await self.promote(member))
+            case .remove: results.append(try await self.remove(member))
+            case .replace:
+                results.append(try await self.replace(member, formerID: pending.formerID))
+            case .corrupt:
+                results += try await self.startOrReplace(member, formerID: pending.formerID)
+            case .upgrade: results.append(try await self.upgrade(member, pending))
+            case .moveLeader, .compact, .defrag, .backup, .restore, nil:
+                throw ControlError("\(pending.fault) cannot be resumed")
+            }
+            try await self.roster.update { $0.pendingOperation?.members.removeAll { $0 == name } }
+            await self.injector.release(name, from: self.faultID)
+        }
+        return results
+    }
+
+    /// Repeats a step until it returns a value.
+    ///
+    /// Only errors of requests and `FaultNotReady` are retried.
+    ///
+    /// - Parameters:
+    ///   - goal: The step as an infinitive for the error message, such as `add n4`.
+    ///   - limit: How long it may take, if not the usual time.
+    ///   - step: Returns nil while its condition is not met.
+    /// - Returns: The step's value.
+    /// - Throws: `ControlError` with the last obstacle when the time is over.
+    func retry<Value>(
+        _ goal: String,
+        within limit: Duration? = nil,
+        _ step: () async throws -> Value?
+    ) async throws -> Value {
+        let limit = limit ?? self.limit
+        let deadline = ContinuousClock.now + limit
+        var obstacle = "timed out"
+        repeat {
+            guard await !self.roster.isEnded else {
+                throw ControlError("cannot \(goal): the cluster was stopped")
+            }
+            do {
+                if let value = try await step() { return value }
+                obstacle = "timed out"
+            } catch let error as EtcdClientError {
+                let isFinal = error.etcdError.map(Self.finalErrors.contains) ?? false
+                guard !isFinal else {
+                    throw ControlError("cannot \(goal): \(error.message)", exitCode: 64)
+                }
+                try await self.explainReconfigurationCheck(error, goal: goal)
+                obstacle = error.message
+            } catch let error as FaultNotReady {
+                obstacle = error.description
+            }
+            try await Task.sleep(for: .milliseconds(50))
+        } while ContinuousClock.now < deadline
+        throw ControlError("cannot \(goal) within \(limit.components.seconds) s: \(obstacle)")
+    }
+
+    /// Refusals that waiting does not change.
+    private static let finalErrors: [EtcdError] = [
+        .tooManyLearners, .memberBadURLs, .futureRev, .authFailed,
+    ]
+
+    /// The leader and a client of it, after a linearizable read has confirmed that its state is current.
+    func leader() async throws -> (member: ResolvedMember, client: EtcdClient) {
+        let claim = self.roster.observer.observations.filter(\.claimsToLead).max {
+            $0.term < $1.term
+        }
+        guard let claim, let member = await self.roster.cluster[claim.member] else {
+            throw FaultNotReady("the cluster has no leader")
+        }
+        let client = self.clients.client(of: member)
+        try await Self.read(through: client)
+        return (member, client)
+    }
+
+    /// Tries once through each voter to append an entry that changes no key.
+    func proposeFiller() async {
+        await withDiscardingTaskGroup { group in
+            for member in await self.roster.cluster.voters {
+                let client = self.clients.client(of: member)
+                group.addTask { _ = try? await client.deleteRange(Self.filler) }
+            }
+        }
+    }
+
+    /// Reads linearizably, or at a past revision, and returns the store's revision.
+    @discardableResult
+    package static func read(through client: EtcdClient, revision: Int64 = 0) async throws -> Int64
+    {
+        var request = RangeRequest()
+        request.key = Array("tern/ready".utf8)
+        request.revision = revision
+        return try await client.range(request, timeout: .seconds(2)).header?.revision ?? 0
+    }
+
+    /// Starts a member and waits until it has applied everything that was committed at that time.
+    ///
+    /// A joining member exits if the peer that it asks is behind or cut off, so it gets several starts.
+    /// `prepare` runs before each look at the running member.
+    func startAndCatchUp(
+        _ member: ResolvedMember,
+        prepare: () async throws -> Void = {}
+    ) async throws -> StatusResponse {
+        var starts = 0
+        var target: UInt64?
+        return try await self.retry("get \(member.name) to catch up", within: Self.transferLimit) {
+            if try await self.host.absence(of: member.name) != nil {
+                starts += 1
+                guard starts <= 5 else { throw try await self.startFailure(of: member.name) }
+                if starts > 1 { try await Task.sleep(for: .seconds(1)) }
+                try await self.injector.start(member.name)
+            }
+            try await prepare()
+            if target == nil {
+                target = try await self.clients.status(of: self.leader().member).raftIndex
+            }
+            let status = try await self.clients.status(of: member)
+            guard let target, status.leader != 0, status.raftAppliedIndex >= target else {
+                return nil
+            }
+            if member.isLearner != true {
+                try await Self.read(through: self.clients.client(of: member))
+            }
+            // So that a `tern status` right after the operation agrees.
+            let seen = self.roster.observer.observation(of: member.name)
+            return seen?.isReachable == true && seen?.appliedIndex ?? 0 >= target ? status : nil
+        }
+    }
+
+    private func startFailure(of name: String) async throws -> ControlError {
+        let path = try await self.host.logPath(of: name)
+        let exit = try await self.host.snapshot(of: name).lastExit ?? "an error"
+        return ControlError(
+            "\(name) exits with \(exit): \(LastWords.of(logAt: path)); its log is \(path)"
+        )
+    }
+}
+
+extension ProbeResult {
+    /// An observed result of an operation.
+    static func result(_ name: String, _ detail: String, passed: Bool = true) -> ProbeResult {
+        ProbeResult(phase: .during, name: name, passed: passed, detail: detail)
+    }
+}

@@ -1,0 +1,123 @@
+import ClusterModel
+import Chaos
+import Clusters
+import Faults
+
+extension ClusterAdmin {
+    private struct FailedStart: Error {
+        let detail: String
+    }
+
+    /// Throws `FaultNotReady` unless the member has such a file and all others are intact.
+    ///
+    /// A damaged leader would send its backend to a replaced member, so even two of five are too many.
+    /// A run has no operator, and replaces the other member itself.
+    func prepareToCorrupt(_ file: CorruptedFile, of name: String) async throws {
+        let cluster = await self.roster.cluster
+        for member in cluster.members {
+            let storage = MemberStorage(of: member, in: cluster)
+            if member.name == name, file == .snapshot, try storage.newestSnapshot() == nil {
+                throw FaultNotReady(
+                    "\(name) has no snapshot file yet; write more, or lower the flag snapshot-count"
+                )
+            }
+            guard member.name != name, storage.isDamaged else { continue }
+            if self.isOwnedByRun { try await self.injectReplacement(of: member.name) }
+            throw FaultNotReady(
+                "\(member.name) still has damaged files; run tern replace \(member.name) first"
+            )
+        }
+    }
+
+    /// Kills a member and damages a file.
+    ///
+    /// A failure is a result, because the member must still be started.
+    func damage(_ file: CorruptedFile, of member: ResolvedMember, seed: UInt64) async -> ProbeResult
+    {
+        let storage = MemberStorage(of: member, in: await self.roster.cluster)
+        await self.injector.claim(member.name, for: self.faultID)
+        do {
+            try await self.destroy(member.name)
+            guard let damage = try storage.damage(to: file, seed: seed) else {
+                return .result(member.name, "has no data to damage in that file", passed: false)
+            }
+            try storage.markDamaged()
+            try damage.apply()
+            return .result(member.name, damage.detail, passed: try damage.isPresent())
+        } catch {
+            return .result(member.name, "was not damaged: \(error)", passed: false)
+        }
+    }
+
+    /// Starts a member after the damage, and replaces it unless it catches up.
+    func startOrReplace(_ member: ResolvedMember, formerID: UInt64?) async throws -> [ProbeResult] {
+        guard try await self.listedID(of: member) == formerID else {
+            return [try await self.replace(member, formerID: formerID)]
+        }
+        let storage = MemberStorage(of: member, in: await self.roster.cluster)
+        guard storage.isDamaged else {
+            _ = try await self.startAndCatchUp(member)
+            return []
+        }
+        let events = self.host.events()
+        do {
+            try await self.startOnce(member)
+        } catch let failure as FailedStart {
+            try await self.destroy(member.name)
+            let replaced = try await self.replace(member, formerID: formerID)
+            return [.result(member.name, failure.detail), replaced]
+        }
+        Task { await self.replaceAfterCrash(member.name, storage, events) }
+        var result = ProbeResult.result(member.name, "started on the damaged file and caught up")
+        result.mark = .keepsDamage
+        return [result]
+    }
+
+    private func startOnce(_ member: ResolvedMember) async throws {
+        try await self.injector.start(member.name)
+        let pid = try await self.host.snapshot(of: member.name).pid
+        let deadline = ContinuousClock.now + .seconds(30)
+        _ = try await self.startAndCatchUp(member) {
+            let process = try await self.host.snapshot(of: member.name)
+            guard pid != nil, process.pid == pid else {
+                let words = try await self.reasonForExit(of: member.name)
+                throw FailedStart(detail: "exited with \(process.lastExit ?? "an error"): \(words)")
+            }
+            guard ContinuousClock.now < deadline else {
+                throw FailedStart(detail: "did not catch up within 30 s")
+            }
+        }
+    }
+
+    private func reasonForExit(of name: String) async throws -> String {
+        try await LastWords.spoken(logAt: self.host.logPath(of: name))
+    }
+
+    /// Follows a member for as long as it has damaged files, which it may read much later.
+    private func replaceAfterCrash(
+        _ name: String,
+        _ storage: MemberStorage,
+        _ events: AsyncStream<MemberEvent>
+    ) async {
+        var isExitRequested = false
+        for await event in events where event.member == name {
+            guard storage.isDamaged else { return }
+            switch event.kind {
+            case .started: isExitRequested = false
+            case .killed, .stopping: isExitRequested = true
+            case .exited where !isExitRequested:
+                // A replacement that fails has a record of its own.
+                try? await self.retry("replace \(name)", within: Self.transferLimit) {
+                    () -> Void? in
+                    if storage.isDamaged { try await self.injectReplacement(of: name) }
+                    return ()
+                }
+            default: break
+            }
+        }
+    }
+
+    private func injectReplacement(of name: String) async throws {
+        _ = try await self.injector.inject(Fault(words: ["replace", name]), seed: 0)
+    }
+}

@@ -1,0 +1,159 @@
+import ClusterModel
+import Chaos
+import Clusters
+import Faults
+import Platform
+
+/// The refusals that come before an operation changes anything.
+extension OperationDriver {
+    func check(_ fault: Fault, _ action: FaultAction) async throws {
+        let cluster = await self.admin.roster.cluster
+        if let pending = cluster.pendingOperation {
+            throw FaultNotReady(
+                "\(fault): \(pending.fault) is unfinished; if it has failed, tern down and tern up resume it"
+            )
+        }
+        if let problem = try await self.problem(of: fault.kind, with: action.members, in: cluster) {
+            throw ControlError("\(fault): \(problem)", exitCode: 64)
+        }
+        do {
+            try await self.checkState(for: action.members, in: cluster)
+        } catch let error as FaultNotReady {
+            throw FaultNotReady("\(fault): \(error)")
+        }
+        guard !self.isForced else { return }
+        do {
+            try await self.checkQuorum(for: action.members, in: cluster)
+        } catch let error as FaultNotReady {
+            let learner = fault.kind == .add && cluster.voters.count == 1
+            throw FaultNotReady(
+                "\(fault): \(error); "
+                    + (learner ? "add a --learner and promote it, or " : "")
+                    + "use --force to skip this check"
+            )
+        }
+    }
+
+    /// The reason why the operation makes no sense for this cluster; nil if it does.
+    private func problem(
+        of kind: FaultKind,
+        with names: [String],
+        in cluster: ResolvedCluster
+    ) async throws -> String? {
+        if let remote = cluster.members.first(where: { !$0.isLocal }), !cluster.usesSystemd {
+            return
+                "\(remote.name) runs on \(remote.host), which only the launcher systemd reaches"
+        }
+        if let obstacle = try await self.obstacleOnHosts(
+            of: names.compactMap { cluster[$0] },
+            for: kind
+        ) {
+            return obstacle
+        }
+        let learner = names.first { cluster[$0]?.isLearner == true }
+        switch self.operation {
+        case .add:
+            let data = cluster.dataDirectory(ofNew: names[0], isLocal: cluster.model.isLocal)
+            if cluster[names[0]] != nil { return "\(names[0]) is already a member" }
+            return try await self.admin.host.files(of: cluster.model).exists(data)
+                ? "\(data) already exists; delete it or choose another name" : nil
+        case .promote: return learner == nil ? "\(names[0]) is not a learner" : nil
+        case .remove, .replace:
+            return cluster.voters.map(\.name) == names
+                ? "\(names[0]) is the only voting member" : nil
+        case .moveLeader, .defrag: return learner.map { "\($0) is a learner; promote it first" }
+        case .backup(let file):
+            let path = self.admin.path(ofBackup: file)
+            if Files.isDirectory(path) { return "\(path) is a directory" }
+            if try OutputFile.replaceablePath(path) == nil {
+                return "\(path) is not a regular file"
+            }
+            return Files.isDirectory(Files.parent(of: path))
+                ? nil : "there is no directory \(Files.parent(of: path))"
+        case .restore(let file, _):
+            _ = try Ternctl.path()
+            let nested = cluster.members.first {
+                cluster.walDirectory(of: $0)?.hasPrefix($0.dataDirectory + "/") == true
+            }
+            if let nested { return "the wal-dir of \(nested.name) is inside its data directory" }
+            let path = self.admin.path(ofBackup: file)
+            if Files.isDirectory(path) { return "\(path) is a directory" }
+            guard Files.isFile(path) else { return "there is no such file" }
+            return await self.admin.isBackup(file) ? nil : "the file is not a backup, or is corrupt"
+        case .upgrade(_, let kind, let binary):
+            guard self.store == nil, let member = cluster[names[0]] else { return nil }
+            self.store = try await self.admin.findStore(
+                kind: kind.flatMap(StoreKind.init),
+                binary: binary,
+                for: member
+            )
+            return nil
+        case .corrupt, .compact: return nil
+        }
+    }
+
+    /// A host or a directory that would make the operation fail halfway.
+    private func obstacleOnHosts(
+        of members: [ResolvedMember],
+        for kind: FaultKind
+    ) async throws -> String? {
+        for member in members
+        where [.remove, .replace, .restore, .upgrade, .corrupt].contains(kind) {
+            if await self.admin.isOnLostHost(member.name) {
+                if kind == .remove { continue }
+                throw ControlError(
+                    "cannot \(kind.rawValue) \(member.name): \(member.host) cannot be reached"
+                )
+            }
+            if kind != .upgrade,
+                let obstacle = try await self.admin.obstacleToDiscarding(
+                    member,
+                    isRestore: kind == .restore
+                )
+            {
+                return obstacle
+            }
+        }
+        return nil
+    }
+
+    /// The conditions without which the operation cannot succeed.
+    private func checkState(for names: [String], in cluster: ResolvedCluster) async throws {
+        if case .restore = self.operation { return }
+        try await self.admin.requireLeader()
+        switch self.operation {
+        case .promote, .moveLeader, .defrag: try await self.admin.requireHealth(of: names)
+        case .corrupt(_, let file):
+            try await self.admin.prepareToCorrupt(file, of: names[0])
+            try await self.admin.requireHealth(
+                of: cluster.voters.map(\.name).filter { $0 != names[0] },
+                ", and a damaged \(names[0]) may need all others for its replacement"
+            )
+        case .upgrade:
+            guard let store = self.store else { return }
+            try await self.admin.checkUpgrade(of: names.compactMap { cluster[$0] }, to: store)
+        default: break
+        }
+    }
+
+    /// The conditions that `--force` overrides.
+    private func checkQuorum(for names: [String], in cluster: ResolvedCluster) async throws {
+        let voters = cluster.voters.map(\.name)
+        let others = voters.filter { !names.contains($0) }
+        let strictCheck =
+            ", and by default a cluster accepts a member only while all voters are connected"
+        switch self.operation {
+        case .add(_, let isLearner):
+            if !isLearner { try await self.admin.requireQuorum(of: voters + names) }
+            try await self.admin.requireHealth(of: others, strictCheck)
+        case .replace:
+            try await self.admin.requireQuorum(of: voters, without: names)
+            try await self.admin.requireHealth(of: others, strictCheck)
+        case .promote: try await self.admin.requireQuorum(of: voters + names)
+        case .remove: try await self.admin.requireQuorum(of: others)
+        case .upgrade:
+            for name in names { try await self.admin.requireQuorum(without: name) }
+        case .moveLeader, .compact, .defrag, .backup, .restore, .corrupt: break
+        }
+    }
+}

@@ -1,0 +1,106 @@
+import ClusterModel
+import Chaos
+import Clusters
+import Faults
+
+/// Runs a cluster operation as a fault. Its probe is the result that the operation waited for.
+actor OperationDriver: FaultDriver {
+    let operation: ClusterOperation
+    let isForced: Bool
+    var admin: ClusterAdmin
+    /// The store of an upgrade, once it has been found.
+    var store: MemberStore?
+    private var results: [ProbeResult] = []
+
+    init?(_ fault: Fault, admin: ClusterAdmin) {
+        guard let operation = fault.operation else { return nil }
+        self.operation = operation
+        self.isForced = fault.isForced
+        self.admin = admin
+    }
+
+    func apply(_ fault: ActiveFault) async throws {
+        self.admin.faultID = fault.id
+        let admin = self.admin
+        let cluster = await admin.roster.cluster
+        let members = fault.action.members.compactMap { cluster[$0] }
+        switch self.operation {
+        case .moveLeader: self.results = [try await admin.moveLeader(to: members[0])]
+        case .compact(let revision): self.results = [try await admin.compact(upTo: revision)]
+        case .defrag:
+            for member in members { self.results.append(try await admin.defragment(member)) }
+        case .backup(let file): self.results = [try await admin.backUp(to: file)]
+        case .corrupt(_, let file):
+            let pending = try await self.begin(fault, on: members)
+            let damage = await admin.damage(file, of: members[0], seed: fault.seed)
+            self.results = try await [damage] + admin.complete(pending)
+        case .add, .promote, .remove, .replace, .upgrade, .restore:
+            self.results = try await admin.complete(self.begin(fault, on: members))
+        }
+        self.results += self.skippedMembers(of: fault, in: cluster)
+    }
+
+    /// The members that `@all` did not match.
+    private func skippedMembers(
+        of fault: ActiveFault,
+        in cluster: ResolvedCluster
+    ) -> [ProbeResult] {
+        guard fault.record.fault.targets.contains(.all) else { return [] }
+        var results: [ProbeResult] = []
+        for member in cluster.members where !fault.action.members.contains(member.name) {
+            let isLearner = member.isLearner == true && fault.record.fault.kind != .upgrade
+            let reason = isLearner ? "is a learner" : "was not running"
+            results.append(.result(member.name, "was skipped, because it \(reason)"))
+        }
+        return results
+    }
+
+    /// Records the operation as pending, with all that is needed to complete it after a crash.
+    private func begin(
+        _ fault: ActiveFault,
+        on members: [ResolvedMember]
+    ) async throws -> PendingOperation {
+        var pending = PendingOperation(fault.record.fault, members: fault.action.members)
+        var added: ResolvedMember?
+        switch self.operation {
+        case .add(_, let isLearner):
+            added = try await self.admin.roster.newMember(pending.members[0], isLearner: isLearner)
+            await self.admin.injector.claim(pending.members[0], for: fault.id)
+        case .replace, .corrupt: pending.formerID = try await self.admin.listedID(of: members[0])
+        case .upgrade:
+            // The leader goes last, so that there is only one election.
+            let leader = self.admin.roster.observer.leader.member
+            pending.members =
+                pending.members.filter { $0 != leader } + pending.members.filter { $0 == leader }
+            pending.store = self.store
+            pending.clusterVersion = "\(try await self.admin.clusterVersion())"
+        case .restore(let file, let bump):
+            let revision = try await self.admin.revision(ofBackup: file)
+            // An empty store is at revision 1, but etcd's bump counts from its newest key.
+            let amount = bump > 0 && revision == 1 ? bump + 1 : bump
+            try await self.admin.stageRestore(from: file, bump: amount)
+            pending.formerID = self.admin.roster.observer.census.clusterID
+            pending.backupRevision = revision
+        case .promote, .remove, .moveLeader, .compact, .defrag, .backup: break
+        }
+        try await self.admin.roster.update { [pending, added] cluster in
+            cluster.pendingOperation = pending
+            if let added { cluster.changeMembers { $0.append(added) } }
+        }
+        return pending
+    }
+
+    func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) -> [ProbeResult] {
+        guard phase == .during else { return [] }
+        return self.results.isEmpty
+            ? [.result("cluster", "no result was observed", passed: false)] : self.results
+    }
+
+    /// An operation does not last.
+    func recheck(_ fault: ActiveFault) -> [String] { [] }
+
+    func awaitEnd(of fault: ActiveFault) -> Bool { false }
+
+    /// An operation is permanent.
+    func undo(_ fault: ActiveFault) {}
+}

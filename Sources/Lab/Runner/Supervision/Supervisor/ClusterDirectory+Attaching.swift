@@ -1,0 +1,73 @@
+import ClusterModel
+import LabPlatform
+import Clusters
+import Platform
+
+extension ClusterDirectory {
+    /// The cluster's name, as its directory is called in the catalog.
+    package var name: String {
+        self.path.split(separator: "/").last.map(String.init) ?? self.path
+    }
+
+    /// A client of the cluster's supervisor.
+    ///
+    /// An installed cluster gets one if it has none.
+    package func runningClient() async throws -> ControlClient {
+        if self.isInstalled, !self.isSupervised { try await self.attach() }
+        switch self.supervision() {
+        case .running:
+            return self.client
+        case .stale where (try? self.cluster())?.usesSystemd == true:
+            throw ControlError(
+                "the supervisor of \(self.name) was killed; its members still run, and their hosts end"
+                    + " the faults; attach with tern up \(self.name), or stop them with tern down \(self.name)"
+            )
+        case .stale:
+            throw ControlError(
+                "the supervisor of \(self.name) was killed; run tern up \(self.name) to restart"
+                    + " the cluster, or tern down \(self.name) to clean up"
+            )
+        case .none:
+            throw ControlError(
+                "cluster \(self.name) is down; start it with tern up \(self.name)",
+                exitCode: 64
+            )
+        }
+    }
+}
+
+extension ClusterDirectory {
+    /// Whether the cluster's units stay on their hosts, with or without a supervisor.
+    package var isInstalled: Bool { (try? self.cluster())?.isInstalled == true }
+
+    package var isSupervised: Bool { if case .running = self.supervision() { true } else { false } }
+
+    /// Says what became of a supervisor that has stopped answering, once it has had time to clean up.
+    package func awaitSupervisorEnd() async -> String {
+        await pollUntil(within: .seconds(2)) { !self.isSupervised }
+        return switch self.supervision() {
+        case .none: "cluster \(self.name) is down"
+        case .stale: "the supervisor of cluster \(self.name) was killed"
+        case .running: "the connection to the supervisor of cluster \(self.name) was lost"
+        }
+    }
+
+    /// Starts a supervisor for installed units, and gives it a moment to observe the members.
+    private func attach() async throws {
+        if case .stale(let record) = self.supervision() { try self.cleanUpAfterDeath(of: record) }
+        do {
+            _ = try await SupervisorProcess.start(in: self, ownership: .detached)
+        } catch {
+            // Another command may have been faster.
+            guard self.isSupervised else { throw error }
+        }
+        try await pollUntil(within: .seconds(3)) {
+            let status = try await self.client.status()
+            let isSeen = status.members.allSatisfy {
+                !$0.process.state.hasProcess || $0.observation != nil
+            }
+            let claims = status.members.contains { $0.observation?.claimsToLead == true }
+            return isSeen && (!claims || !status.leader.isEmpty)
+        }
+    }
+}

@@ -1,0 +1,116 @@
+import ClusterModel
+import Chaos
+import Clusters
+import Platform
+
+/// The current members of a supervised cluster. Its record, units, links and observer follow each change.
+actor Roster {
+    nonisolated let directory: ClusterDirectory
+    nonisolated let launchers: Launchers
+    nonisolated let clients: MemberClients
+    nonisolated let observer: Observer
+    nonisolated let fabric: LinkFabric
+    private(set) var cluster: ResolvedCluster
+    private(set) var isEnded = false
+    /// The store revision just before each backup of a run, by file.
+    private(set) var revisionsAtBackup: [String: Int64] = [:]
+    private var injector: FaultInjector?
+    /// The ports of added members, held until the supervisor ends.
+    private var reservations: [PortReservation] = []
+    private nonisolated let listener: @Sendable (SupervisorEvent) -> Void
+
+    /// Installs the members' units and opens their links; starts nothing.
+    init(
+        _ access: ClusterAccess,
+        in directory: ClusterDirectory,
+        on launchers: Launchers,
+        listener: @escaping @Sendable (SupervisorEvent) -> Void
+    ) async throws {
+        self.cluster = access.cluster
+        self.directory = directory
+        self.launchers = launchers
+        self.listener = listener
+        self.clients = MemberClients(access)
+        self.observer = Observer.etcd(self.clients)
+        try await launchers.members.install(access.cluster, from: directory.unitsPath)
+        self.fabric = try await LinkFabric.start(members: access.fabricMembers, seed: 0)
+    }
+
+    nonisolated var host: any Host { self.launchers.members }
+
+    /// The members' network namespaces; nil for other links.
+    var network: ClusterNetwork? { get async { await self.launchers.processes?.network } }
+
+    /// Makes an injector follow the roster too.
+    func attach(_ injector: FaultInjector) async {
+        self.injector = injector
+        await injector.follow(self.clients.access.fabricMembers, of: self.cluster)
+    }
+
+    func noteBackup(_ file: String, after revision: Int64) {
+        self.revisionsAtBackup[file] = revision
+    }
+
+    /// A member that is not in the roster yet, with its ports reserved.
+    func newMember(_ name: String, isLearner: Bool) async throws -> ResolvedMember {
+        guard self.cluster.model.isLocal else {
+            return self.cluster.newMember(name, isLearner: isLearner, ports: nil)
+        }
+        let ports = try PortReservation(count: 4, for: "\(self.cluster.name)/\(name)")
+        self.reservations.append(ports)
+        var member = self.cluster.newMember(name, isLearner: isLearner, ports: ports)
+        if let number = await self.network?.unusedNumber { member.place(inNamespace: number) }
+        return member
+    }
+
+    /// Changes the cluster's record atomically, and then everything that depends on it.
+    ///
+    /// Only one operation runs at a time, so calls do not overlap.
+    func update(_ change: (inout ResolvedCluster) -> Void) async throws {
+        // An unfinished operation must stay on record for `tern up`.
+        guard !self.isEnded else { throw ControlError("cluster \(self.cluster.name) was stopped") }
+        let before = self.cluster
+        var cluster = before
+        change(&cluster)
+        try self.directory.write(cluster, to: self.directory.clusterPath)
+        self.cluster = cluster
+        defer {
+            if cluster.established.members != before.established.members {
+                self.listener(.roster(cluster.established, time: MonotonicClock.now()))
+            }
+        }
+        guard cluster.members != before.members else { return }
+        try self.directory.follow(cluster, after: before)
+        let access = try ClusterAccess(cluster)
+        try await self.host.install(cluster, from: self.directory.unitsPath)
+        try await self.fabric.follow(access.fabricMembers)
+        await self.injector?.follow(access.fabricMembers, of: cluster)
+        // The observer's first request needs the new member's TLS settings.
+        await self.clients.follow(access)
+        self.observer.follow(cluster.members)
+        for member in before.members where cluster[member.name] == nil {
+            try await self.host.uninstall(member.name)
+        }
+    }
+
+    nonisolated func announce(_ event: SupervisorEvent) { self.listener(event) }
+
+    /// Stops the observer and all processes.
+    func end(isOrderly: Bool) async {
+        self.isEnded = true
+        let leader = self.observer.leader.member
+        await self.observer.stop()
+        await self.clients.shutdown()
+        await self.host.end(isOrderly: isOrderly, leader: leader)
+        for name in self.cluster.dependencyNames.reversed() where isOrderly {
+            try? await self.launchers.services.stop(name)
+        }
+        await self.launchers.services.end(isOrderly: isOrderly)
+    }
+}
+
+extension ClusterAccess {
+    var fabricMembers: [FabricMember] {
+        self.cluster.launchedMembers.map { FabricMember($0, self) }
+    }
+}

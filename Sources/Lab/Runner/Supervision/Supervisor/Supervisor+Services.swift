@@ -1,0 +1,58 @@
+import ClusterModel
+import Chaos
+import Clusters
+import LabPlatform
+import Platform
+
+extension Supervisor {
+    private var services: ProcessLauncher { self.roster.launchers.services }
+
+    /// Starts each dependency when the one before it is ready.
+    func startDependencies(of cluster: ResolvedCluster) async throws {
+        for service in cluster.dependencies ?? [] {
+            var environment = Environment.all()
+            environment["TERN_DATA_DIR"] = cluster.dataDirectory(of: service)
+            try Files.makeDirectories(cluster.dataDirectory(of: service))
+            try await self.services.install(service, environment: environment)
+            try await self.start([service])
+        }
+    }
+
+    /// Starts the instances of one program, and returns when they are ready.
+    func launch(
+        _ instances: [Service],
+        environment: [String: String],
+        hasProxies: Bool
+    ) async throws {
+        for instance in instances {
+            var environment = environment
+            environment["TERN_INSTANCE"] = instance.name
+            let proxies = hasProxies ? try await InstanceLinks(self.roster.clients.access) : nil
+            if let proxies {
+                environment[LabState.variable(for: "endpoints")] = await proxies.endpoints()
+            }
+            try await self.services.install(instance, environment: environment)
+            await self.faults.add(instance: instance, proxies: proxies)
+        }
+        try await self.start(instances)
+    }
+
+    private func start(_ services: [Service]) async throws {
+        for service in services { try await self.services.start(service.name) }
+        for service in services where service.readiness.hasConditions {
+            try? await self.services.wait(
+                for: service.name,
+                toBe: [.running, .stopped, .failed],
+                within: service.readiness.timeout
+            )
+            guard await !self.services.wasReady(service.name) else { continue }
+            let exit = try await self.services.snapshot(of: service.name).lastExit
+            let problem =
+                exit.map { "terminated with \($0) before it was ready" }
+                ?? "was not ready within \(Quantity.text(of: service.readiness.timeout))"
+            throw ControlError(
+                "\(service.name) \(problem); its log is \(try await self.services.logPath(of: service.name))"
+            )
+        }
+    }
+}

@@ -1,0 +1,132 @@
+import ClusterModel
+import Chaos
+import Clusters
+import EtcdAPI
+import EtcdClient
+import LabPlatform
+import Platform
+
+extension Supervisor {
+    /// The observer's answers without those of members whose process has ended since.
+    ///
+    /// The observer asks now and then; the launcher knows at once who has no process.
+    private func census(of snapshots: [MemberSnapshot]) -> ClusterCensus {
+        let down = Set(snapshots.filter { !$0.state.hasProcess }.map(\.member))
+        let observations = self.observer.observations.map { observation in
+            var observation = observation
+            if down.contains(observation.member) { observation.isReachable = false }
+            return observation
+        }
+        return ClusterCensus(observations, previous: self.observer.census.clusterID)
+    }
+
+    /// The leader, empty when there is none, and the term as the members' answers have it.
+    private func leadership(
+        _ census: ClusterCensus,
+        _ snapshots: [MemberSnapshot]
+    ) -> (leader: String, term: UInt64) {
+        if census.claimants.count > 1, let leader = census.confirmedLeader() {
+            return (leader.member, leader.term)
+        }
+        let seen = self.observer.leader
+        let isGone = snapshots.contains { $0.member == seen.member && !$0.state.hasProcess }
+        if !isGone, !seen.member.isEmpty { return (seen.member, seen.term) }
+        // Restored members that have no leader yet are below the observer's term.
+        let term = census.own.filter(\.isReachable).map(\.term).max() ?? seen.term
+        return ("", term)
+    }
+
+    /// A sentence for a member that is stuck starting because it and its peers reject each other.
+    ///
+    /// A member that is restored alone with its peers' addresses never answers, so only its log tells.
+    private static func rejection(of member: MemberStatus) -> String? {
+        let startTimeMax: Int64 = 2_000_000_000
+        guard member.process.state == .starting, member.observation?.isReachable != true,
+            let start = member.process.startedAt, MonotonicClock.now() - start > startTimeMax,
+            LastWords.reportsClusterMismatch(logAt: member.logPath)
+        else { return nil }
+        return
+            "\(member.process.member) and its peers are in different clusters: it does not respond,"
+            + " and \(member.logPath) reports a cluster ID mismatch"
+    }
+
+    /// The members that a client has removed.
+    ///
+    /// The leader is asked only if a member is silent and no fault or operation explains that.
+    private func removedMembers() async -> [String] {
+        let cluster = await self.roster.cluster
+        let answering = self.census(of: await self.host.snapshots()).own.filter(\.isReachable).map(
+            \.member
+        )
+        let silent = cluster.members.filter { !answering.contains($0.name) }
+        guard !silent.isEmpty, cluster.pendingOperation == nil,
+            await self.faults.activeRecords.isEmpty,
+            let leader = cluster[self.observer.leader.member], answering.contains(leader.name),
+            let listed = try? await self.roster.clients.client(of: leader).memberList().members
+        else { return [] }
+        return silent.filter { member in
+            !listed.contains {
+                $0.name == member.name || $0.peerURLs.contains("\(member.advertisePeerURL)")
+            }
+        }.map(\.name)
+    }
+
+    func status() async -> ClusterStatus {
+        let removed = await self.removedMembers()
+        let snapshots = await self.host.snapshots()
+        let cluster = await self.roster.cluster
+        let store = cluster.stores.count == 1 ? cluster.stores[0] : nil
+        let census = self.census(of: snapshots)
+        let (leader, term) = self.leadership(census, snapshots)
+        // A member reads its two indices one after the other: the second may be past the first.
+        let furthest =
+            census.own.filter(\.isReachable).map { max($0.raftIndex, $0.appliedIndex) }.max() ?? 0
+        var members: [MemberStatus] = []
+        for snapshot in snapshots {
+            guard let member = cluster[snapshot.member] else { continue }
+            let own = census.own.first { $0.member == snapshot.member }
+            let foreign = census.foreign.first { $0.member == snapshot.member }
+            members.append(
+                MemberStatus(
+                    process: snapshot,
+                    clientURL: "\(member.advertiseClientURL)",
+                    listenClientURL: "\(member.listenClientURL)",
+                    observation: snapshot.state.hasProcess ? own ?? foreign : nil,
+                    isLeader: leader == snapshot.member,
+                    isForeign: foreign?.isReachable == true,
+                    lag: own.flatMap { $0.isReachable ? furthest - $0.appliedIndex : nil },
+                    logPath: (try? await self.host.logPath(of: snapshot.member)) ?? "",
+                    store: cluster.store(of: member),
+                    isLearner: member.isLearner ?? false,
+                    isRemoved: removed.contains(member.name) ? true : nil
+                )
+            )
+        }
+        let services = await self.roster.launchers.services.snapshots()
+        return ClusterStatus(
+            name: cluster.name,
+            directory: self.directory.path,
+            storeKind: store?.kind ?? cluster.storeKind,
+            version: store?.version ?? cluster.version,
+            links: cluster.links,
+            security: cluster.security,
+            supervisor: ProcessIdentity.current,
+            guardian: self.guardian.process.identity,
+            isOwnedByRun: self.isOwnedByRun,
+            time: MonotonicClock.now(),
+            conflicts: census.conflicts
+                + members.compactMap { $0.removalText ?? Self.rejection(of: $0) }
+                + snapshots.compactMap { member in
+                    member.hostProblem.map { "\(member.member): \($0)" }
+                },
+            clusterID: census.clusterID,
+            leader: leader,
+            term: term,
+            revision: census.own.map(\.revision).max() ?? 0,
+            members: members,
+            activeFaults: await self.faults.activeRecords,
+            unsupportedDirectives: await self.host.unsupportedDirectives,
+            services: services.isEmpty ? nil : services
+        )
+    }
+}

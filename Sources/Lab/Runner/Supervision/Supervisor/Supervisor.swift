@@ -1,0 +1,280 @@
+import ClusterModel
+import Basics
+import Chaos
+import Clusters
+import Faults
+import LabPlatform
+import Platform
+
+/// Supervises one cluster: its members, proxies and faults.
+///
+/// Everything it owns ends with its process: members by the parent-death signal and the guardian,
+/// proxies because they are sockets of this process. Under systemd, each host's lease ends the faults.
+actor Supervisor {
+    nonisolated let directory: ClusterDirectory
+    nonisolated let events = Broadcast<SupervisorEvent>()
+    nonisolated let roster: Roster
+    let guardian: Guardian
+    let faults: FaultInjector
+    let isOwnedByRun: Bool
+    private let name: String
+    private let journal: SupervisorJournal
+    private var followers: [Task<Void, Never>] = []
+    private var processes: [String: ProcessIdentity] = [:]
+    /// The completion of an operation that an earlier supervisor left unfinished.
+    private var resumption: Task<Void, any Error>?
+    private var isEnding = false
+    /// The time of the last request, and the number of those in progress.
+    private var activity = (time: ContinuousClock.now, requests: 0)
+    private let startedAt = MonotonicClock.wallSeconds()
+
+    nonisolated var host: any Host { self.roster.host }
+    nonisolated var observer: Observer { self.roster.observer }
+
+    /// Takes over a prepared cluster: opens its proxies, but starts no member yet.
+    init(directory: ClusterDirectory, cluster: ResolvedCluster, isOwnedByRun: Bool) async throws {
+        self.directory = directory
+        self.name = cluster.name
+        self.isOwnedByRun = isOwnedByRun
+        self.journal = SupervisorJournal(cluster: cluster.name)
+        let access = try ClusterAccess(cluster)
+        self.guardian = try await Guardian.start()
+        let (events, journal) = (self.events, self.journal)
+        let launchers = try Launchers(
+            access,
+            logDirectory: directory.logsPath,
+            runtimeDirectory: directory.runtimePath,
+            guardian: self.guardian
+        )
+        do {
+            self.roster = try await Roster(access, in: directory, on: launchers) { event in
+                journal.write(event)
+                events.send(event)
+            }
+        } catch {
+            await launchers.members.end(isOrderly: false, leader: nil)
+            throw error
+        }
+        self.faults = try await SupervisedFaults.make(for: self.roster, isOwnedByRun: isOwnedByRun)
+    }
+
+    /// Starts the members, unless they are installed; throws when one cannot be executed.
+    ///
+    /// An unfinished operation continues in the background, and starts its own members.
+    func start() async throws {
+        try self.writeRecord()
+        if let ignored = UnsupportedDirectives.sentence(await self.host.unsupportedDirectives) {
+            self.journal.write(ignored)
+        }
+        self.follow()
+        self.observer.start()
+        let cluster = await self.roster.cluster
+        try await self.startDependencies(of: cluster)
+        let reserved = cluster.pendingOperation?.reservedMembers ?? []
+        for member in cluster.launchedMembers where !reserved.contains(member.name) {
+            // Under systemd, a member may have outlived an earlier supervisor.
+            if let invocation = try await self.host.invocation(of: member.name) {
+                await self.roster.fabric.memberStarted(member.name, as: invocation)
+            } else if cluster.isInstalled != true {
+                try await self.host.start(member.name)
+            }
+        }
+        guard let pending = cluster.pendingOperation else { return }
+        self.journal.write("resuming \(pending.fault)")
+        let admin = ClusterAdmin(roster: self.roster, injector: self.faults, isOwnedByRun: false)
+        self.resumption = Task { _ = try await admin.complete(pending) }
+    }
+
+    /// Ends members and observer, and removes the traces of this supervisor.
+    ///
+    /// The proxies end with the process: a fault that is just being healed may still need them.
+    func end(isOrderly: Bool) async {
+        guard !self.isEnding else { return }
+        self.isEnding = true
+        await self.roster.end(isOrderly: isOrderly)
+        for follower in self.followers { await follower.value }
+        try? self.directory.removeTraces()
+        self.events.finish()
+    }
+
+    /// Returns when an installed cluster has had no request and no fault for a minute; never for others.
+    func awaitIdleness() async throws {
+        let isAttached = await self.roster.cluster.isInstalled == true && !self.isOwnedByRun
+        while true {
+            try await Task.sleep(for: .seconds(isAttached ? 5 : 3_600))
+            if await !self.faults.activeRecords.isEmpty { self.activity.time = .now }
+            let isIdle = self.activity.requests == 0 && self.activity.time + .seconds(60) < .now
+            if isAttached, isIdle, await self.roster.cluster.pendingOperation == nil { return }
+        }
+    }
+
+    private func follow() {
+        let members = self.host.events()
+        let services = self.roster.launchers.services.events()
+        self.followers.append(
+            Task { for await event in services { await self.take(service: event) } }
+        )
+        let leaders = self.observer.leaderChanges()
+        let catchUps = self.observer.catchUps()
+        if let reconnections = self.roster.launchers.systemd?.reconnections.listen() {
+            // A host ends its faults when it loses the connection.
+            self.followers.append(
+                Task {
+                    for await members in reconnections {
+                        await self.faults.healAll(affecting: members)
+                    }
+                }
+            )
+        }
+        self.followers.append(
+            Task {
+                for await event in members { await self.take(event) }
+            }
+        )
+        self.followers.append(
+            Task {
+                for await change in leaders { self.roster.announce(.leader(change)) }
+            }
+        )
+        self.followers.append(
+            Task {
+                for await catchUp in catchUps { self.roster.announce(.caughtUp(catchUp)) }
+            }
+        )
+    }
+
+    private func take(_ event: MemberEvent) async {
+        switch event.kind {
+        case .started:
+            if let invocation = try? await self.host.invocation(of: event.member) {
+                await self.roster.fabric.memberStarted(event.member, as: invocation)
+            }
+            self.processes[event.member] = try? await self.host.snapshot(of: event.member).process
+            try? self.writeRecord()
+        case .exited:
+            await self.roster.fabric.memberStopped(event.member)
+            self.processes[event.member] = nil
+            try? self.writeRecord()
+        // ternd reports a new status with every revision; `tern status -v` shows the newest.
+        case .status: return
+        default:
+            break
+        }
+        self.roster.announce(.member(event))
+    }
+
+    private func take(service event: MemberEvent) async {
+        // A program's lines are in its own log.
+        guard event.kind != .status else { return self.events.send(.service(event)) }
+        self.roster.announce(.service(event))
+        self.processes[event.member] = try? await self.roster.launchers.services.snapshot(
+            of: event.member
+        ).process
+        try? self.writeRecord()
+    }
+
+    private func writeRecord() throws {
+        guard !self.isEnding else { return }
+        let record = SupervisorRecord(
+            cluster: self.name,
+            supervisor: ProcessIdentity.current,
+            guardian: self.guardian.process.identity,
+            members: self.processes,
+            isOwnedByRun: self.isOwnedByRun,
+            startedAt: self.startedAt
+        )
+        try self.directory.write(record, to: self.directory.recordPath)
+    }
+}
+
+extension Supervisor {
+    /// Answers a request other than `events` and `down`, which concern the whole process.
+    func answer(_ request: ControlRequest) async -> ControlResponse {
+        self.activity.requests += 1
+        defer { self.activity = (.now, self.activity.requests - 1) }
+        do {
+            return try await self.perform(request)
+        } catch let error as any ExitCoded {
+            return .refused(sentence: error.description, exitCode: error.exitCode)
+        } catch {
+            return .refused(sentence: "\(error)", exitCode: 3)
+        }
+    }
+
+    private func perform(_ request: ControlRequest) async throws -> ControlResponse {
+        switch request {
+        case .status:
+            return .status(await self.status())
+        case .resolve(let targets):
+            let seed = UInt64.random(in: 0...9_999)
+            return .members(try await self.faults.members(of: targets, seed: seed))
+        case .start(let members):
+            try await self.each(members) { try await self.faults.start($0) }
+        case .stop(let members):
+            try await self.each(members) { try await self.roster.launchers.stop($0) }
+        case .restart(let members):
+            try await self.each(members) { member in
+                try await self.roster.launchers.stop(member)
+                try await self.faults.start(member)
+            }
+        case .unpause(let members):
+            try await self.each(members) { try await self.faults.unpause($0) }
+        case .inject(let fault, let milliseconds, let seed, let since, let holder):
+            // A person can decide what to do about a refusal; a run can only wait.
+            let patience = self.isOwnedByRun ? ClusterAdmin.runLimit : .zero
+            return .fault(
+                try await self.faults.inject(
+                    fault,
+                    seed: seed,
+                    for: milliseconds.map { .milliseconds($0) },
+                    patience: patience,
+                    since: since,
+                    holder: holder
+                )
+            )
+        case .heal(let id):
+            return .faults(try await self.heal(id))
+        case .faults:
+            return .faults(await self.faults.records)
+        case .launch(let instances, let environment, let hasProxies):
+            try await self.launch(instances, environment: environment, hasProxies: hasProxies)
+        case .delays:
+            return .delays(await self.roster.fabric.delays.delays + self.observer.delays)
+        case .awaitReady(let members, let limit, let advice):
+            try await ClusterReadiness(client: self.directory.client).wait(
+                for: members,
+                within: limit,
+                advice: advice
+            )
+        case .resume:
+            try await self.resumption?.value
+        case .events, .down:
+            preconditionFailure("the connection answers \(request) itself")
+        }
+        return .done
+    }
+
+    /// Does something to each of the named members, to all when none is named; knows them all
+    /// before it touches any.
+    private func each(_ names: [String], _ body: (String) async throws -> Void) async throws {
+        for name in names { _ = try await self.roster.launchers.host(of: name).snapshot(of: name) }
+        let names = names.isEmpty ? await self.host.snapshots().map(\.member) : names
+        if let pending = await self.roster.cluster.pendingOperation,
+            let name = names.first(where: pending.members.contains)
+        {
+            throw ControlError("\(pending.fault) is working on \(name); retry when it has finished")
+        }
+        for name in names { try await body(name) }
+    }
+
+    private func heal(_ id: Int?) async throws -> [FaultRecord] {
+        guard let id else { return await self.faults.healAll() }
+        guard let record = await self.faults.heal(id) else {
+            let active = await self.faults.activeRecords.map { "\($0.id) (\($0.fault))" }
+            let known =
+                active.isEmpty ? "none is active" : "active: \(active.joined(separator: ", "))"
+            throw ControlError("there is no active fault \(id); \(known)", exitCode: 64)
+        }
+        return [record]
+    }
+}
