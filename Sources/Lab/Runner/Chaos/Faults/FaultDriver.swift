@@ -45,6 +45,7 @@ extension FaultInjector {
         { LinkFaultDriver($0, injector: $1) },
         { PowerLossDriver($0, injector: $1) },
         { ClockFaultDriver($0, injector: $1) },
+        { SlowCPUDriver($0, injector: $1) },
     ]
 }
 

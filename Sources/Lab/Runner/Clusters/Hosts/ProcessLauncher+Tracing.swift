@@ -35,4 +35,17 @@ extension ProcessLauncher {
         }
         throw LaunchError.timedOut(name, "stopped")
     }
+
+    /// Stops a process group for a short time, without a change of its state.
+    ///
+    /// - Returns: Whether the kernel showed it stopped at the end; nil if it is paused or has no process.
+    package func suspend(_ name: String, for time: Duration) async -> Bool? {
+        guard let managed = self.members[name], let child = managed.child, managed.state != .paused
+        else { return nil }
+        child.signalGroup(SIGSTOP)
+        try? await Task.sleep(for: time)
+        defer { if self.members[name]?.pausedChild !== child { child.signalGroup(SIGCONT) } }
+        // A thread in a system call that cannot be interrupted does not run either.
+        return ProcessTable.state(of: child.pid).map { $0.isStopped || $0.state == "D" }
+    }
 }

@@ -1,0 +1,102 @@
+import Faults
+import Histories
+import Platform
+import Runs
+import TestSupport
+import Testing
+import Verdicts
+
+@Suite struct ServiceTests {
+    private func shell(_ experiment: String, dependency: String = "sleep 100") throws -> Shell {
+        let shell = try Shell(
+            experiment: "rate: 50\nclients: 2\n" + experiment,
+            cluster: "./own.yaml"
+        )
+        try shell.write(
+            """
+            apiVersion: tern/v1
+            kind: Cluster
+            name: own
+            members: 1
+            store: {kind: tern}
+            dependencies:
+              - {name: db, command: [sh, -c, 'sleep 0.2; echo db >>order; \(dependency)'], ready: {command: [test, -e, order]}}
+            """,
+            to: "own.yaml"
+        )
+        return shell
+    }
+
+    @Test func `services start in order, and a nemesis hits them`() async throws {
+        let shell = try self.shell(
+            """
+            duration: 3s
+            seed: 1
+            programs:
+              - {name: web, command: [sh, -c, 'sleep 0.2; echo web >>order; echo up; sleep 100'], ready: {output: up}}
+              - {name: job, command: [sh, -c, 'echo job >>order; sleep 100']}
+            nemesis: {weights: {kill: 1, pause: 1, slow-cpu: 1}, targets: [web1, db], interval: 500ms, duration: 200ms, quiet: 900ms}
+            """
+        )
+        let faults = try await shell.run(store: "tern").faults
+        #expect(try Files.readText(shell.path("order")).hasPrefix("db\nweb\njob\n"))
+        #expect(Set(faults.flatMap(\.resolved)) == ["web1", "db"])
+        #expect(shell.processes().isEmpty)
+    }
+
+    @Test(arguments: [("test -e again && sleep 100; touch again; exit 1", Int32(0)), ("exit 1", 1)])
+    func `a restart policy covers an exit, but no crash loop`(
+        _ script: String,
+        _ status: Int32
+    ) async throws {
+        let shell = try self.shell("duration: 3s\nprogram: {restart: on-failure}")
+        let output = try await shell.expect(status, "run try.yaml", script: script)
+        #expect(output.contains(status == 0 ? "1 restart" : "app1 ended with"))
+    }
+
+    @Test func `a program that is never ready fails the run`() async throws {
+        let shell = try self.shell("program: {ready: {output: up, timeout: 100ms}}")
+        #expect(
+            try await shell.expect(3, "run try.yaml", script: "sleep 100").contains(
+                "app1 was not ready"
+            )
+        )
+    }
+
+    @Test func `a dependency that fails makes the run inconclusive`() async throws {
+        let shell = try self.shell(
+            "duration: 1s",
+            dependency: "until test -e go; do sleep 0.05; done; exit 7"
+        )
+        #expect(
+            try await shell.expect(2, "run try.yaml", script: "touch go; sleep 100").contains(
+                "dependency db ended"
+            )
+        )
+    }
+
+    @Test func `a restore is checked beside a program that writes`() async throws {
+        let shell = try self.shell(
+            "duration: 4s\nschedule: [{at: 1s, fault: backup b.db}, {at: 2s, fault: restore b.db}]"
+        )
+        let script = "while :; do '\(try BuiltTool.path("ternctl"))' put own value; sleep 0.1; done"
+        #expect(try await shell.expect(0, "run try.yaml", script: script).contains("rolled back"))
+    }
+
+    @Test func `slow-cpu takes processor time away, and its probe notices sabotage`() async throws {
+        let shell = try self.shell("duration: 3s\nschedule: [{at: 0s, fault: slow-cpu app1 5%}]")
+        let script =
+            "exec python3 -c 'import time\nwhile True: open(\"used\", \"a\").write(f\"{time.process_time()}\\n\"); sum(range(10**5))'"
+        try await shell.expect(0, "run try.yaml", script: script)
+        let used = try Files.readText(shell.path("used")).split(separator: "\n").compactMap {
+            Double($0)
+        }
+        #expect(try #require(used.max()) < 1.5)
+        try await shell.expect(
+            2,
+            "run try.yaml --duration 500ms",
+            script: "sleep 100",
+            with: ["TERN_SABOTAGE": "slow-cpu"]
+        )
+    }
+}
