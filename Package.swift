@@ -367,7 +367,7 @@ let package = Package(
                 "DataDirectories", "EtcdAPI", "EtcdAPISupport", "EtcdClient", "EtcdServer",
                 "Faults", "GRPCTransport", "Histories", "MVCC", "MVCCSupport", "PeerTransport",
                 "Platform", "Raft", "ReplicaCore", "Reports", "Runs", "Simulator", "Storage",
-                "StoreBasics", "Supervision", "TLS", "V2", "Verdicts", "X509Support",
+                "StoreBasics", "Supervision", "TestSupport", "TLS", "V2", "Verdicts", "X509Support",
             ] + nio,
             path: "Tools/Fuzz",
             swiftSettings: strict

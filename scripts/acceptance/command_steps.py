@@ -99,7 +99,7 @@ LAST = [*below("ternctl", "downgrade validate: 3.5", "downgrade enable: 3.5", "d
         *below(V2, "member add: m4 $FREE_OTHER")]
 
 FAULTS = ("blackhole: n1", "bridge: n3", "cut: n1 n2", "isolate: n1", "ring", "slow: n1 n2 20ms",
-          "split: n1,n2/n3,n4,n5", "throttle: n1 n2 1mbit", "slow-disk: n1 10ms", "full-disk: n1",
+          "split: n1,n2/n3,n4,n5", "throttle: n1 n2 1mbit", "slow-disk: n1 10ms", "full-disk: n1", "slow-cpu: n1 50%",
           "failed-sync: n1", "power-loss: n1", "clock: n1 +1s")
 TERN = below(
     "tern", "schema: cluster", "config: three", "units render: three --out units",

@@ -63,3 +63,8 @@ extension Fault {
         return [one, other].contains(services) && !self.targets.contains(.clients)
     }
 }
+
+extension FaultKind {
+    /// Whether a nemesis can aim it at a service.
+    package var suitsServices: Bool { self == .cut || self.sample?.rules.suitsServices == true }
+}

@@ -43,6 +43,11 @@ public struct FaultKind: Sendable {
         read: @escaping Reading,
         draw: @escaping Drawing
     ) {
+        let flags = options.count { $0.value == nil }
+        precondition(
+            flags <= 2 && options.count - flags <= 2,
+            "\(verb) needs more slots in FaultArguments"
+        )
         self.rawValue = verb
         self.operands = operands
         self.options = options

@@ -77,9 +77,7 @@ package struct Judgement: Sendable {
         )
         self.remarks =
             crashes.remarks + self.advice
-            + history.events(of: UnsupportedEvent.self).prefix(5).map {
-                "Not tested \($0.event.step), because \($0.event.reason)."
-            }
+            + UnsupportedEvent.remarks(on: history)
     }
 
     private static func check(

@@ -1,3 +1,4 @@
+import Workloads
 import Runs
 import Supervision
 import EtcdAPI
@@ -101,14 +102,12 @@ actor BoardWorkload {
         // Another supervisor has another cluster on the same ports.
         let supervisor = try? await self.directory.client.status().supervisor
         guard supervisor == self.recording.supervisor else { return false }
+        let keyByKey = self.recording.session.experiment.workload.kind == .kubernetes
         return await withTaskGroup(of: Bool.self) { group in
             for route in roster.routes {
                 group.addTask {
                     let connection = route.connect(nil, nil)
-                    let deletion = LoadRequest.deleteRange(
-                        DeleteRangeRequest(key: [], rangeEnd: [0])
-                    )
-                    let isDone = (try? await connection.perform(deletion)) != nil
+                    let isDone = (try? await connection.deleteKeys(keyByKey: keyByKey)) != nil
                     await connection.shutdown()
                     return isDone
                 }

@@ -1,3 +1,4 @@
+import LabPlatform
 import ClusterModel
 package import Supervision
 import Clusters
@@ -213,12 +214,7 @@ package struct ClusterDown: Sendable {
     }
 
     private func hasEnded(_ process: ProcessIdentity, within limit: Duration) async -> Bool {
-        let deadline = ContinuousClock.now + limit
-        while process.isAlive {
-            guard ContinuousClock.now < deadline else { return false }
-            try? await Task.sleep(for: .milliseconds(5))
-        }
-        return true
+        await pollUntil(within: limit, every: .milliseconds(5)) { !process.isAlive }
     }
 
     private func checkIsUnused(

@@ -44,12 +44,19 @@ import Verdicts
         #expect(shell.processes().isEmpty)
     }
 
-    @Test(arguments: [("test -e again && sleep 100; touch again; exit 1", Int32(0)), ("exit 1", 1)])
-    func `a restart policy covers an exit, but no crash loop`(
+    @Test(arguments: [
+        (
+            #"test -e again && sleep 100; touch again; until grep -q '"fault"' $TERN_SHARED_DIR/../history.jsonl; do sleep 0.1; done; exit 1"#,
+            Int32(0)
+        ), ("test -e again && sleep 100; touch again; exit 1", 1),
+    ])
+    func `a restart policy covers an exit only after a fault`(
         _ script: String,
         _ status: Int32
     ) async throws {
-        let shell = try self.shell("duration: 3s\nprogram: {restart: on-failure}")
+        let shell = try self.shell(
+            "duration: 3s\nprogram: {restart: on-failure}\nschedule: [{at: 2s, fault: pause n1, for: 100ms}]"
+        )
         let output = try await shell.expect(status, "run try.yaml", script: script)
         #expect(output.contains(status == 0 ? "1 restart" : "app1 ended with"))
     }

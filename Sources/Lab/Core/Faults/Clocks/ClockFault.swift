@@ -18,6 +18,7 @@ public struct ClockFault: FaultClass, Hashable {
 
     private var jumpText: String { (self.jump < 0 ? "-" : "+") + SpanText.print(abs(self.jump)) }
 
+    var isMild: Bool { true }
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { false }

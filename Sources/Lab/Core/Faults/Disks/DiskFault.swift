@@ -33,6 +33,7 @@ public struct DiskFault: FaultClass, Hashable {
         [.ownProcesses, self.effect.needsWrites ? .fileCalls : .syncCalls]
     }
 
+    var isMild: Bool { false }
     var isInstant: Bool { false }
     var keepsDown: Bool { self.effect == .powerLoss }
     /// Reverting the unsynced changes takes time after the process has died.

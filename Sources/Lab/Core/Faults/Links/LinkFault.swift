@@ -64,6 +64,7 @@ public struct LinkFault: FaultClass, Hashable {
         }
     }
 
+    var isMild: Bool { !self.effect.blocks && self.effect != .reset }
     var isInstant: Bool { self.effect == .reset }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { false }

@@ -102,6 +102,7 @@ struct OperationFault: FaultClass {
         }
     }
 
+    var isMild: Bool { false }
     var isInstant: Bool { true }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { true }

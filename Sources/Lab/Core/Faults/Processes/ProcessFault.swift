@@ -37,6 +37,7 @@ public struct ProcessFault: FaultClass, Hashable {
     }
 
     var suitsServices: Bool { self.point == nil }
+    var isMild: Bool { false }
     var isInstant: Bool { self.effect == .restart }
 
     var keepsDown: Bool {

@@ -6,6 +6,7 @@ public struct SlowCPU: FaultClass, Hashable {
     public let percent: Int
 
     var words: [String] { self.targets.map(\.description) + ["\(self.percent)%"] }
+    var isMild: Bool { true }
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
     var beginsAtRequest: Bool { false }

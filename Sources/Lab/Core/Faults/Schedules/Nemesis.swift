@@ -37,6 +37,8 @@ public struct Nemesis: Codable, Hashable, Sendable {
     public var crashPoints: [CrashPoint?]?
     /// The services from which faults choose their target; a nil element stands for the members.
     public var targets: [Target?]?
+    /// True for a store without a leader.
+    public var avoidsLeader: Bool?
 
     public init(
         choices: [Choice],
@@ -108,13 +110,16 @@ private struct NemesisDrawing {
         ]
     }
 
-    /// Nil if the fault stays on the members.
-    private mutating func aimedAtService(_ fault: Fault) -> Fault? {
-        guard let targets = self.nemesis.targets, !targets.isEmpty,
+    /// The fault on one of the nemesis's targets; nil if it suits none.
+    private mutating func aimed(_ fault: Fault) -> Fault? {
+        if let targets = self.nemesis.targets, !targets.isEmpty,
             let target = targets[self.random.below(targets.count)]
-        else { return nil }
-        let aimed = fault.aimed(at: [target] + fault.targets.dropFirst())
-        return aimed.suits { $0 == target } ? aimed : nil
+        {
+            let aimed = fault.aimed(at: [target] + fault.targets.dropFirst())
+            if aimed.suits(services: { $0 == target }) { return aimed }
+            guard targets.contains(nil) else { return nil }
+        }
+        return self.addingCrashPoint(to: fault)
     }
 
     private mutating func addingCrashPoint(to fault: Fault) -> Fault {
@@ -131,9 +136,7 @@ private struct NemesisDrawing {
         guard let choice = self.choice() else { return nil }
         let duration = self.draw(from: choice.duration ?? self.nemesis.duration)
         guard
-            let fault = self.fault(choice.kind).map({
-                self.aimedAtService($0) ?? self.addingCrashPoint(to: $0)
-            }),
+            let fault = self.fault(choice.kind).flatMap({ self.aimed($0) }),
             self.active.count < self.nemesis.overlap,
             !self.active.contains(where: { fault.rules.conflicts(with: $0.fault.rules) }),
             choice.kind != .reset || self.active.isEmpty
@@ -174,7 +177,7 @@ private struct NemesisDrawing {
     /// Nil for a fault that this many members do not allow.
     private mutating func fault(_ kind: FaultKind) -> Fault? {
         let shuffled = self.shuffledMembers()
-        let aimsAtLeader = self.random.chance(0.5)
+        let aimsAtLeader = self.random.chance(0.5) && self.nemesis.avoidsLeader != true
         let flip = self.random.chance(0.5)
         let measure = self.random.below(20) * 10 + 10
         guard let first = shuffled.first else { return nil }

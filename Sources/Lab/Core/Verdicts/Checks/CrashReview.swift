@@ -23,7 +23,9 @@ struct CrashReview {
         let crashes = history.events(of: MemberCrash.self)
         for (time, crash) in crashes {
             if let excuse = time < load
-                ? "the load had not begun" : Self.excuse(crash, at: time, course.faults)
+                ? "the load had not begun"
+                : Self.excuse(crash, at: time, course.faults)
+                    ?? Self.lostDependency(crash, at: time, course)
             {
                 self.name(crash, at: time, excuse: excuse)
             } else if let error = crash.machineError {
@@ -91,6 +93,20 @@ struct CrashReview {
         return faults.first { Self.explains($0, crash, at: time) }.map {
             "\"\($0.rowTitle)\" explains it"
         }
+    }
+
+    /// A store may give up without a dependency, but may not panic.
+    private static func lostDependency(
+        _ crash: MemberCrash,
+        at time: Int64,
+        _ course: RunCourse
+    ) -> String? {
+        let isLost = course.faults.contains {
+            $0.touches(course.history.dependencies) && $0.requestedStart <= time
+                && time - Self.diskGrace <= $0.end ?? time
+        }
+        return isLost && !crash.isPanic && crash.fatalSignal == nil
+            ? "a dependency had a fault" : nil
     }
 
     private static func explains(_ fault: FaultRecord, _ crash: MemberCrash, at time: Int64) -> Bool

@@ -20,4 +20,15 @@ package struct UnsupportedEvent: RunEvent, Hashable {
     package var fields: [LabEvent.Field] {
         [.init("step", self.step), .init("reason", self.reason)]
     }
+
+    /// One sentence for each reason.
+    static func remarks(on history: History) -> [String] {
+        Dictionary(grouping: history.events(of: Self.self).map(\.event), by: \.reason).sorted {
+            $0.key < $1.key
+        }.map { reason, events in
+            let more = events.count > 3 ? ["and \(events.count - 3) more"] : []
+            return
+                "Not tested, because \(reason): \((events.prefix(3).map { "\"\($0.step)\"" } + more).joined(separator: ", "))."
+        }
+    }
 }

@@ -16,8 +16,7 @@ struct Attribution {
         /// From its request to its end.
         var time: ClosedRange<Int64>
 
-        /// Whether it only slows traffic or shifts a clock.
-        var isMild: Bool { [.slow, .throttle, .lossy, .clock].contains(self.record.fault.kind) }
+        var isMild: Bool { self.record.fault.isMild }
     }
 
     /// The grounds for an attribution, the weakest first.

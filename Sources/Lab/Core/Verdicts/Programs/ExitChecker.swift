@@ -13,7 +13,9 @@ struct ExitChecker: Checker {
         let evidence = [
             Evidence(course.program.instances.count, "instance"), Evidence(ends.count, "exit"),
         ]
-        if let failure = events.first(where: { $0.violates(exitStatus: self.status) }) {
+        if let failure = events.first(where: {
+            $0.violates(exitStatus: self.status) || self.isUnexplainedRestart($0, course.faults)
+        }) {
             return .violated(
                 failure.kind == .overdue
                     ? "\(failure.instance) did not exit within \(failure.text) after the cluster's recovery."
@@ -24,7 +26,7 @@ struct ExitChecker: Checker {
                 evidence: evidence
             )
         }
-        guard let last = ends.last, ends.count >= events.count(where: { $0.kind == .started })
+        guard !ends.isEmpty, ends.count >= events.count(where: { $0.kind == .started })
         else {
             return .undecided(
                 "The history does not record the end of the program.",
@@ -37,10 +39,13 @@ struct ExitChecker: Checker {
             return .met(
                 evidence,
                 observed: Figures.quantity(restarts, "restart"),
-                note: "Exits that a restart policy covers are no violation."
+                note: "With a restart policy, an exit during or soon after a fault is no violation."
             )
         }
-        guard last.kind == .exited else {
+        let finished = course.program.instances.compactMap { name in
+            ends.last { $0.instance == name }
+        }.filter { $0.kind == .exited }
+        guard let last = finished.min(by: { $0.time < $1.time }) else {
             return .met(evidence, observed: "no failure until the lab stopped it")
         }
         let isEarly = course.faults.contains { last.time < $0.start }
@@ -48,7 +53,17 @@ struct ExitChecker: Checker {
             evidence,
             observed: self.expected,
             note: isEarly
-                ? "The program exited at \(Figures.moment(last.time)), before the last fault." : ""
+                ? "\(course.program.instances.count == 1 ? "The program" : last.instance) exited at \(Figures.moment(last.time)), before the last fault."
+                : ""
         )
+    }
+
+    /// A program may notice a fault only when a lease or a timeout of its own has run out.
+    private func isUnexplainedRestart(_ event: ProgramEvent, _ faults: [FaultRecord]) -> Bool {
+        let grace: Int64 = 30_000_000_000
+        return event.kind == .restarting && event.number != Int64(self.status)
+            && !faults.contains {
+                $0.requestedStart <= event.time && event.time - grace <= $0.end ?? .max
+            }
     }
 }

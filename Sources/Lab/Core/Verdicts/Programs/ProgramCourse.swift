@@ -7,7 +7,7 @@ package struct ProgramCourse: Sendable {
     /// In the order of their first events.
     package let instances: [String]
     package let exclusivity: ExclusivityCheck
-    /// The longest time without an action of any instance, from the start of the load to its end.
+    /// The longest time without an action of a program's instances, from the start of the load to its end.
     ///
     /// Nil if there is no action. `isLast` is true if no action followed.
     package private(set) var longestGap: (length: Int64, isLast: Bool)?
@@ -18,11 +18,19 @@ package struct ProgramCourse: Sendable {
         self.events = events
         self.instances = events.map(\.instance).filter { seen.insert($0).inserted }
         self.exclusivity = ExclusivityCheck(events, faults: faults)
-        let times = events.filter { $0.kind == .act }.map(\.time).sorted()
-        guard let first = times.first, let last = times.last else { return }
         let end = timeline.phases.first { $0.name == "recovery" }?.time ?? lastRequest
-        let closed = zip(times, [timeline.loadStart ?? first] + times).map(-).reduce(0, max)
-        self.longestGap = (max(closed, end - last), end - last > closed)
+        // An instance has the name of its program and a number.
+        let programs = Dictionary(grouping: events.filter { $0.kind == .act }) {
+            String($0.instance.reversed().drop(while: \.isNumber))
+        }
+        for (_, actions) in programs.sorted(by: { $0.key < $1.key }) {
+            let times = actions.map(\.time).sorted()
+            let closed = zip(times, [timeline.loadStart ?? times[0]] + times).map(-).reduce(0, max)
+            let open = end - times[times.count - 1]
+            if max(closed, open) > self.longestGap?.length ?? .min {
+                self.longestGap = (max(closed, open), open > closed)
+            }
+        }
     }
 
 }

@@ -94,6 +94,13 @@ extension History {
     /// The command of the user's program; nil if the run had none.
     package var program: String? { self.header.first { $0.name == "program" }?.value }
 
+    /// The names of the services that the store needs.
+    var dependencies: [String] {
+        self.header.first { $0.name == "dependencies" }?.value.split(separator: " ").map(
+            String.init
+        ) ?? []
+    }
+
     /// Whether the cluster was running before the lab came.
     package var isOfExistingCluster: Bool {
         self.hasForeignWrites && self.program == nil && !self.storeLacks("emptyStart")

@@ -1,3 +1,4 @@
+import ClusterModel
 import Clusters
 package import Faults
 import Platform
@@ -6,9 +7,9 @@ import Platform
 extension FaultInjector {
     /// Another fault that keeps a member from answering.
     func hindrance(of member: String, besides id: Int) -> ActiveFault? {
-        self.active.first { fault in
-            fault.id != id && !fault.isUndone && fault.holds(member)
-        }
+        let needed =
+            [member] + (self.member(member) == nil ? [] : self.cluster?.dependencyNames ?? [])
+        return self.active.first { $0.id != id && !$0.isUndone && needed.contains(where: $0.holds) }
     }
 
     /// Another fault that was undone, and after which a member has not answered yet.

@@ -27,7 +27,7 @@ extension FaultInjector {
                 resolver.holder = holder
                 let action = await driver.widen(try resolver.action(of: fault))
                 for name in action.members + action.links.map({ "\($0.source)" })
-                where await self.state(ofService: name) == .starting {
+                where await [.starting, .waiting].contains(self.state(ofService: name)) {
                     throw FaultNotReady("\(fault): \(name) is not ready yet")
                 }
                 try self.requireNoOperation(against: fault, on: action.members)

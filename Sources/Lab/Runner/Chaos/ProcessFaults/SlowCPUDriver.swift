@@ -63,23 +63,34 @@ actor SlowCPUDriver: FaultDriver {
         await pollUntil(within: max(fault.patience, .milliseconds(200))) {
             fault.action.members.allSatisfy { self.tallies[$0]?.stopped ?? .zero > .zero }
         }
-        return fault.action.members.map { name in
-            guard let tally = self.tallies[name], tally.stopped > .zero else {
+        return await fault.action.members.probeEach { [await self.result(for: $0, fault)] }
+    }
+
+    private func result(for name: String, _ fault: ActiveFault) async -> ProbeResult {
+        let phase = ProbeResult.Phase.during
+        guard let tally = self.tallies[name], tally.stopped > .zero else {
+            if let other = await self.injector.hindrance(of: name, besides: fault.id) {
                 return ProbeResult(
                     phase: phase,
                     name: "cpu \(name)",
-                    passed: false,
-                    detail: "the process was never stopped"
+                    passed: true,
+                    detail: ProbeResult.notAsked + "\(other.title) interferes"
                 )
             }
-            let share = Int((100 * (1 - tally.stopped / tally.elapsed)).rounded())
             return ProbeResult(
                 phase: phase,
                 name: "cpu \(name)",
-                passed: true,
-                detail: "could run for \(share)% of the first \(tally.elapsed.milliseconds) ms"
+                passed: false,
+                detail: "the process was never stopped"
             )
         }
+        let share = Int((100 * (1 - tally.stopped / tally.elapsed)).rounded())
+        return ProbeResult(
+            phase: phase,
+            name: "cpu \(name)",
+            passed: true,
+            detail: "could run for \(share)% of the first \(tally.elapsed.milliseconds) ms"
+        )
     }
 
     func recheck(_ fault: ActiveFault) -> [String] {

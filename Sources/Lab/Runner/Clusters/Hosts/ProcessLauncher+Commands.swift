@@ -9,6 +9,10 @@ extension ProcessLauncher {
     /// Returns when the process is gone; a member without one is only kept from being restarted.
     package func stop(_ name: String) async throws {
         try await self.settle(name)
+        // An exit that came first must not pass for the result of this stop.
+        if let child = self.members[name]?.child, child.exitStatus != nil {
+            await self.untilForgotten(name, child)
+        }
         let managed = try self.managed(name)
         managed.restarting?.cancel()
         guard let child = managed.child else {
@@ -25,7 +29,7 @@ extension ProcessLauncher {
         let deadline = managed.service.unit.timeoutStop.map { limit in
             Task {
                 guard (try? await Task.sleep(for: limit)) != nil else { return }
-                if managed.readiness != nil {
+                if managed.isService, child.exitStatus == nil {
                     self.broadcast.send(MemberEvent(signal: SIGKILL, to: name, pid: child.pid))
                 }
                 child.signalGroup(SIGKILL)
@@ -62,7 +66,7 @@ extension ProcessLauncher {
             throw LaunchError.notRunning(name, "killed", managed.state)
         }
         self.members[name]?.isHeld = hold
-        if managed.readiness != nil { return await self.end(service: name, child, with: number) }
+        if managed.isService { return await self.end(service: name, child, with: number) }
         self.broadcast.send(MemberEvent(signal: number, to: name, pid: child.pid))
         if number == SIGKILL {
             child.signalGroup(SIGKILL)
@@ -125,7 +129,7 @@ extension ProcessLauncher {
             condition = process.localCondition
             return condition != (stopped ? .running : .frozen)
         }
-        return condition == (stopped ? .frozen : .running)
+        return (condition == .frozen) == stopped
     }
 
     /// Waits until the end of that process has also been entered here.

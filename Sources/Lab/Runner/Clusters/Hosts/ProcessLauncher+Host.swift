@@ -6,7 +6,7 @@ extension ProcessLauncher: Host {
     package func invocation(of member: String) throws -> UnitInvocation? {
         let managed = try self.managed(member)
         return managed.child.map {
-            UnitInvocation(local: $0.identity, isGroup: managed.readiness != nil)
+            UnitInvocation(local: $0.identity, isGroup: managed.isService)
         }
     }
 

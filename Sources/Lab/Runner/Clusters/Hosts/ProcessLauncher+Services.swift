@@ -12,15 +12,19 @@ extension ProcessLauncher {
     /// Adds a service; its own variables override `environment`.
     ///
     /// Its unit is never written to a file, because the environment may hold secrets.
-    package func install(_ service: Service, environment: [String: String]) throws {
+    package func install(
+        _ service: Service,
+        environment: [String: String],
+        forwardsLines: Bool = false
+    ) throws {
         let service = try service.located()
         let text = """
             [Unit]
-            StartLimitBurst=5
-            StartLimitIntervalSec=10
+            StartLimitBurst=0
             [Service]
             ExecStart=/bin/false
             Restart=\(service.restart.rawValue)
+            RestartSec=1
             TimeoutStartSec=0
             """
         var own = try MemberService(
@@ -34,6 +38,7 @@ extension ProcessLauncher {
         own.unit.timeoutStop = Self.grace
         try self.install(own)
         self.members[service.name]?.readiness = service.readiness
+        self.members[service.name]?.forwardsLines = forwardsLines
     }
 
     package func wasReady(_ name: String) -> Bool { self.members[name]?.wasReady ?? false }
@@ -41,10 +46,10 @@ extension ProcessLauncher {
     /// The pipe for both streams of a service, which keeps their lines in order; nil for a member.
     func output(ofService managed: Managed) throws -> ServiceOutput? {
         guard let readiness = managed.readiness else { return nil }
-        let name = managed.service.member
+        let (name, forwardsLines) = (managed.service.member, managed.forwardsLines)
         return try ServiceOutput(log: managed.log, awaiting: readiness.output) { line in
             // One line past the limit tells the run that the rest is missing.
-            guard
+            guard forwardsLines,
                 line.drop(while: { $0.isWhitespace || $0 == "\u{FEFF}" }).prefix(5).lowercased()
                     == "tern:",
                 self.lines.add(1, ordering: .relaxed).oldValue <= Service.linesMax

@@ -38,11 +38,13 @@ extension ProcessLauncher {
 
     /// Stops a process group for a short time, without a change of its state.
     ///
-    /// - Returns: Whether the kernel showed it stopped at the end; nil if it is paused or has no process.
+    /// - Returns: Whether the kernel showed it stopped at the end; nil if it is paused, is ending or has no process.
     package func suspend(_ name: String, for time: Duration) async -> Bool? {
-        guard let managed = self.members[name], let child = managed.child, managed.state != .paused
+        guard let managed = self.members[name], let child = managed.child,
+            ![.paused, .stopping].contains(managed.state), !managed.isSignalled
         else { return nil }
         child.signalGroup(SIGSTOP)
+        TracedProcess(child.identity).stopThreads()
         try? await Task.sleep(for: time)
         defer { if self.members[name]?.pausedChild !== child { child.signalGroup(SIGCONT) } }
         // A thread in a system call that cannot be interrupted does not run either.

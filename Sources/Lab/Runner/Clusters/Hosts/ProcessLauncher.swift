@@ -21,6 +21,8 @@ package actor ProcessLauncher {
         var readiness: Service.Readiness?
         /// Whether the lab has asked the current process of a service to end.
         var isSignalled = false
+        /// Whether its `tern:` lines become events.
+        var forwardsLines = false
         /// Whether any of its processes has been ready.
         var wasReady = false
         var state = MemberState.stopped
@@ -46,6 +48,8 @@ package actor ProcessLauncher {
         var isRestarting = false
         var lastExit: String?
         var statusText: String?
+
+        var isService: Bool { self.readiness != nil }
     }
 
     var members: [String: Managed] = [:]
@@ -234,6 +238,8 @@ extension ProcessLauncher {
         let detail = managed.isRestarting ? "restart \(managed.restarts)" : nil
         var started = MemberEvent(.started, member: name, pid: child.pid, detail: detail)
         started.logOffset = logOffset
+        // Its first lines may have been sent already.
+        if managed.isService { started.time = now }
         self.broadcast.send(started)
         if let output, let readiness = managed.readiness {
             self.watch(readiness, of: name, child, plan: plan, output: output)

@@ -1,3 +1,4 @@
+import LabPlatform
 import Glibc
 import Platform
 
@@ -220,11 +221,11 @@ actor SystemdManager {
         within limit: Duration,
         until isReached: @Sendable (UnitTracker) -> Bool
     ) async throws {
-        let deadline = ContinuousClock.now + limit
-        while try !isReached(self.tracker(of: unit)) {
+        let isDone = try await pollUntil(within: limit, every: .milliseconds(2)) {
+            if try isReached(self.tracker(of: unit)) { return true }
             guard self.connection != nil else { throw self.failure(self.loss) }
-            guard ContinuousClock.now < deadline else { throw LaunchError.timedOut(unit, wanted) }
-            try await Task.sleep(for: .milliseconds(2))
+            return false
         }
+        if !isDone { throw LaunchError.timedOut(unit, wanted) }
     }
 }

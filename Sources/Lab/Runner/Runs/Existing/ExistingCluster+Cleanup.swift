@@ -26,39 +26,6 @@ extension ExistingCluster {
         )
     }
 
-    /// The transaction with which kube-apiserver deletes an object.
-    static func deletion(of key: [UInt8], ifModifiedAt revision: Int64) -> LoadRequest {
-        var compare = Compare()
-        (compare.key, compare.target, compare.targetUnion) = (key, .mod, .modRevision(revision))
-        return .txn(
-            TxnRequest(
-                compare: [compare],
-                success: [RequestOp(request: .requestDeleteRange(DeleteRangeRequest(key: key)))],
-                failure: [RequestOp(request: .requestRange(RangeRequest(key: key)))]
-            )
-        )
-    }
-
-    private static func deleteKeys(
-        keyByKey: Bool,
-        through connection: LoadConnection
-    ) async throws(LoadConnection.Failure) {
-        guard keyByKey else {
-            _ = try await connection.perform(
-                .deleteRange(DeleteRangeRequest(key: [], rangeEnd: [0]))
-            )
-            return
-        }
-        var list = RangeRequest(key: [], rangeEnd: [0])
-        list.keysOnly = true
-        guard case .range(let response) = try await connection.perform(.range(list)) else { return }
-        for object in response.kvs {
-            _ = try await connection.perform(
-                self.deletion(of: object.key, ifModifiedAt: object.modRevision)
-            )
-        }
-    }
-
     /// Revokes the run's leases and deletes its keys, through whichever endpoint works.
     ///
     /// - Returns: Nil on success, otherwise the last error.
@@ -73,9 +40,9 @@ extension ExistingCluster {
                 defer { Task { await connection.shutdown() } }
                 do throws(LoadConnection.Failure) {
                     // The second deletion catches writes that were still on their way.
-                    try await Self.deleteKeys(keyByKey: keyByKey, through: connection)
+                    try await connection.deleteKeys(keyByKey: keyByKey)
                     try await Self.revoke(&leases, through: connection)
-                    try await Self.deleteKeys(keyByKey: keyByKey, through: connection)
+                    try await connection.deleteKeys(keyByKey: keyByKey)
                     return nil
                 } catch {
                     problem = error.cause?.message ?? error.label

@@ -186,7 +186,7 @@ struct ExistingCluster: LoadTarget {
 
     /// Sends a deletion whose condition never holds, so it is harmless however late it arrives.
     private func checkWritePermission() async throws {
-        let request = Self.deletion(of: Array("permission".utf8), ifModifiedAt: .max)
+        let request = LoadConnection.deletion(of: Array("permission".utf8), ifModifiedAt: .max)
         for (index, entry) in self.entries.enumerated() {
             let connection = self.connect(to: entry, timeout: Self.patience)
             defer { Task { await connection.shutdown() } }

@@ -65,11 +65,34 @@ extension Experiment {
                     "the workload \"lock\" cannot be checked across a restore; remove one of them"
             )
         }
+        for case .restore(_, bump: 0)? in schedule.steps.map(\.fault.operation)
+        where self.expectations.exclusive {
+            throw UnfitExperiment(
+                description:
+                    "a restore repeats the revisions by which \"exclusive\" may order claims; add --bump-revision N --mark-compacted"
+            )
+        }
         if !self.workload.users.isEmpty, cluster.users == nil {
             throw UnfitExperiment(
                 description:
                     "the workload \"users\" requires a cluster with authentication: add \"users: auto\" to"
                     + " \(self.clusterFile), or run with --cluster secure"
+            )
+        }
+    }
+
+    /// Refuses a nemesis for which some seed would give an unsupported fault.
+    func checkNemesis(on cluster: ResolvedCluster) throws {
+        for choice in self.nemesis?.choices ?? []
+        where choice.weight > 0 && self.nemesis?.targets?.contains(nil) != false {
+            guard
+                let obstacle = choice.kind.sample.flatMap(
+                    cluster.capabilities(.planned).obstacle(to:)
+                )
+            else { continue }
+            throw UnfitExperiment(
+                description:
+                    "\(self.name) has the fault \(choice.kind), but \(obstacle); --skip-unsupported runs the other faults"
             )
         }
     }

@@ -148,6 +148,17 @@ extension Experiment {
                     Mention(member: name, subject: "the nemesis", position: item.position)
                 )
             }
+            if drawing.targets?.contains(nil) == false,
+                let choice = drawing.choices.first(where: {
+                    $0.weight > 0 && !$0.kind.suitsServices
+                })
+            {
+                problems.append(
+                    nemesis.problem(
+                        "\(choice.kind) hits only members; add members to the targets, or remove it"
+                    )
+                )
+            }
             self.disturbance = .nemesis(drawing)
             // Nor is it held to times that are wrong themselves.
             let isUnderstood = isLengthKnown && problems.count == count
@@ -223,6 +234,13 @@ extension Experiment {
             if value["command"] == nil, program.service.name != Program.defaultName {
                 problems.append(
                     value.problem("the program \(program.service.name) needs a command")
+                )
+            }
+            if let wait = value["wait"], [.always, .onSuccess].contains(program.service.restart) {
+                problems.append(
+                    wait.problem(
+                        "this restart policy never lets the program finish; remove it, or wait"
+                    )
                 )
             }
             self.programs.append(program)

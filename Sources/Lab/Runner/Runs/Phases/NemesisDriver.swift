@@ -75,12 +75,16 @@ final class NemesisDriver: Sendable {
 
     /// Waits until a condition holds; false when the deadline or the end of the faults comes first.
     private func waits(until deadline: Int64, for condition: () async -> Bool) async -> Bool {
-        while !self.board.endsEarly, !Task.isCancelled {
-            if await condition() { return true }
-            guard self.recorder.clock.now < deadline else { break }
-            try? await Task.sleep(for: .milliseconds(10))
+        var holds = false
+        await pollUntil(
+            within: .nanoseconds(deadline - self.recorder.clock.now),
+            every: .milliseconds(10)
+        ) {
+            guard !self.board.endsEarly, !Task.isCancelled else { return true }
+            holds = await condition()
+            return holds
         }
-        return false
+        return holds
     }
 
     /// Waits for the faults that are to end before this one; false when the load ends first.

@@ -34,13 +34,16 @@ struct RunFinale: Sendable {
         for reader in self.readers where await hasFailed(reader.name) { failed.append(reader.name) }
         guard failed.count * 2 < self.readers.count else { return failed }
         for reader in self.readers {
-            while await !reader.catchesUp() {
-                guard self.recorder.clock.now < deadline, await !hasFailed(reader.name) else {
-                    silent.append(reader.name)
-                    break
-                }
-                try await Task.sleep(for: .milliseconds(50))
+            var serves = false
+            await pollUntil(
+                within: .nanoseconds(deadline - self.recorder.clock.now),
+                every: .milliseconds(50)
+            ) {
+                serves = await reader.catchesUp()
+                return serves ? true : await hasFailed(reader.name)
             }
+            try Task.checkCancellation()
+            if !serves { silent.append(reader.name) }
         }
         return silent
     }

@@ -32,6 +32,7 @@ package struct RunSession: Sendable {
         /// The kind of links; nil for a cluster that the lab did not start.
         var links: String?
         var lacks: [StoreFeature] = []
+        var dependencies: [String] = []
     }
 
     package let experiment: Experiment
@@ -79,6 +80,9 @@ package struct RunSession: Sendable {
         header += facts.settings
         if !experiment.programs.isEmpty {
             header.append(.init("program", experiment.programs.map(\.text).joined(separator: "; ")))
+        }
+        if !facts.dependencies.isEmpty {
+            header.append(.init("dependencies", facts.dependencies.joined(separator: " ")))
         }
         if !facts.lacks.isEmpty {
             header.append(
@@ -247,7 +251,8 @@ extension RunSession.Facts {
             command: command,
             prefix: prefix,
             links: cluster.recordedLinks,
-            lacks: cluster.lacks
+            lacks: cluster.lacks,
+            dependencies: cluster.dependencyNames
         )
     }
 }

@@ -180,6 +180,7 @@ extension RunPlan.Options {
         let cluster = try experiment.applyingFlags(to: written, seed: seed).withoutData().resolve()
         var script = RunScript(experiment, members: cluster.members.map(\.name), seed: seed)
         try experiment.fit(&script, to: cluster, .planned, skipsUnsupported: self.skipsUnsupported)
+        if !self.skipsUnsupported { try experiment.checkNemesis(on: cluster) }
         try cluster.checkIsLaunchable()
     }
 
@@ -200,6 +201,10 @@ extension RunPlan.Options {
         let spec = experiment.store.map { written.running($0) } ?? written
         if spec.store.profile?.lacks.contains(.emptyStart) == true {
             _ = try experiment.shareStore("on a store with keys of its own")
+        }
+        if spec.store.profile?.lacks.contains(.leader) == true, var nemesis = experiment.nemesis {
+            nemesis.avoidsLeader = true
+            experiment.disturbance = .nemesis(nemesis)
         }
         return (experiment, spec)
     }

@@ -29,6 +29,12 @@ extension Experiment {
             let index =
                 self.programs.firstIndex { $0.service.name == Program.defaultName }
                 ?? self.programs.count
+            if index == self.programs.count, index > 0, options.program.isEmpty {
+                throw UnfitExperiment(
+                    description:
+                        "--instances and --wait apply to the program app; set those of the others in the file"
+                )
+            }
             if index == self.programs.count { self.programs.append(Program()) }
             if !options.program.isEmpty {
                 self.programs[index].service.command = options.program

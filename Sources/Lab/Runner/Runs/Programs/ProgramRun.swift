@@ -7,6 +7,9 @@ import Platform
 
 /// Starts and ends the user's programs through a run's supervisor.
 struct ProgramRun: Sendable {
+    /// How long a restarted instance must have run at the end, so that a crash loop does not pass.
+    private static let stableTime = Duration.seconds(5)
+
     let session: RunSession
     let client: ControlClient
     let journal: ServiceJournal
@@ -63,13 +66,36 @@ struct ProgramRun: Sendable {
                 self.journal.recordOverdue(name, after: SpanText.print(wait))
             }
         }
+        for name in self.programs.flatMap(\.names) where !self.session.board.endsEarly {
+            if await pollUntil(
+                within: Self.stableTime * 3,
+                every: .milliseconds(100),
+                { await self.hasRecovered(name) }
+            ) {
+                continue
+            }
+            self.session.recorder.doubt(
+                "\(name) did not stay ready for \(Quantity.text(of: Self.stableTime)) after the last heal; see logs/\(name).log."
+            )
+        }
         await self.stop()
+    }
+
+    private func hasRecovered(_ name: String) async -> Bool {
+        guard self.journal.hasCrashed(name) else { return true }
+        guard let process = await self.process(of: name), process.state == .running,
+            let start = process.startedAt
+        else { return false }
+        return .nanoseconds(MonotonicClock.now() - start) >= Self.stableTime
+    }
+
+    private func process(of name: String) async -> MemberSnapshot? {
+        try? await self.client.status().services?.first { $0.member == name }
     }
 
     /// Whether an instance has no process, and gets none by itself.
     private func isOver(_ name: String) async -> Bool {
-        let state = try? await self.client.status().services?.first { $0.member == name }?.state
-        return [nil, .stopped, .failed].contains(state)
+        await [.stopped, .failed].contains(self.process(of: name)?.state)
     }
 
     /// Stops the programs in reverse order, and waits until their exits are on record.

@@ -12,6 +12,7 @@ final class ServiceJournal: Sendable {
         /// The latest claim of each instance, unless it was released; the newest is last.
         var claims: [ProgramEvent] = []
         var hasMissedHolder = false
+        var crashed: Set<String> = []
         /// The instances that have started, and whether each has ended since.
         var hasEnded: [String: Bool] = [:]
         /// The lab's last signal to each current process.
@@ -31,6 +32,9 @@ final class ServiceJournal: Sendable {
 
     /// Whether the end of an instance is on record.
     func hasEnded(_ name: String) -> Bool { self.state.withLock { $0.hasEnded[name] ?? false } }
+
+    /// Whether the last exit of an instance by itself was a failure, after which it was restarted.
+    func hasCrashed(_ name: String) -> Bool { self.state.withLock { $0.crashed.contains(name) } }
 
     /// The instance with the newest claim, or after a few seconds without one, the first instance.
     func awaitHolder() async -> String? {
@@ -103,13 +107,16 @@ final class ServiceJournal: Sendable {
     private func record(_ event: ProgramEvent) {
         let name = event.instance
         guard self.instances.contains(name) else {
-            if [.exited, .restarting].contains(event.kind), event.number != 0 {
+            if [.exited, .restarting].contains(event.kind),
+                event.number != 0 || self.session.board.snapshot.loadStart != nil
+            {
                 self.session.recorder.doubt(
                     "The dependency \(name) ended with \(event.text); see logs/\(name).log."
                 )
             }
             return
         }
+        let expected = self.session.experiment.expectations.exitStatus ?? 0
         self.session.recorder.record(event, at: event.time)
         self.state.withLock { state in
             state.claims.removeAll {
@@ -118,11 +125,16 @@ final class ServiceJournal: Sendable {
                         || event.kind == .release && $0.text == event.text)
             }
             if event.kind == .claim { state.claims.append(event) }
+            if event.kind == .restarting, event.number != Int64(expected) {
+                state.crashed.insert(name)
+            } else if [.restarting, .exited].contains(event.kind) {
+                state.crashed.remove(name)
+            }
             if event.kind == .started || event.endsProcess {
                 state.hasEnded[name] = event.endsProcess
             }
         }
-        if event.violates(exitStatus: self.session.experiment.expectations.exitStatus ?? 0) {
+        if event.violates(exitStatus: expected) {
             self.session.board.violated(
                 Finding(kind: "exitStatus", sentence: "\(name) failed.", witness: [])
             )

@@ -31,7 +31,7 @@ extension Supervisor {
             if let proxies {
                 environment[LabState.variable(for: "endpoints")] = await proxies.endpoints()
             }
-            try await self.services.install(instance, environment: environment)
+            try await self.services.install(instance, environment: environment, forwardsLines: true)
             await self.faults.add(instance: instance, proxies: proxies)
         }
         try await self.start(instances)
