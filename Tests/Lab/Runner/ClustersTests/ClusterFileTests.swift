@@ -50,7 +50,7 @@ import Testing
             [
                 "f:4:1: unknown key \"member\" in cluster; did you mean \"members\"?",
                 "f:5:1: unknown key \"nodes\" in cluster; valid keys: apiVersion, kind, name, token,"
-                    + " initialState, store, members, ports, links, launcher, copyBinary, scheme, tls, client, users, systemd, stateDirectory",
+                    + " initialState, store, members, ports, links, launcher, copyBinary, scheme, tls, client, users, systemd, dependencies, stateDirectory",
             ]
         ),
         (

@@ -1,6 +1,7 @@
 package import ClusterModel
 import Basics
 import Faults
+
 /// What a cluster file may say: read by the strict reader and printed by `tern schema cluster`.
 package enum ClusterDescription {
     static let nameForm = YAMLText(

@@ -1,4 +1,5 @@
 package import ClusterModel
+
 extension ClusterSpec {
     /// How a cluster that is up differs from what this file asks for.
     package struct Difference: Sendable, Hashable {

@@ -1,4 +1,5 @@
 package import ClusterModel
+
 /// etcd 3.6 gave its experimental flags new names, and 3.7 removed the old ones. `ternd` accepts both.
 extension MemberStore {
     /// The flags that only lost their prefix.

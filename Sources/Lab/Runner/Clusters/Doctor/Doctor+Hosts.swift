@@ -1,5 +1,6 @@
 package import ClusterModel
 import Basics
+
 extension Doctor {
     /// Examines a cluster's hosts, and the routes to its members' ports.
     package static func examineHosts(of cluster: ResolvedCluster) async throws -> [Finding] {

@@ -1,4 +1,5 @@
 package import ClusterModel
+
 /// Controls the units of a cluster's members.
 ///
 /// Process faults need no more than this.

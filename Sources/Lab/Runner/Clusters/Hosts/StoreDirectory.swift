@@ -1,4 +1,5 @@
 package import ClusterModel
+
 /// A member's data or WAL directory, which may also hold the user's files.
 package struct StoreDirectory: Sendable {
     package let path: String

@@ -1,4 +1,5 @@
 import ClusterModel
+
 extension ClusterSpec {
     /// The settings of the file that `links: netns` rules out.
     func namespaceProblems(in cluster: ResolvedCluster) -> [YAMLProblem] {

@@ -1,5 +1,6 @@
 import Basics
 import ClusterModel
+
 extension ResolvedCluster {
     /// Throws one sentence when the lab cannot launch and watch this cluster from here.
     package func checkIsLaunchable() throws(ClustersError) {

@@ -1,4 +1,5 @@
 package import ClusterModel
+
 /// What a service's unit tells a launcher, decoded: the part of systemd.service(5) that the lab's
 /// process launcher carries out itself.
 package struct ServiceUnit: Hashable, Sendable {

@@ -1,4 +1,5 @@
 package import ClusterModel
+
 /// Renders the units of a cluster: a service per member, a target and a slice.
 package struct UnitRenderer: Sendable {
     package var cluster: ResolvedCluster

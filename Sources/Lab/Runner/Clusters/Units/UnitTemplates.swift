@@ -1,4 +1,3 @@
-import ClusterModel
 /// The unit templates of `units/`, embedded so that `tern` renders from anywhere.
 ///
 /// Generated: edit the files and run
