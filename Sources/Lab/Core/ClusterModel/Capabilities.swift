@@ -15,7 +15,7 @@ package struct Capabilities: Sendable {
     private let instances: [String]
     private let machine: @Sendable (Capability) -> String?
 
-    /// `instances` are those of a run's programs. `machine` gives the reason why this machine lacks a capability.
+    /// `instances` are those of a run's programs, and `machine` gives the reason why this machine lacks a capability.
     package init(
         of cluster: ResolvedCluster,
         _ use: Use,

@@ -31,7 +31,7 @@ import Verdicts
         let shell = try self.shell(
             """
             duration: 3s
-            seed: 1
+            seed: 2
             programs:
               - {name: web, command: [sh, -c, 'sleep 0.2; echo web >>order; echo up; sleep 100'], ready: {output: up}}
               - {name: job, command: [sh, -c, 'echo job >>order; sleep 100']}

@@ -30,7 +30,6 @@ package protocol FaultDriver: Sendable {
 extension FaultDriver {
     package func widen(_ action: FaultAction) async -> FaultAction { action }
 
-    package func check(_ fault: Fault, _ action: FaultAction) async throws {}
 }
 
 /// Makes the driver for a fault; nil for a fault of another class.

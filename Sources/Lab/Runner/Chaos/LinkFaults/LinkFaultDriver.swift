@@ -29,6 +29,23 @@ package actor LinkFaultDriver: LinkDriver {
     nonisolated var fabric: LinkFabric { self.injector.fabric }
     nonisolated var limits: ProbeLimits { self.injector.limits }
 
+    /// A single port has no proxy if its member advertises the URL that it listens on.
+    package func check(_ fault: Fault, _ action: FaultAction) async throws {
+        for link in action.links {
+            guard case .member(let name) = self.answerer(of: link),
+                let member = await self.injector.member(name)
+            else { continue }
+            let ends = (link.source, link.target)
+            let isPeerLink = if case (.member, .member) = ends { true } else { false }
+            guard (isPeerLink ? member.peer : member.client) == nil else { continue }
+            throw ChaosError(
+                .unusable,
+                "\(fault)",
+                "\(name) is not behind a proxy; remove its urls from the cluster file"
+            )
+        }
+    }
+
     package func apply(_ fault: ActiveFault) async {
         guard self.effect == .reset else {
             let rules = fault.action.links.map { LinkRule($0, LinkCondition(self.effect)) }

@@ -17,7 +17,9 @@ package struct RunSupervision: Sendable {
 
     package var client: ControlClient { self.directory.client }
 
-    /// Begins to record. `status` is the state of a cluster that is older than the run, and that its user may end.
+    /// Begins to record.
+    ///
+    /// `status` is the state of a cluster that is older than the run, and that its user may end.
     package init(
         _ session: RunSession,
         of cluster: ResolvedCluster,
