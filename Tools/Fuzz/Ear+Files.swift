@@ -1,4 +1,3 @@
-import Runs
 import Basics
 import CheckerSupport
 import Checkers
@@ -6,6 +5,7 @@ import Clusters
 import EtcdServer
 import Foundation
 import Histories
+import Runs
 import TestSupport
 import Verdicts
 

@@ -1,10 +1,10 @@
-import Supervision
 import Basics
 import Clusters
 import EtcdAPISupport
 import Faults
 import Foundation
 import Reports
+import Supervision
 import TestSupport
 
 extension Ear {

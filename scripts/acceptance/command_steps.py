@@ -103,6 +103,8 @@ FAULTS = ("blackhole: n1", "bridge: n3", "cut: n1 n2", "isolate: n1", "ring", "s
           "failed-sync: n1", "power-loss: n1", "clock: n1 +1s")
 TERN = below(
     "tern", "schema: cluster", "config: three", "units render: three --out units",
+    # Only their refusals, so that this machine gets no units. SystemdLauncherTests runs them in a private systemd.
+    *(Step(f"units {verb}", "./absent.yaml", statuses=(3, 64)) for verb in ("diff", "install", "uninstall")),
     # It ends with 3 on a machine without etcd or systemd.
     Step("doctor", statuses=(0, 3)),
     "pki init", "pki issue: alice", "pki rotate", "pki inspect: pki/etcd/server.crt",

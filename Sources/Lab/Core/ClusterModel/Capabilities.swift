@@ -49,9 +49,12 @@ package struct Capabilities: Sendable {
         if fault.link != nil, fault.targets.contains(where: self.isDependency) {
             return "the links of a dependency do not pass through the lab; pause it instead"
         }
+        if fault.link == nil, !fault.targets.allSatisfy(self.isService) {
+            return "members and services need a fault each"
+        }
         guard fault.suits(services: self.isService) else {
             return
-                "programs and dependencies take only process faults, on their own and without --at; a program can also be"
+                "programs and dependencies take only process faults, without --at; a program can also be"
                 + " isolated, or cut off from members in both directions"
         }
         return fault.needsLeader ? self.lack(of: .store(.leader)) : nil
@@ -95,6 +98,9 @@ package struct Capabilities: Sendable {
             return "a run can check this only as a part of its schedule"
         case .store(let feature) where cluster.lacks.contains(feature):
             return "the profile of \(store) lacks \"\(feature.rawValue)\""
+        case .store(.membership)
+        where cluster.profile?.placeholders.contains("initialState") == false:
+            return "the arguments of \(store) need {initialState} for a member to join"
         default: return self.machine(capability)
         }
     }

@@ -36,13 +36,15 @@ extension CheckOutcome {
 
     /// Doubts a run with too few successful operations, unless it shows a violation.
     mutating func weigh(_ history: History, least: Int, results: [ExpectationResult]) {
-        let end = history.events(of: ProgressEvent.self).last?.time ?? .max
-        let succeeded = history.operations.count { $0.outcome == .ok && $0.call < end }
+        let end = history.events(of: ProgressEvent.self).last?.time
+        let succeeded = history.operations.count {
+            $0.outcome == .ok && (end == nil || $0.process < History.firstFinalReadProcess)
+        }
         guard succeeded < least else { return }
         if history.operations.isEmpty {
             self.doubt("The history contains no operations.")
         } else if succeeded == 0 {
-            self.doubt("No operation in the history succeeded.")
+            self.doubt("No operation \(end == nil ? "in the history" : "of the load") succeeded.")
         } else if self.findings.isEmpty, !results.contains(where: { $0.status == .violated }) {
             self.doubt(
                 "Only \(Figures.quantity(succeeded, "operation")) succeeded. Holds requires at"

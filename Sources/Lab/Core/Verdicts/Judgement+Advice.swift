@@ -24,6 +24,12 @@ extension Judgement {
                 "Next: read the fault's probes in the report, and check this machine with tern doctor."
             ]
         }
+        if self.course.failedRequests.total.requests == 0 {
+            return ["Next: raise the duration or the rate."]
+        }
+        if let member = history.events(of: MemberCrash.self).first?.event.member {
+            return ["Next: read logs/\(member).log in the run's directory."]
+        }
         return [
             "Next: remove the cause and repeat the run. The report lists the clients' errors."
         ]

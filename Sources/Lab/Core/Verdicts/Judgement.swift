@@ -50,7 +50,8 @@ package struct Judgement: Sendable {
         outcome.addRecorded(in: history)
         let crashes = CrashReview(of: course)
         outcome.findings += crashes.outcome.findings
-        for doubt in crashes.outcome.undecided { outcome.doubt(doubt) }
+        let pauses = PauseReview(of: course)
+        for doubt in crashes.outcome.undecided + pauses.doubts { outcome.doubt(doubt) }
         checks.add(to: &outcome)
         if expectations.exclusive, let finding = course.program.exclusivity.finding {
             outcome.findings.append(finding)
@@ -76,7 +77,7 @@ package struct Judgement: Sendable {
             restores: restores
         )
         self.remarks =
-            crashes.remarks + self.advice
+            crashes.remarks + pauses.remarks + self.advice
             + UnsupportedEvent.remarks(on: history)
     }
 

@@ -1,4 +1,5 @@
 import Faults
+
 /// A limit on a percentile of the election times or write outages of a run, or of a set of runs.
 package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
     package enum Subject: String, Sendable, Codable, CaseIterable {

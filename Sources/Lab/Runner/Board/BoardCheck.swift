@@ -1,8 +1,8 @@
-import Runs
-import Supervision
 import Faults
 package import Histories
 import Platform
+import Runs
+import Supervision
 import Verdicts
 
 /// Checks the history of the board's workload while it grows, and tells its `RunBoard` the result.

@@ -1,11 +1,11 @@
+import Basics
 import ClusterCommands
 import ClusterModel
-import Supervision
-import Basics
 import Clusters
 import Disks
 import Faults
 import Platform
+import Supervision
 
 /// Runs the words of a `tern` command for the board, and returns the text that the command would print.
 struct BoardCommands: Sendable {

@@ -1,6 +1,6 @@
-import Runs
 import Histories
 import Reports
+import Runs
 import Verdicts
 
 /// The parts of the board that come from a history: the timeline, the verdict and the state of writes.

@@ -1,6 +1,6 @@
-package import Supervision
 import Clusters
 import Faults
+package import Supervision
 import Verdicts
 
 /// What happened to a cluster since a board began, as far as the records of its faults do not say it.

@@ -1,11 +1,11 @@
 import ClusterModel
-import Runs
-import Supervision
 import Clusters
 import Faults
 import Histories
 import Platform
 import Reports
+import Runs
+import Supervision
 import Verdicts
 import WorkloadMessages
 import Workloads

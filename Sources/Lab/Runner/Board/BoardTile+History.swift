@@ -1,6 +1,6 @@
-package import Runs
 import Faults
 package import Histories
+package import Runs
 
 package import Verdicts
 

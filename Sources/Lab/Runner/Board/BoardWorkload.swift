@@ -1,10 +1,10 @@
-import Workloads
-import Runs
-import Supervision
 import EtcdAPI
 import Glibc
 import Platform
+import Runs
+import Supervision
 import WorkloadMessages
+import Workloads
 
 /// The workload switch of a cluster that was started by hand, and the recording that the board shows.
 actor BoardWorkload {

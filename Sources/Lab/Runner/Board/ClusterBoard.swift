@@ -1,9 +1,9 @@
-import ClusterModel
 import ClusterCommands
-package import Supervision
+import ClusterModel
 import Clusters
 import Faults
 import Platform
+package import Supervision
 
 /// `tern board`: the board of a cluster that was started by hand.
 package struct ClusterBoard: Sendable {

@@ -1,9 +1,9 @@
-import ClusterModel
-import ClusterCommands
-import Supervision
 import Basics
+import ClusterCommands
+import ClusterModel
 import Clusters
 import Faults
+import Supervision
 import Verdicts
 
 extension ClusterStatus {
@@ -15,6 +15,7 @@ extension ClusterStatus {
             ("faults", .array(self.activeFaults.map(Self.json(of:)))),
             ("warnings", .strings(self.conflicts ?? [])),
             ("leader", self.leaderTile.json),
+            ("lacksLeader", .boolean(self.lacksLeader == true)),
             ("quorum", Self.quorum(of: cluster).json),
             ("writes", (writes ?? self.expectedWrites(in: cluster)).json),
         ]
@@ -52,6 +53,9 @@ extension ClusterStatus {
     }
 
     private var leaderTile: BoardTile {
+        if self.lacksLeader == true {
+            return BoardTile(nil, "Leader not reported", "revision \(self.revision)")
+        }
         let detail = "term \(self.term), revision \(self.revision)"
         return self.leader.isEmpty
             ? BoardTile(.violated, "No leader", detail)
@@ -69,7 +73,7 @@ extension ClusterStatus {
     private func expectedWrites(in cluster: Reachability) -> BoardTile {
         let detail = "inferred, not measured"
         let isPossible =
-            cluster.possibleLeaders.contains(self.leader)
+            (self.lacksLeader == true || cluster.possibleLeaders.contains(self.leader))
             && cluster.members.contains(where: cluster.canServe)
         return isPossible
             ? BoardTile(nil, "Writes should work", detail)

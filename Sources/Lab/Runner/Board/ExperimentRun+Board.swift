@@ -1,7 +1,7 @@
 import ClusterCommands
+package import Reports
 import Runs
 import Supervision
-package import Reports
 import Verdicts
 
 extension ExperimentRun {

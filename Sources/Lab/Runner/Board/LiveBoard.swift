@@ -1,8 +1,6 @@
+import Basics
 import ClusterCommands
 import ClusterModel
-import Runs
-import Supervision
-import Basics
 import Clusters
 import Faults
 import FoundationEssentials
@@ -10,6 +8,8 @@ import HTTP
 import Histories
 import Platform
 import Reports
+import Runs
+import Supervision
 import Verdicts
 
 /// The board of one cluster: it feeds the page's event streams and performs its actions.

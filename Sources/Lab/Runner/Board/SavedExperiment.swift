@@ -1,9 +1,9 @@
-import ClusterModel
-import Runs
 import Basics
+import ClusterModel
 import Clusters
 import Faults
 import Platform
+import Runs
 
 /// Writes the experiments that the board saves into the working directory; it never replaces a file.
 enum SavedExperiment {

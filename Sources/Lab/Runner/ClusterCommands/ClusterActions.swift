@@ -1,8 +1,8 @@
-package import Supervision
 import Chaos
 import Clusters
 package import Faults
 import Platform
+package import Supervision
 
 /// The commands that act on a running cluster, for the terminal and for the board.
 ///

@@ -1,9 +1,9 @@
-import LabPlatform
 import ClusterModel
-package import Supervision
 import Clusters
 import Faults
+import LabPlatform
 import Platform
+package import Supervision
 
 /// Takes a cluster down, whatever state it is in.
 package struct ClusterDown: Sendable {
@@ -208,7 +208,12 @@ package struct ClusterDown: Sendable {
             try self.directory.cleanUpAfterDeath(of: record)
         }
         for (member, process) in record.members.sorted(by: { $0.key < $1.key }) {
-            result.add(.stopped, ["member \(member) (pid \(process.pid))"])
+            let isDependency =
+                (try? self.directory.cluster())?.dependencyNames.contains(member) ?? false
+            result.add(
+                .stopped,
+                ["\(isDependency ? "dependency" : "member") \(member) (pid \(process.pid))"]
+            )
         }
         result.add(.stopped, ["supervisor (pid \(record.supervisor.pid))"])
     }
@@ -288,6 +293,11 @@ package struct ClusterDown: Sendable {
             cluster.map { ($0.members + $0.original.members).map(\.name) + $0.dependencyNames }
             ?? []
         for part in directory.parts where !keepsLogs || !directory.logs.contains(part) {
+            if part == directory.secretsPath, !self.catalog.owns(directory), let cluster,
+                cluster.tls ?? cluster.users == nil
+            {
+                continue
+            }
             try self.catalog.owns(directory)
                 ? Files.remove(part) : directory.removeOwn(part, members: members)
         }

@@ -1,5 +1,5 @@
-package import Supervision
 import Clusters
+package import Supervision
 
 package struct ClusterListing: Codable, Hashable, Sendable {
     package enum State: String, Codable, Sendable {

@@ -1,8 +1,8 @@
 import ClusterModel
-package import Supervision
 import Clusters
 import NIOCore
 import Platform
+package import Supervision
 
 package struct LogLine: Codable, Hashable, Sendable {
     package var member: String

@@ -1,7 +1,7 @@
-package import Supervision
 import Basics
 import Clusters
 package import Faults
+package import Supervision
 
 /// Members as commands name them: by name or by role, in the words that faults use.
 extension ControlClient {

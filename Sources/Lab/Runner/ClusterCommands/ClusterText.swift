@@ -1,10 +1,10 @@
-package import ClusterModel
-package import Supervision
 import Basics
+package import ClusterModel
 import Clusters
 import EtcdAPI
 import Faults
 import Platform
+package import Supervision
 import TerminalText
 import Verdicts
 
@@ -68,8 +68,10 @@ package enum ClusterText {
     static func count(_ members: Int) -> String { "\(members) member\(members == 1 ? "" : "s")" }
 
     private static func leadership(_ status: ClusterStatus) -> String {
-        status.leader.isEmpty
-            ? "no leader" : "\(status.leader) leads in term \(status.term)"
+        status.lacksLeader == true
+            ? "leader not reported"
+            : status.leader.isEmpty
+                ? "no leader" : "\(status.leader) leads in term \(status.term)"
     }
 
     /// What `tern down` prints.
@@ -256,7 +258,7 @@ package enum ClusterText {
         guard let answer = member.observation, answer.isReachable else { return "unreachable" }
         if member.isForeign == true { return "other cluster" }
         if member.isLearner == true { return "learner" }
-        if answer.term == 0, status.storeKind == .custom { return "-" }
+        if status.lacksLeader == true { return "-" }
         guard answer.claimsToLead else { return "follower" }
         return status.leader.isEmpty ? "stale leader" : "second leader"
     }
@@ -271,7 +273,8 @@ package enum ClusterText {
             process.member, self.state(member, under: status.activeFaults),
             self.role(member, in: status),
             StoreName.text(store.recordedName, short: true),
-            answer.map { "\($0.term)" } ?? "-", answer.map { "\($0.revision)" } ?? "-",
+            answer.flatMap { status.lacksLeader == true ? nil : "\($0.term)" } ?? "-",
+            answer.map { "\($0.revision)" } ?? "-",
             member.lag.map { "\($0)" } ?? "-", self.pid(member),
         ]
     }

@@ -1,10 +1,10 @@
-import ClusterModel
-package import Supervision
 import Basics
+import ClusterModel
 import Clusters
 import Disks
 import Faults
 import Platform
+package import Supervision
 
 /// Brings a cluster up, or finds that it is.
 package struct ClusterUp: Sendable {
@@ -50,6 +50,7 @@ package struct ClusterUp: Sendable {
 
     private func run(in directory: ClusterDirectory) async throws -> Result {
         let begun = ContinuousClock.now
+        try self.request.checkIsUnclaimed(directory)
         if self.request.installs {
             try await self.detach(from: directory)
         } else {
@@ -102,6 +103,7 @@ package struct ClusterUp: Sendable {
             hadData = hadData || units.contains { $0.occupiedPath != nil }
             try cluster.checkOwnership(of: units, recorded: directory.cluster())
             try await cluster.checkNewWALDirectories()
+            try cluster.checkStorageIsUnshared(in: self.catalog)
             if units.contains(where: \.isActive) {
                 // Members that were running before keep running after a failure.
                 needsUndo = false

@@ -1,9 +1,9 @@
 package import ClusterModel
-package import Supervision
 import Clusters
 package import Faults
 import Glibc
 import Platform
+package import Supervision
 import TerminalText
 
 /// The questions that precede faults on an installed cluster, and the loss of data that others may need.

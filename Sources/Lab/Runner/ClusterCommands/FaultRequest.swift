@@ -1,6 +1,6 @@
-package import Supervision
 package import Faults
 import Platform
+package import Supervision
 
 /// A request to a supervisor for a fault or an operation.
 package struct FaultRequest: Sendable {

@@ -1,7 +1,7 @@
 package import ClusterModel
-import Supervision
 package import Clusters
 import Platform
+import Supervision
 
 /// The unit files of a cluster on all its hosts.
 package struct InstalledUnits: Sendable {

@@ -1,7 +1,7 @@
 import ClusterModel
-import Supervision
 import Clusters
 package import Faults
+import Supervision
 
 extension ClusterDirectory {
     /// Says whom a link fault affects that names single lab clients, such as c1; nil for any other fault.

@@ -1,7 +1,7 @@
 import ClusterModel
-import Supervision
 import Clusters
 import Platform
+import Supervision
 
 extension ResolvedCluster {
     /// Throws if etcd would delete the user's files: it replaces the directory in which it creates a WAL.
@@ -9,11 +9,28 @@ extension ResolvedCluster {
         for member in self.localMembers
         where self.store(of: member).kind == .etcd && member.unit == nil {
             guard let path = self.walDirectory(of: member),
-                (try? Files.list(path))?.contains(where: { $0.hasSuffix(".wal") }) == false,
-                let other = try await StoreDirectory(wal: path).otherFiles(on: LocalFiles()).first
+                (try? Files.list(path))?.contains(where: { $0.hasSuffix(".wal") }) != true
             else { continue }
+            var others: [String] = []
+            for place in [path, path + ".tmp"] {
+                others += try await StoreDirectory(wal: place).otherFiles(on: LocalFiles())
+            }
+            guard let other = others.first else { continue }
             throw ControlError(
                 "etcd would delete \(other); set the wal-dir of \(member.name) to an empty directory",
+                exitCode: 64
+            )
+        }
+    }
+
+    /// Throws if `tern down -v` on this cluster would delete the data of another.
+    func checkStorageIsUnshared(in catalog: ClusterCatalog) throws {
+        for name in try catalog.names() where name != self.name {
+            guard let other = try? catalog.directory(of: name).cluster(), other.name != self.name,
+                let path = self.localStorage.first(where: other.localStorage.contains)
+            else { continue }
+            throw ControlError(
+                "\(path) belongs to cluster \(name); choose another directory, or delete that cluster with tern down \(name) -v",
                 exitCode: 64
             )
         }

@@ -1,7 +1,7 @@
-package import Supervision
-import LabPlatform
 import Clusters
 import Faults
+import LabPlatform
+package import Supervision
 
 /// The faults that held members down which somebody starts by hand, and what becomes of them.
 package struct StartedFaults: Sendable {

@@ -1,6 +1,6 @@
-package import Supervision
 import Clusters
 import Faults
+package import Supervision
 
 /// Members that somebody starts by hand, until they serve.
 package struct StartedMembers: Sendable {

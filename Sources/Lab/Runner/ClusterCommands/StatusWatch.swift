@@ -1,6 +1,6 @@
-package import Supervision
 import Clusters
 import Platform
+package import Supervision
 import TerminalText
 
 /// `tern status --watch`: follows a cluster until it is down or the task is cancelled.

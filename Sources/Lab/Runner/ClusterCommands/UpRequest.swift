@@ -1,8 +1,8 @@
-package import ClusterModel
-package import Supervision
 import Basics
+package import ClusterModel
 package import Clusters
 import Platform
+package import Supervision
 
 /// Which cluster to bring up: a file, a name, or a number of members.
 package struct UpRequest: Sendable {
@@ -245,6 +245,17 @@ package struct UpRequest: Sendable {
         throw ControlError(
             "cluster \(running.name) is already up, \(difference.phrase); \(advice), or start the"
                 + " new cluster with a different --name",
+            exitCode: 64
+        )
+    }
+
+    /// Throws if the state directory is that of a cluster with another name.
+    func checkIsUnclaimed(_ directory: ClusterDirectory) throws {
+        guard case .spec(let spec) = self.definition, let other = try? directory.cluster()?.name,
+            other != spec.name
+        else { return }
+        throw ControlError(
+            "\(directory.path) belongs to cluster \(other); choose another stateDirectory, or delete that cluster with tern down \(other) -v",
             exitCode: 64
         )
     }

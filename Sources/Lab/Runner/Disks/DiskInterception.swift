@@ -1,5 +1,5 @@
-import ClusterModel
 import CDiskCalls
+import ClusterModel
 import Glibc
 import Platform
 import Tracing

@@ -1,6 +1,6 @@
-package import ClusterModel
 import Basics
 import CDiskCalls
+package import ClusterModel
 import Glibc
 package import Platform
 import Synchronization

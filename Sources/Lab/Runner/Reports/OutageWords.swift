@@ -39,7 +39,7 @@ package struct OutageWords {
         case .lost(after: 0): "no quorum"
         case .lost: "none elected"
         case .changed(let after, let member, let term):
-            "\(Figures.duration(after)) (\(member), term \(term))"
+            "\(after == 0 ? "with the quorum" : Figures.duration(after)) (\(member), term \(term))"
         }
     }
 
@@ -99,6 +99,7 @@ package struct OutageWords {
 extension RunReport {
     /// The column "new leader" for a fault that hit no leader.
     func leaderText(sparedBy fault: FaultRecord) -> String {
+        if self.history.storeLacks(StoreFeature.leader.rawValue) { return "not reported" }
         if fault.isRestore { return "new cluster" }
         let leader = self.timeline.leaders.last { $0.time.lowerBound <= fault.requestedStart }
         return leader?.member.isEmpty == true ? "none before" : "unaffected"

@@ -1,9 +1,9 @@
-package import Runs
 import Basics
 import Checkers
 package import Histories
 import Platform
 package import Reports
+package import Runs
 package import Simulator
 package import Verdicts
 import Workloads

@@ -1,7 +1,7 @@
-import ClusterModel
-import ClusterCommands
 import ArgumentParser
 import Basics
+import ClusterCommands
+import ClusterModel
 import Clusters
 
 struct DoctorCommand: AsyncParsableCommand {

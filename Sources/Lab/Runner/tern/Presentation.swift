@@ -1,5 +1,5 @@
-import ClusterCommands
 import ArgumentParser
+import ClusterCommands
 import FoundationEssentials
 import Glibc
 import Platform

@@ -1,7 +1,7 @@
-import Runs
 import ArgumentParser
 import Basics
 import Clusters
+import Runs
 
 struct SchemaCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,6 @@
-import ClusterModel
 import ArgumentParser
 import Basics
+import ClusterModel
 import Disks
 import Glibc
 import Platform

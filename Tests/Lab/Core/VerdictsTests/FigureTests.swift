@@ -263,4 +263,20 @@ private struct Run {
         run.event("phase", [("name", "recovery")], at: 20_000)
         #expect(run.course.program.longestGap?.length == 18_000 * Run.millisecond)
     }
+
+    @Test func `slow responses to other requests do not add up to a write outage`() throws {
+        let run = Run { time, _ in time % 2_000 == 0 ? .write(after: 130) : .emptyDelete(after: 130)
+        }
+        #expect(try #require(run.course.writes.outages.map(\.gap).max()) < 700 * Run.millisecond)
+    }
+
+    @Test func `a low rate does not split timeouts in a row`() {
+        var run = Run(every: 1_000) { time, _ in
+            (5_000..<13_000).contains(time) ? .timeout : .write()
+        }
+        // All but the last become reads.
+        let read = Step.range(RangeStep(key: run.history.symbols.intern("a")))
+        for id in 5..<12 { run.history.steps[run.history.operations[id].success.lowerBound] = read }
+        #expect(run.course.writes.outages.map { $0.gap >= 7_000 * Run.millisecond } == [true])
+    }
 }

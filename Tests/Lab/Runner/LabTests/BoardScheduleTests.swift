@@ -1,7 +1,7 @@
 import Board
-import Supervision
 import Clusters
 import Faults
+import Supervision
 import Testing
 
 @Suite struct BoardScheduleTests {

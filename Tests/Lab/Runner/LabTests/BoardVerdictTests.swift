@@ -1,7 +1,7 @@
 import Board
-import Runs
 import Faults
 import Histories
+import Runs
 import Testing
 import Verdicts
 

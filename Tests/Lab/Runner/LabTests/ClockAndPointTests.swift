@@ -1,11 +1,11 @@
-import Supervision
-import Runs
 import ClusterModel
 import Clusters
 import Disks
 import Faults
 import Histories
 import Platform
+import Runs
+import Supervision
 import TestSupport
 import Testing
 import Tracing

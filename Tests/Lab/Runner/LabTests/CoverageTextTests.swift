@@ -1,5 +1,5 @@
-import Simulations
 import Faults
+import Simulations
 import Simulator
 import Testing
 

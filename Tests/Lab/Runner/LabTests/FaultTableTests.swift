@@ -1,12 +1,12 @@
 import ClusterModel
-import Runs
-import Supervision
 import Clusters
 import Disks
 import Faults
 import Glibc
 import Histories
 import Platform
+import Runs
+import Supervision
 import TestSupport
 import Testing
 import Verdicts

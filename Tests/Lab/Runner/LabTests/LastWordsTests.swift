@@ -1,5 +1,5 @@
-import Supervision
 import Platform
+import Supervision
 import TestSupport
 import Testing
 

@@ -1,6 +1,6 @@
+import Clusters
 import Runs
 import Supervision
-import Clusters
 import TestSupport
 import Testing
 import Verdicts

@@ -3,7 +3,10 @@ import TestSupport
 import Testing
 
 @Suite struct RunCrashTests {
-    @Test(arguments: [("panic: planted", Int32(1)), ("bind: address already in use", 2)])
+    @Test(arguments: [
+        ("SIGSEGV: segmentation violation", Int32(1)), ("panic: planted", Int32(1)),
+        ("bind: address already in use", 2),
+    ])
     func `a crash without a fault is a violation, unless the machine caused it`(
         _ message: String,
         _ status: Int32
@@ -24,7 +27,11 @@ import Testing
         let result = try await shell.tern("run", "try.yaml")
         #expect(result.status == status, "\(result.output)\(result.errors)")
         let expected =
-            status == 1 ? ["n1 crashed with exit status 2", message] : ["n1 exited with"]
+            status == 1
+            ? [
+                "n1 crashed with \(message.hasPrefix("SIG") ? "signal 11" : "exit status 2")",
+                message,
+            ] : ["n1 exited with"]
         #expect(expected.allSatisfy { result.output.contains($0) }, "\(result.output)")
     }
 }

@@ -1,9 +1,9 @@
 import ClusterCommands
-import Runs
 import Faults
 import Foundation
 import Histories
 import Platform
+import Runs
 import TestSupport
 import Testing
 import Verdicts

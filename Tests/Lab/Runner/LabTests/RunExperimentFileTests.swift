@@ -1,9 +1,9 @@
 import ClusterCommands
-import Runs
 import Clusters
 import Faults
 import Foundation
 import Platform
+import Runs
 import TestSupport
 import Testing
 import Verdicts

@@ -1,7 +1,7 @@
-import Runs
 import Faults
 import Foundation
 import Histories
+import Runs
 import TestSupport
 import Testing
 import Verdicts

@@ -1,7 +1,7 @@
-import Runs
 import Faults
 import Histories
 import Reports
+import Runs
 import Testing
 import Verdicts
 

@@ -1,10 +1,10 @@
-import ClusterModel
-import ClusterCommands
-import Runs
 import Basics
+import ClusterCommands
+import ClusterModel
 import Clusters
 import Faults
 import Platform
+import Runs
 import TestSupport
 import Testing
 

@@ -1,7 +1,7 @@
-import Runs
 import Faults
 import Histories
 import Platform
+import Runs
 import TestSupport
 import Testing
 import Verdicts

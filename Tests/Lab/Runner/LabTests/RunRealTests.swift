@@ -1,11 +1,11 @@
-import Runs
-import Supervision
 import Checkers
 import Faults
 import Foundation
 import Histories
 import Platform
 import Reports
+import Runs
+import Supervision
 import TestSupport
 import Testing
 import Verdicts

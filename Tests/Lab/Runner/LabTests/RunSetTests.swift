@@ -1,7 +1,7 @@
-import Runs
 import Faults
 import Platform
 import Reports
+import Runs
 import TestSupport
 import Testing
 import Verdicts

@@ -1,8 +1,8 @@
-import Runs
 import Faults
 import Histories
 import Platform
 import Reports
+import Runs
 import Simulator
 import TestSupport
 import Testing

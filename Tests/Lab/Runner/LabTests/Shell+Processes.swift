@@ -1,6 +1,6 @@
-import Supervision
 import Foundation
 import Platform
+import Supervision
 import TestSupport
 
 extension Shell {

@@ -1,6 +1,6 @@
-import Runs
 import Histories
 import Platform
+import Runs
 import TestSupport
 import Testing
 

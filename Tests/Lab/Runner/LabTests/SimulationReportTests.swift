@@ -1,9 +1,9 @@
-import Runs
-import Simulations
 import Faults
 import Foundation
 import Histories
 import Reports
+import Runs
+import Simulations
 import Simulator
 import TestSupport
 import Testing

@@ -1,5 +1,5 @@
-import Runs
 import EtcdAPI
+import Runs
 import Testing
 
 @Suite struct SpaceAccountTests {

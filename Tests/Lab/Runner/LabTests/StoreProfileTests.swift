@@ -83,4 +83,22 @@ import Verdicts
         #expect(try await shell.expect(64, "run try.yaml").contains(message))
         #expect(!Files.exists(shell.path(".tern")))
     }
+
+    @Test func `a wrapper without exec is refused`() async throws {
+        let shell = try self.shell(
+            "workload: {kind: kubernetes}",
+            replacing: "\(self.example)/otherstore",
+            with: "./wrapper"
+        )
+        try Files.writeAtomically(
+            "#!/bin/sh\n'\(self.example)/otherstore' \"$@\"\nexit\n".utf8,
+            to: shell.path("wrapper"),
+            mode: 0o755
+        )
+        #expect(
+            try await shell.expect(64, "run try.yaml", with: self.path()).contains(
+                "start it with exec"
+            )
+        )
+    }
 }

@@ -1,12 +1,12 @@
+import Basics
 import ClusterCommands
 import ClusterModel
-import Supervision
-import Basics
 import Clusters
 import Faults
 import Glibc
 import LabPlatform
 import Platform
+import Supervision
 import TestSupport
 import Testing
 

@@ -21,6 +21,22 @@ import Testing
         )
     }
 
+    @Test func `a pause that is lifted between its probes is inconclusive`() async throws {
+        try await TestBed.unprivileged.run(
+            #"""
+            cluster 'members: 1' 'store: {kind: tern}' >lab.yaml
+            experiment 6s '{at: 0s, fault: "pause n1"}' >pause.yaml
+            (
+                await grep -qs '"fault"' run/history.jsonl
+                member=$(sed -n 's/.*n1 paused pid //p' run/supervisor.log)
+                kill -CONT "$member"; sleep 1.5; kill -STOP "$member"
+            ) &
+            exits 2 run pause.yaml --cluster lab.yaml --out run
+            shows 'n1 served a request'
+            """#
+        )
+    }
+
     @Test func `a pause ends early if the member is killed and restarted`() async throws {
         try await TestBed.unprivileged.run(
             #"""

@@ -60,4 +60,21 @@ import Testing
             _ = try await shell.succeed("down", "-v")
         }
     }
+
+    @Test(arguments: [
+        "members: 1\nstateDirectory: own", "members: [{name: n1, dataDirectory: own}]",
+    ])
+    func `a cluster does not take the directory of another`(_ place: String) async throws {
+        try await Shell.use { shell in
+            for name in ["a", "b"] {
+                try shell.write(
+                    "apiVersion: tern/v1\nkind: Cluster\nname: \(name)\nstore: {kind: tern}\n\(place)",
+                    to: "\(name).yaml"
+                )
+            }
+            try await shell.succeed("up", "a.yaml")
+            try await shell.succeed("down", "a")
+            #expect(try await shell.tern("up", "b.yaml").errors.contains("belongs to cluster a"))
+        }
+    }
 }

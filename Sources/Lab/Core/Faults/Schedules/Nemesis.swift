@@ -39,6 +39,8 @@ public struct Nemesis: Codable, Hashable, Sendable {
     public var targets: [Target?]?
     /// True for a store without a leader.
     public var avoidsLeader: Bool?
+    /// The services whose links cannot be cut.
+    public var dependencies: [String]?
 
     public init(
         choices: [Choice],
@@ -116,7 +118,10 @@ private struct NemesisDrawing {
             let target = targets[self.random.below(targets.count)]
         {
             let aimed = fault.aimed(at: [target] + fault.targets.dropFirst())
-            if aimed.suits(services: { $0 == target }) { return aimed }
+            let isDependency = self.nemesis.dependencies?.contains("\(target)") ?? false
+            if aimed.suits(services: { $0 == target }), aimed.link == nil || !isDependency {
+                return aimed
+            }
             guard targets.contains(nil) else { return nil }
         }
         return self.addingCrashPoint(to: fault)

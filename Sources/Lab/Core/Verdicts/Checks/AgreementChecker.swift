@@ -23,7 +23,8 @@ struct AgreementChecker: Checker {
         if let difference = Self.difference(in: course) {
             return .violated(difference.sentence, witness: difference.detail)
         }
-        guard let last = course.agreement, !last.entries.isEmpty else {
+        let voters = course.history.events(of: ProgressEvent.self).last?.event.members.count ?? 1
+        guard let last = course.agreement, last.entries.count >= max(1, voters) else {
             return .undecided("The members' hashes could not be compared.")
         }
         guard last.isComparable else {

@@ -1,5 +1,5 @@
-import Faults
 import Checkers
+import Faults
 import Histories
 
 /// The check of one expectation.

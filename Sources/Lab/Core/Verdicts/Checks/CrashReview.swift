@@ -46,6 +46,12 @@ struct CrashReview {
     }
 
     private mutating func name(_ crash: MemberCrash, at time: Int64, excuse: String) {
+        // A member in a crash loop says the same each time.
+        if let line = crash.firstLine,
+            self.remarks.contains(where: { $0.hasPrefix("\(crash.member) ") && $0.hasSuffix(line) })
+        {
+            return
+        }
         guard let verb = crash.isPanic ? "panicked" : crash.fatalSignal.map({ "died of \($0)" })
         else { return }
         let moment = crash.exitStatus ?? crash.signal == nil ? "" : " at \(Figures.moment(time))"

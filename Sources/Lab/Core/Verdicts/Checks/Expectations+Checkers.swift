@@ -1,6 +1,6 @@
-import Histories
-import Faults
 import Checkers
+import Faults
+import Histories
 
 extension Expectations {
     /// One result for each expectation, in the order of the reports.

@@ -17,7 +17,7 @@ package struct MemberCrash: RunEvent, Hashable {
 
     package static let eventName = "crash"
     /// The signals that a process raises at itself.
-    private static let fatalSignals: [Int32: String] = [
+    package static let fatalSignals: [Int32: String] = [
         4: "SIGILL", 5: "SIGTRAP", 6: "SIGABRT", 7: "SIGBUS", 8: "SIGFPE", 11: "SIGSEGV",
     ]
 

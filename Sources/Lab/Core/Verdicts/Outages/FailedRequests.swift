@@ -79,7 +79,9 @@ struct RequestIndex {
                 if index + 1 < own.count {
                     weight = max(1, min(Self.weightMax, own[index + 1].call - operation.call))
                 }
-                if operation.isOpen || operation.outcome == .info && history.mayBlock(operation) {
+                if operation.isOpen && operation.call > requests.end - Self.weightMax
+                    || operation.outcome == .info && history.mayBlock(operation)
+                {
                     continue
                 }
                 all.add(operation.call, weight: weight)

@@ -25,8 +25,9 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
             ),
             Evidence(total.failed, "failure"),
         ]
+        let observed = total.text + (total.failed > 0 ? " by time" : "")
         guard total.share > Double(self.partsPerMillion) / 1e6 else {
-            return .met(evidence, observed: total.text)
+            return .met(evidence, observed: observed)
         }
         let members = course.failedRequests.members.filter {
             $0.value.failed > 0 && !$0.key.isEmpty
@@ -35,7 +36,7 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
         return .violated(
             "Too many requests failed or timed out.",
             witness: "The share was \(total.text) in all\(members.joined()). The limit is \(self).",
-            observed: total.text,
+            observed: observed,
             evidence: evidence
         ).doubted(course.harnessDoubt())
     }

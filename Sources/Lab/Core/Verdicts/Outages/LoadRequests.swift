@@ -41,6 +41,15 @@ struct LoadRequests: Sendable {
         return operation.call..<max(operation.call, end)
     }
 
+    /// Whether a request failed only after a wait; the history has no time for the end of an unknown outcome.
+    func hasTimedOut(_ operation: Operation) -> Bool {
+        guard operation.outcome != .ok, !self.history.mayBlock(operation) else { return false }
+        guard operation.ret == .max else { return operation.ret - operation.call >= Self.waitMin }
+        let error = self.history.labels[Int(operation.error)].lowercased()
+        return error.isEmpty
+            || ["deadline", "timed out", "timeout"].contains { error.contains($0) }
+    }
+
     /// Whether a request timed out, or got an error other than an answer.
     func hasFailed(_ operation: Operation) -> Bool {
         operation.outcome != .ok && !self.expectedErrors.answers(operation)

@@ -20,6 +20,9 @@ struct OutageSearch: Sendable {
         var isDirect: Bool
         /// False if the history has no time for its end.
         var hasEnd: Bool
+        var wasServed: Bool
+
+        var isIncidental: Bool { self.wasServed && !self.isDirect }
     }
 
     private struct Gap {
@@ -87,8 +90,15 @@ struct OutageSearch: Sendable {
             while let next = coming.first, next.time.lowerBound < gap.time.upperBound {
                 open.append(coming.removeFirst())
             }
-            let waits = open.filter {
+            var waits = open.filter {
                 $0.hasFailed || $0.time.clamped(to: gap.time).count >= self.waitMin
+            }
+            // A client whose other request was served could have sent a wanted one, so such waits do not add up.
+            let longest = waits.filter(\.isIncidental).map { $0.time.clamped(to: gap.time) }.max {
+                $0.count < $1.count
+            }
+            waits.removeAll {
+                $0.isIncidental && longest?.contains($0.time.clamped(to: gap.time).middle) != true
             }
             let isElection = wanted != .serializableRead && self.isElection(gap.time)
             var times = self.periods(of: waits, in: gap.time)
@@ -113,21 +123,34 @@ struct OutageSearch: Sendable {
     ///
     /// A client that waits for any response sends nothing else, and a write often needs a read or a lease first.
     private func waits(for wanted: OperationClass) -> [Wait] {
-        self.requests.operations.compactMap { operation in
-            let time = LoadRequests.time(of: operation)
+        let operations = self.requests.operations
+        return operations.enumerated().compactMap { index, operation in
+            var time = LoadRequests.time(of: operation)
             guard operation.outcome != .ok || time.count >= self.waitMin,
                 operation.outcome == .fail && self.requests.hasFailed(operation)
                     || !self.history.mayBlock(operation)
             else { return nil }
             let isOwn = self.history.operationClass(operation) == wanted
             guard isOwn || wanted != .serializableRead else { return nil }
+            // A write that was refused at once has kept no client from reading.
+            guard
+                isOwn || wanted == .write || operation.outcome == .ok
+                    || self.requests.hasTimedOut(operation)
+            else { return nil }
+            // At a low rate, nothing shows a recovery between two timeouts in a row.
+            if let next = operations[(index + 1)...].first,
+                [operation, next].allSatisfy(self.requests.hasTimedOut)
+            {
+                time = time.lowerBound..<max(time.upperBound, next.call)
+            }
             return Wait(
                 time: time,
                 member: operation.member,
                 hasFailed: (isOwn || wanted == .write) && self.requests.hasFailed(operation),
                 isDirect: operation.outcome == .ok
                     ? self.history.acknowledges(operation, as: wanted) : isOwn,
-                hasEnd: operation.ret != .max
+                hasEnd: operation.ret != .max,
+                wasServed: operation.outcome == .ok
             )
         }
     }
@@ -137,7 +160,11 @@ struct OutageSearch: Sendable {
     /// Nothing but an acknowledgement separates two failures of the wanted class.
     private func periods(of waits: [Wait], in gap: Range<Int64>) -> [Range<Int64>] {
         let lastFailure = waits.last { $0.hasFailed && $0.isDirect }?.time.lowerBound ?? .min
-        let isIndirect = !waits.contains { $0.isDirect || $0.hasFailed }
+        // If nothing failed, idle time is no longer than the wait beside it.
+        let isOnlySlow = !waits.contains(where: \.hasFailed)
+        func idleMax(beside time: Range<Int64>) -> Int64 {
+            isOnlySlow ? min(Self.idleMax, Int64(time.count)) : Self.idleMax
+        }
         var periods: [Range<Int64>] = []
         for wait in waits {
             let end = max(
@@ -145,13 +172,13 @@ struct OutageSearch: Sendable {
                 wait.hasFailed && wait.isDirect ? lastFailure : .min
             )
             var time = (wait.time.lowerBound..<end).clamped(to: gap)
-            if let last = periods.last, time.lowerBound - last.upperBound <= Self.idleMax {
+            if let last = periods.last, time.lowerBound - last.upperBound <= idleMax(beside: time) {
                 time = periods.removeLast().lowerBound..<max(last.upperBound, time.upperBound)
             }
             periods.append(time)
         }
         return periods.compactMap { time in
-            let idleMax = isIndirect ? min(Self.idleMax, Int64(time.count)) : Self.idleMax
+            let idleMax = idleMax(beside: time)
             let start = time.lowerBound - gap.lowerBound <= idleMax ? gap : time
             let end = gap.upperBound - time.upperBound <= idleMax ? gap : time
             return end.upperBound - time.lowerBound >= self.waitMin
@@ -166,4 +193,8 @@ struct OutageSearch: Sendable {
             return shared > $0.time.count / 2 && shared >= gap.count / 4
         }
     }
+}
+
+extension Range<Int64> {
+    fileprivate var middle: Int64 { self.lowerBound + Int64(self.count / 2) }
 }

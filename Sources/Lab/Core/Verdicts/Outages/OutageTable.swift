@@ -147,6 +147,15 @@ struct OutageTable {
         }
         // A learner or a removed member gets no requests.
         let voters = self.timeline.voters(at: healed)
+        // A fault on a service has no member whose first answer would show the recovery.
+        if !fault.hit.contains(where: voters.contains),
+            let outage = self.course.writes.outages.first(where: {
+                $0.time.contains(healed) || !$0.isClosed && $0.time.lowerBound <= healed
+            })
+        {
+            guard outage.isClosed else { return nil }
+            recovered = max(recovered, outage.time.upperBound)
+        }
         for member in fault.hit where voters.contains(member) {
             guard let index = self.history.members.firstIndex(of: member) else { continue }
             guard

@@ -24,7 +24,10 @@ struct TimeLimit: Checker {
     private var isElection: Bool { self.subject == .newLeaderWithin }
 
     func check(_ course: RunCourse) -> CheckResult {
-        TimeSamples(of: course).check(self.subject, limit: self.limit) { _, evidence in
+        if self.isElection, course.history.isOfExistingCluster, course.quorumDoubt != nil {
+            return .notApplicable("the faults are unknown")
+        }
+        return TimeSamples(of: course).check(self.subject, limit: self.limit) { _, evidence in
             let waits = self.waits(in: course).sorted { $0.length > $1.length }
             let excesses = waits.prefix { $0.length > self.limit }.map {
                 self.excess($0, evidence, course)

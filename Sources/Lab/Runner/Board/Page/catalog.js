@@ -21,8 +21,8 @@ const ofCluster = (state) => {
   return {
     "Active faults": heals(state.faults),
     "Faults": [
-      action("Kill the leader", "kill", "@leader"),
-      names.length > 1 && action("Isolate the leader", "isolate", "@leader"),
+      !state.lacksLeader && action("Kill the leader", "kill", "@leader"),
+      names.length > 1 && !state.lacksLeader && action("Isolate the leader", "isolate", "@leader"),
       names.length > 1 && action("Split", "split", value("groups", `${names.slice(0, half)}/${names.slice(half)}`)),
       names.length > 3 && action("Ring partition", "ring"),
       action("Power loss", "power-loss", "@all"),

@@ -1,7 +1,7 @@
-import LabPlatform
 import Clusters
 import Disks
 package import Faults
+import LabPlatform
 
 /// Makes members' disks slow, full or failing.
 package actor DiskFaultDriver: FaultDriver {

@@ -72,6 +72,7 @@ extension FaultInjector {
             await self.wait(for: other.id) { !$0.isProbed || $0.isUndone }
         }
         self.noteStruck(member, by: id)
+        self.update(id) { $0.released.remove(member) }
     }
 
     func noteStruck(_ member: String, by id: Int) {

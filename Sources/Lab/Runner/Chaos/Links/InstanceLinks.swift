@@ -1,5 +1,5 @@
-import ClusterModel
 import Basics
+import ClusterModel
 package import Clusters
 import Faults
 import LabPlatform
@@ -79,12 +79,8 @@ package struct InstanceLinks: Sendable {
     func isBypassed(_ member: String, by processes: [Int32]) -> Bool {
         let port = self.members.first { $0.name == member }?.advertiseClientURL.port
         let sockets = Set(processes.flatMap(ProcessTable.socketInodes(of:)))
-        let tables = ["tcp", "tcp6"].compactMap { try? Files.readText("/proc/self/net/\($0)") }
-        // The third column is the remote address, and the tenth the inode (proc_net(5)).
-        return tables.flatMap { $0.split(separator: "\n") }.contains { line in
-            let columns = line.split(separator: " ")
-            return columns.count > 9 && Int(columns[2].suffix(4), radix: 16) == port
-                && sockets.contains(UInt64(columns[9]) ?? 0)
+        return processes.prefix(1).flatMap(TCPTable.sockets).contains {
+            $0.remotePort == port && sockets.contains($0.inode)
         }
     }
 }

@@ -1,5 +1,5 @@
-package import ClusterModel
 import Basics
+package import ClusterModel
 package import Clusters
 package import TLS
 

@@ -1,7 +1,7 @@
-import LabPlatform
 import Basics
 import Clusters
 package import Faults
+import LabPlatform
 import Platform
 import Tracing
 

@@ -1,8 +1,8 @@
-import ClusterModel
-import LabPlatform
 import Basics
+import ClusterModel
 import Clusters
 import Faults
+import LabPlatform
 import Platform
 
 extension ProcessFaultDriver {

@@ -1,5 +1,5 @@
-package import ClusterModel
 import Basics
+package import ClusterModel
 import Faults
 
 /// What a cluster file may say: read by the strict reader and printed by `tern schema cluster`.

@@ -1,5 +1,5 @@
-package import ClusterModel
 package import Basics
+package import ClusterModel
 import Platform
 
 /// A cluster file resolved for looking at, not for starting.

@@ -1,5 +1,5 @@
-import ClusterModel
 import Basics
+import ClusterModel
 
 extension ClusterSpec {
     /// The flags that Tern derives, and the key of the file that changes each.

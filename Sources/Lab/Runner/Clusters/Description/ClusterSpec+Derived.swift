@@ -1,5 +1,5 @@
-import ClusterModel
 import Basics
+import ClusterModel
 
 extension ClusterSpec {
     /// What cannot be true at once, seen only after everything was derived.

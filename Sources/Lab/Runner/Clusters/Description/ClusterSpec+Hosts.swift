@@ -1,5 +1,5 @@
-package import ClusterModel
 import Basics
+package import ClusterModel
 
 /// The launcher of a cluster file, and the settings that depend on it.
 extension ClusterSpec {

@@ -1,5 +1,5 @@
-import ClusterModel
 import Basics
+import ClusterModel
 
 extension ClusterSpec {
     /// Reads a cluster file; throws everything that is wrong in it, with its places.

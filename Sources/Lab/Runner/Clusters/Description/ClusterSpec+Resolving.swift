@@ -1,5 +1,5 @@
-package import ClusterModel
 import Basics
+package import ClusterModel
 import Platform
 
 /// What a cluster file leaves to the place and time at which it is used.

@@ -1,5 +1,5 @@
-package import ClusterModel
 package import Basics
+package import ClusterModel
 
 /// A cluster file as it was written: everything it says, and nothing it does not.
 ///

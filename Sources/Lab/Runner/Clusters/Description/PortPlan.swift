@@ -1,5 +1,5 @@
-import ClusterModel
 import Basics
+import ClusterModel
 
 /// Decides the four URLs of every member of a cluster.
 ///

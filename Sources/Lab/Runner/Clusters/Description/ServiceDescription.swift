@@ -1,5 +1,5 @@
-package import ClusterModel
 import Basics
+package import ClusterModel
 
 /// The keys that a cluster's dependencies and an experiment's programs share.
 package enum ServiceDescription {

@@ -1,5 +1,5 @@
-package import ClusterModel
 import Basics
+package import ClusterModel
 
 extension Doctor {
     /// Examines a cluster's hosts, and the routes to its members' ports.

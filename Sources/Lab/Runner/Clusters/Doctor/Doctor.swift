@@ -1,5 +1,5 @@
-package import ClusterModel
 package import Basics
+package import ClusterModel
 import Faults
 import Glibc
 import LabPlatform
@@ -59,6 +59,16 @@ package enum Doctor {
     /// The kinds of fault that work on a cluster, and the others grouped by their obstacle.
     package static func examineFaults(on cluster: ResolvedCluster) -> [Finding] {
         let capabilities = cluster.capabilities(.planned)
+        guard cluster.profile == nil || Executables.find(cluster.binary) != nil else {
+            return [
+                Finding(
+                    "store",
+                    .fail,
+                    "\(cluster.binary) cannot be executed",
+                    advice: "correct store.binary"
+                )
+            ]
+        }
         return Dictionary(grouping: FaultKind.allCases) {
             $0.sample.flatMap(capabilities.obstacle(to:)) ?? ""
         }

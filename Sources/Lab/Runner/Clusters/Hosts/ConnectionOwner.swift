@@ -16,13 +16,6 @@ package final class ConnectionOwner: Sendable {
 
     package init() {}
 
-    /// A process and the descendants of its main thread, since a wrapper may run the store as its child.
-    private static func family(of pid: Int32) -> [Int32] {
-        let children = (try? Files.readText("/proc/\(pid)/task/\(pid)/children")) ?? ""
-        return [pid]
-            + children.split(separator: " ").compactMap { Int32($0) }.flatMap(self.family(of:))
-    }
-
     /// Which of the members dialled `target` from `source`; nil if none did.
     @concurrent
     package func member(
@@ -36,11 +29,8 @@ package final class ConnectionOwner: Sendable {
             if let holder = holders[wanted] { return holder }
             if holders.count > Self.holdersMax { holders.removeAll(keepingCapacity: true) }
             // Members dial in swarms when one of them starts: a look at one socket may answer for others.
-            let candidates = processes.flatMap { process in
-                Self.family(of: process.invocation.pid).map { (name: process.name, pid: $0) }
-            }
-            for process in candidates {
-                let directory = "/proc/\(process.pid)/fd"
+            for process in processes {
+                let directory = "/proc/\(process.invocation.pid)/fd"
                 for name in (try? Files.list(directory)) ?? [] {
                     guard let file = try? Files.destination(ofLink: "\(directory)/\(name)"),
                         file.hasPrefix("socket:")

@@ -1,5 +1,5 @@
-import LabPlatform
 import Glibc
+import LabPlatform
 import Platform
 import Tracing
 

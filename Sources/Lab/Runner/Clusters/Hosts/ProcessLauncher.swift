@@ -1,9 +1,9 @@
 import ClusterModel
-import Synchronization
 package import Disks
 import Glibc
 package import LabPlatform
 import Platform
+import Synchronization
 
 /// Runs the members of one cluster as children of this process, by their rendered units.
 ///

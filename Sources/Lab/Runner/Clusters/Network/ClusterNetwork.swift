@@ -1,5 +1,5 @@
-package import ClusterModel
 import Basics
+package import ClusterModel
 
 /// The network of a cluster with `links: netns`: a bridge in the hub, and a namespace for each member.
 ///

@@ -1,5 +1,5 @@
-package import ClusterModel
 import Basics
+package import ClusterModel
 package import EtcdAPI
 package import EtcdClient
 import NIOPosix

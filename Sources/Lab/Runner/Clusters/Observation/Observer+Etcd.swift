@@ -1,7 +1,7 @@
-import Faults
 import ClusterModel
 import EtcdAPI
 import EtcdClient
+import Faults
 import GRPCTransport
 
 extension Observer {

@@ -1,5 +1,5 @@
-package import ClusterModel
 package import Basics
+package import ClusterModel
 
 /// The ports, addresses and directories that depend on this machine.
 extension ResolvedCluster {

@@ -1,5 +1,5 @@
-package import ClusterModel
 import Basics
+package import ClusterModel
 package import EtcdClient
 package import NIOCore
 import Platform

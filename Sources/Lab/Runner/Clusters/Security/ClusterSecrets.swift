@@ -1,5 +1,5 @@
-package import ClusterModel
 import Basics
+package import ClusterModel
 import Platform
 import TLS
 

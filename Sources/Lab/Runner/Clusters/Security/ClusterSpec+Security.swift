@@ -1,5 +1,5 @@
-import ClusterModel
 import Basics
+import ClusterModel
 
 /// What a file's `tls`, `users` and `client` cannot be true with.
 extension ClusterSpec {

@@ -1,5 +1,5 @@
-package import ClusterModel
 import Basics
+package import ClusterModel
 
 /// The facts about one host that decide whether a cluster can run there under systemd.
 package struct HostSurvey: Sendable {

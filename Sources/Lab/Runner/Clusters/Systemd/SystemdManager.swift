@@ -1,5 +1,5 @@
-import LabPlatform
 import Glibc
+import LabPlatform
 import Platform
 
 /// The systemd manager of one host, over sd-bus: its units' states, and the calls that change them.

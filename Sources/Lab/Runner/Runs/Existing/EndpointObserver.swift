@@ -1,9 +1,9 @@
-import Verdicts
 import EtcdAPI
 import EtcdClient
 import Faults
 import GRPCTransport
 import Histories
+import Verdicts
 
 /// Polls the endpoints of an existing cluster, and records its leaders and which endpoints answer.
 ///

@@ -1,9 +1,9 @@
-import Histories
-import Workloads
 import Clusters
 import EtcdAPI
 import EtcdClient
+import Histories
 import WorkloadMessages
+import Workloads
 
 extension ExistingCluster {
     /// How long the cleanup waits for a quorum.

@@ -1,12 +1,12 @@
 package import ClusterCommands
 package import ClusterModel
-import Supervision
-import Verdicts
 import Clusters
 import EtcdClient
 import Faults
 import Histories
 package import Reports
+import Supervision
+import Verdicts
 import Workloads
 
 /// A run against a cluster that the lab did not start.

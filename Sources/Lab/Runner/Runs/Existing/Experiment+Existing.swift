@@ -34,7 +34,6 @@ extension Experiment {
         if self.expectations.newLeaderWithin != nil {
             notes.append("elections are measured but have no limit, because the faults are unknown")
         }
-        self.expectations.newLeaderWithin = nil
         self.expectations.percentiles.removeAll { $0.subject == .newLeaderWithin }
         return notes
     }

@@ -1,8 +1,8 @@
-import ClusterModel
-import Verdicts
 import Basics
+import ClusterModel
 import Clusters
 package import Faults
+import Verdicts
 import Workloads
 
 package struct UnfitExperiment: ExitCoded {

@@ -1,5 +1,5 @@
-import ClusterModel
 import ClusterCommands
+import ClusterModel
 package import Clusters
 import Faults
 import Foundation
@@ -236,10 +236,10 @@ extension Experiment {
                     value.problem("the program \(program.service.name) needs a command")
                 )
             }
-            if let wait = value["wait"], [.always, .onSuccess].contains(program.service.restart) {
+            if let wait = value["wait"], program.service.restart != .no {
                 problems.append(
                     wait.problem(
-                        "this restart policy never lets the program finish; remove it, or wait"
+                        "a restart would hide the result of a program that must finish; remove restart or wait"
                     )
                 )
             }

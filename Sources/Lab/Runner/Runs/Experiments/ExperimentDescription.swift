@@ -1,8 +1,8 @@
-import ClusterModel
 import Basics
-import Verdicts
+import ClusterModel
 package import Clusters
 import Faults
+import Verdicts
 import Workloads
 
 /// What an experiment file may say: read by the strict reader and printed by `tern schema experiment`.

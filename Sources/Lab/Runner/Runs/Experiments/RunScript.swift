@@ -1,6 +1,6 @@
-import Verdicts
 import Basics
 package import Faults
+import Verdicts
 
 /// Everything about a run that follows from its experiment, its members and its seed.
 ///

@@ -1,5 +1,5 @@
-import Histories
 import EtcdAPI
+import Histories
 import WorkloadMessages
 
 extension LoadConnection {

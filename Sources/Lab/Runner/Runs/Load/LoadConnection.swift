@@ -1,8 +1,8 @@
-import NIOCore
-import Verdicts
 import EtcdAPI
 import EtcdClient
 import Histories
+import NIOCore
+import Verdicts
 package import WorkloadMessages
 
 /// The one place where the requests of a run's clients leave.

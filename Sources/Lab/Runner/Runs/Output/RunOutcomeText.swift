@@ -47,8 +47,17 @@ package enum RunOutcomeText {
         guard !row.areOutagesCutShort, parts != [0, 0] else { return [first] }
         return [
             first,
-            ["without a quorum", ""] + parts.map { $0 == 0 ? "none" : Self.span($0) } + [""],
+            ["without a quorum", Self.uncounted(row)]
+                + parts.map { $0 == 0 ? "none" : Self.span($0) } + [""],
         ]
+    }
+
+    /// The part of an election that its time leaves out.
+    private static func uncounted(_ row: FaultOutage) -> String {
+        guard case .changed(let counted, _, _) = row.leadership, let whole = row.vacancy?.count,
+            whole > counted
+        else { return "" }
+        return "plus " + Self.span(Int64(whole) - counted)
     }
 
     private static func gap(_ outage: Outage?) -> String {

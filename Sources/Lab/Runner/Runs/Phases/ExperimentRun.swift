@@ -1,11 +1,11 @@
-import ClusterModel
-import ClusterCommands
-import Supervision
 import Basics
+import ClusterCommands
+import ClusterModel
 import Clusters
 import Faults
 import Platform
 package import Reports
+import Supervision
 import Verdicts
 import WorkloadMessages
 import Workloads
@@ -22,11 +22,13 @@ package struct ExperimentRun: Sendable {
         self.plan = plan
         let sharesStore =
             !plan.experiment.programs.isEmpty || plan.cluster.lacks.contains(.emptyStart)
+        // The database behind a profile may still have the keys of an earlier run.
+        let ownPrefix = "/tern-workload/\(String(UInt32.random(in: 0 ... .max), radix: 16))/"
         var facts = RunSession.Facts(
             of: plan.cluster,
             seed: plan.seed,
             command: plan.command,
-            prefix: sharesStore ? "/tern-workload/" : nil
+            prefix: !sharesStore ? nil : plan.cluster.profile == nil ? "/tern-workload/" : ownPrefix
         )
         facts.settings = plan.settings
         self.session = try RunSession(

@@ -1,9 +1,9 @@
-import Supervision
-import LabPlatform
-import Verdicts
 import Clusters
 import Faults
 import Histories
+import LabPlatform
+import Supervision
+import Verdicts
 
 /// Carries out a schedule through the supervisor, which heals each fault when its time is over.
 ///

@@ -1,6 +1,6 @@
-import LabPlatform
 import EtcdAPI
 import Histories
+import LabPlatform
 import Verdicts
 import WorkloadMessages
 import Workloads

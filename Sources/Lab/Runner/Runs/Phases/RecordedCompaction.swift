@@ -1,9 +1,9 @@
-import Supervision
 import Clusters
 import EtcdAPI
 import EtcdClient
 import Histories
 import NIOPosix
+import Supervision
 import Workloads
 
 /// The request of a `compact` operation in a run.

@@ -1,6 +1,6 @@
-import Supervision
 import Faults
 import Histories
+import Supervision
 import Verdicts
 import Workloads
 

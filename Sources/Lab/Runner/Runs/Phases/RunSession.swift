@@ -1,6 +1,5 @@
-package import ClusterModel
-import WorkloadMessages
 import Basics
+package import ClusterModel
 import Clusters
 import Faults
 import Foundation
@@ -8,6 +7,7 @@ import Histories
 import Platform
 import Reports
 package import Verdicts
+import WorkloadMessages
 import Workloads
 
 /// The part of a run that is the same on every cluster: its history, load, online check and report.

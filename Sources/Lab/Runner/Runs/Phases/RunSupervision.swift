@@ -1,9 +1,9 @@
 import ClusterCommands
 package import ClusterModel
-package import Supervision
-import Faults
 import Clusters
+import Faults
 import LabPlatform
+package import Supervision
 import Verdicts
 import WorkloadMessages
 
@@ -78,6 +78,12 @@ package struct RunSupervision: Sendable {
             )
         }
         let status = try await self.client.status()
+        if cluster.profile != nil, self.session.namespace == nil, status.revision > 1 {
+            throw ControlError(
+                "the new store is already at revision \(status.revision); keep its data in {dataDirectory}, or add emptyStart to the profile's lacks",
+                exitCode: 64
+            )
+        }
         self.session.board.leads(status.leader, term: Int64(clamping: status.term))
         // The leader was elected before the run, so no event may ever name it.
         if cluster.isInstalled == true {

@@ -1,9 +1,9 @@
 import ClusterCommands
 package import ClusterModel
-import Supervision
 import Clusters
 import Faults
 import Platform
+import Supervision
 
 extension RunPlan.Options {
     /// Examines the hosts of a cluster under systemd, and changes nothing there.

@@ -1,6 +1,6 @@
+import Basics
 import ClusterCommands
 package import ClusterModel
-import Basics
 import Clusters
 package import Faults
 import Histories
@@ -202,8 +202,9 @@ extension RunPlan.Options {
         if spec.store.profile?.lacks.contains(.emptyStart) == true {
             _ = try experiment.shareStore("on a store with keys of its own")
         }
-        if spec.store.profile?.lacks.contains(.leader) == true, var nemesis = experiment.nemesis {
-            nemesis.avoidsLeader = true
+        if var nemesis = experiment.nemesis {
+            nemesis.avoidsLeader = spec.store.profile?.lacks.contains(.leader)
+            nemesis.dependencies = spec.dependencies.map(\.name)
             experiment.disturbance = .nemesis(nemesis)
         }
         return (experiment, spec)

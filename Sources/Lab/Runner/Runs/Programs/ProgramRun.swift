@@ -1,9 +1,9 @@
 import ClusterModel
-import Supervision
 import Clusters
 import Faults
 import LabPlatform
 import Platform
+import Supervision
 
 /// Starts and ends the user's programs through a run's supervisor.
 struct ProgramRun: Sendable {

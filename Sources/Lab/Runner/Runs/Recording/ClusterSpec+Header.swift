@@ -1,5 +1,5 @@
-import ClusterModel
 import Checkers
+import ClusterModel
 import Clusters
 import Histories
 import Reports

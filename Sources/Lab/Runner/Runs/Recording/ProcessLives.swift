@@ -1,5 +1,5 @@
-package import Supervision
 package import Clusters
+package import Supervision
 package import Verdicts
 
 /// Follows the processes of a run's members from start to exit, to find their crashes.

@@ -1,8 +1,8 @@
 import ClusterModel
-import Supervision
 import Clusters
 import Faults
 import Histories
+import Supervision
 import Verdicts
 
 /// Writes what the supervisor tells into a run's history, and keeps the board up to date.
@@ -93,10 +93,12 @@ actor RunEvents {
     /// Records the state of a cluster that is older than the history.
     func record(_ status: ClusterStatus) {
         let origin = self.recorder.clock.origin
-        self.recorder.record(
-            LeaderEvent(member: status.leader, term: status.term),
-            at: 0
-        )
+        if status.lacksLeader != true {
+            self.recorder.record(
+                LeaderEvent(member: status.leader, term: status.term),
+                at: 0
+            )
+        }
         for process in status.members.map(\.process)
         where !process.state.hasProcess || process.state == .paused {
             let kind: MemberEvent.Kind = process.state == .paused ? .paused : .exited

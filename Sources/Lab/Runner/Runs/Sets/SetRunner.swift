@@ -1,9 +1,9 @@
-import ClusterModel
 import ClusterCommands
-import Supervision
+import ClusterModel
 import Clusters
 import Platform
 package import Reports
+import Supervision
 import TerminalText
 import Verdicts
 

@@ -38,6 +38,8 @@ package struct ClusterStatus: Codable, Hashable, Sendable {
     package var unsupportedDirectives: [String]
     /// The dependencies and the instances of programs; nil if there are none.
     package var services: [MemberSnapshot]?
+    /// True if the store does not report leaders, terms or Raft indexes; otherwise nil.
+    package var lacksLeader: Bool?
 
     /// The members' processes, and then the services.
     package var processes: [MemberSnapshot] { self.members.map(\.process) + (self.services ?? []) }

@@ -1,5 +1,5 @@
-import ClusterModel
 import Chaos
+import ClusterModel
 import Clusters
 import EtcdAPI
 import EtcdClient

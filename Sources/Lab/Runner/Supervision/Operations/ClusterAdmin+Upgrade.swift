@@ -1,14 +1,16 @@
-import TerminalText
-import ClusterModel
 import Basics
 import Chaos
+import ClusterModel
 import Clusters
 import EtcdAPI
 import Faults
+import TerminalText
 
 extension ClusterAdmin {
     /// The setting with which `ternd` reports another version than 3.6.
     private static let compatibility = "compat-version"
+    /// The spelling tells it from a flag of the user, also in a resumed upgrade.
+    private static let snapshotAtOnce = ServerFlag("snapshot-count", "0x1")
 
     /// Throws unless a store can take the place of each of these members.
     func checkUpgrade(of members: [ResolvedMember], to store: MemberStore) async throws {
@@ -106,6 +108,7 @@ extension ClusterAdmin {
         // A resumed upgrade may have no leader to ask.
         let version = (try? await self.clusterVersion()) ?? MinorVersion(pending.clusterVersion)
         await self.injector.claim(member.name, for: self.faultID)
+        try await self.snapshotOldEntries(of: member, before: store)
         try await self.host.stop(member.name)
         let cluster = await self.roster.cluster
         if store.kind == .etcd, cluster.store(of: member).kind == .tern {
@@ -119,6 +122,33 @@ extension ClusterAdmin {
         let note =
             try await self.awaitClusterVersion() ? "" : "; the cluster version has not risen yet"
         return .result(member.name, "runs \(name) and has caught up\(note)")
+    }
+
+    /// Restarts an etcd member so that it takes a Raft snapshot, if its log may have entries from before 3.6.
+    ///
+    /// etcd 3.7 parses every entry after the last snapshot, and panics on the v2 requests of older releases.
+    private func snapshotOldEntries(
+        of member: ResolvedMember,
+        before store: MemberStore
+    ) async throws {
+        let cluster = await self.roster.cluster
+        func isEtcd(_ store: MemberStore, from minor: Int) -> Bool {
+            store.kind == .etcd && MinorVersion(store.version)?.minor ?? 0 >= minor
+        }
+        let former = cluster.store(of: member)
+        guard isEtcd(store, from: 7), former.kind == .etcd, !isEtcd(former, from: 7),
+            !cluster.original.stores.allSatisfy({ isEtcd($0, from: 6) })
+        else { return }
+        var snapshotting = member
+        snapshotting.extraFlags.append(Self.snapshotAtOnce)
+        // etcd refuses a setting that is both a flag and a variable.
+        snapshotting.environment.removeAll {
+            $0.name == ResolvedMember.variable(for: Self.snapshotAtOnce.name)
+        }
+        try await self.host.stop(member.name)
+        try await self.roster.update { $0.change(member.name) { $0 = snapshotting } }
+        _ = try await self.startAndCatchUp(snapshotting)
+        await self.injector.claim(member.name, for: self.faultID)
     }
 
     /// Converts a stopped member's data for etcd.
@@ -156,6 +186,7 @@ extension ClusterAdmin {
         clusterVersion: MinorVersion?
     ) -> ResolvedMember {
         var changed = member
+        changed.extraFlags.removeAll { $0 == Self.snapshotAtOnce }
         let former = cluster.store(of: member)
         let variable = ResolvedMember.variable(for: Self.compatibility)
         let version = clusterVersion ?? MinorVersion(former.version)

@@ -1,10 +1,10 @@
-import ClusterModel
-import LabPlatform
 import Chaos
+import ClusterModel
 import Clusters
 import EtcdAPI
 import EtcdClient
 import Faults
+import LabPlatform
 
 /// Isolates members until the others have discarded the Raft log entries that they lack.
 actor SnapshotIsolationDriver: FaultDriver {

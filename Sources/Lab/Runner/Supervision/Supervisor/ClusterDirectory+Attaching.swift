@@ -1,6 +1,6 @@
 import ClusterModel
-import LabPlatform
 import Clusters
+import LabPlatform
 import Platform
 
 extension ClusterDirectory {

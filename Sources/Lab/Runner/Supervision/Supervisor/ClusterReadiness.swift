@@ -1,10 +1,11 @@
-import Faults
+import Basics
 import ClusterModel
-import LabPlatform
 import Clusters
 import EtcdAPI
 import EtcdClient
+import Faults
 import GRPCTransport
+import LabPlatform
 import NIOPosix
 import Platform
 import Synchronization
@@ -67,7 +68,7 @@ package struct ClusterReadiness: Sendable {
                     return member.name
                 }
             }
-            group.addTask { try await self.watchForFailure(of: members) }
+            group.addTask { try await self.watchForFailure(of: members, in: cluster) }
             group.addTask {
                 try await Task.sleep(for: limit)
                 return nil
@@ -89,6 +90,7 @@ package struct ClusterReadiness: Sendable {
                 missing.remove(ready)
             }
         }
+        if cluster.profile != nil { try Self.checkListeners(await self.client.status(), cluster) }
         try await self.awaitNotice(
             of: members.map(\.process.member),
             hasLeaders: !cluster.lacks.contains(.leader)
@@ -169,9 +171,13 @@ package struct ClusterReadiness: Sendable {
 
     /// A member that has ended for good, or ends whenever it is started, will not become ready: says
     /// so at once.
-    private func watchForFailure(of members: [MemberStatus]) async throws -> String? {
+    private func watchForFailure(
+        of members: [MemberStatus],
+        in cluster: ResolvedCluster
+    ) async throws -> String? {
         while true {
             let status = try await self.client.status()
+            try Self.checkListeners(status, cluster)
             for before in members {
                 guard let member = status[before.process.member],
                     let end = member.process.lastExit
@@ -190,6 +196,30 @@ package struct ClusterReadiness: Sendable {
                 )
             }
             try await Task.sleep(for: .milliseconds(50))
+        }
+    }
+
+    /// Faults act on the process that the lab started, so they would miss a store that is its child.
+    private static func checkListeners(_ status: ClusterStatus, _ cluster: ResolvedCluster) throws {
+        for member in cluster.members where cluster.profile != nil {
+            guard let process = status[member.name]?.process.process else { continue }
+            func listeners() -> Set<UInt64> {
+                Set(
+                    TCPTable.sockets(besides: process.pid).filter {
+                        $0.localPort == member.listenClientURL.port && $0.remotePort == 0
+                    }.map(\.inode)
+                )
+            }
+            let found = listeners()
+            // A process that is just exiting has closed its socket.
+            guard !found.isEmpty,
+                found.isDisjoint(with: ProcessTable.socketInodes(of: process.pid)),
+                found == listeners()
+            else { continue }
+            throw ControlError(
+                "another process than \(cluster.binary) serves the clients of \(member.name), so faults would miss the store; start it with exec",
+                exitCode: 64
+            )
         }
     }
 

@@ -9,10 +9,11 @@ package struct MemberOutput {
         "installed snapshot", "applied snapshot", "finished applying incoming snapshot",
     ]
     /// Go's runtime, etcd's logger and Swift's runtime.
-    private static let panicMarks = [
-        "\npanic: ", "\nfatal error: ", "\"level\":\"panic\"", "Fatal error: ",
-        "Precondition failed",
-    ]
+    private static let panicMarks =
+        [
+            "\npanic: ", "\nfatal error: ", "\"level\":\"panic\"", "Fatal error: ",
+            "Precondition failed",
+        ] + MemberCrash.fatalSignals.values.map { "\n\($0): " }
     /// Deliberate exits of `ternd` and etcd.
     private static let fatalMarks = ["fatal: ", "\"level\":\"fatal\"", " C | "]
     /// Errors for which the machine is responsible, and not the store.
@@ -64,7 +65,12 @@ package struct MemberOutput {
         } else {
             lines = self.bytes.suffix(1 << 14).split(separator: Self.newline).suffix(Self.linesMax)
         }
-        crash.isPanic = panic != nil
+        // Go's runtime catches a fatal signal, prints its name and exits with status 2.
+        let caught = MemberCrash.fatalSignals.first {
+            crash.firstLine?.hasPrefix("\($0.value): ") == true
+        }?.key
+        if let caught, crash.exitStatus != nil { crash.signal = caught }
+        crash.isPanic = panic != nil && (caught == nil || crash.signal == nil)
         crash.log = lines.map(Self.text)
         let text = crash.log.joined(separator: "\n").lowercased()
         crash.machineError = Self.machineErrors.first { text.contains($0) }

@@ -1,8 +1,8 @@
-import ClusterModel
-import LabPlatform
 import Chaos
+import ClusterModel
 package import Clusters
 import Faults
+import LabPlatform
 import Platform
 
 extension Observer: ClusterObservation {

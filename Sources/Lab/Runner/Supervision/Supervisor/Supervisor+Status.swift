@@ -1,8 +1,9 @@
-import ClusterModel
 import Chaos
+import ClusterModel
 import Clusters
 import EtcdAPI
 import EtcdClient
+import Faults
 import LabPlatform
 import Platform
 
@@ -94,7 +95,10 @@ extension Supervisor {
                     observation: snapshot.state.hasProcess ? own ?? foreign : nil,
                     isLeader: leader == snapshot.member,
                     isForeign: foreign?.isReachable == true,
-                    lag: own.flatMap { $0.isReachable ? furthest - $0.appliedIndex : nil },
+                    lag: own.flatMap {
+                        $0.isReachable && !cluster.lacks.contains(.leader)
+                            ? furthest - $0.appliedIndex : nil
+                    },
                     logPath: (try? await self.host.logPath(of: snapshot.member)) ?? "",
                     store: cluster.store(of: member),
                     isLearner: member.isLearner ?? false,
@@ -126,7 +130,8 @@ extension Supervisor {
             members: members,
             activeFaults: await self.faults.activeRecords,
             unsupportedDirectives: await self.host.unsupportedDirectives,
-            services: services.isEmpty ? nil : services
+            services: services.isEmpty ? nil : services,
+            lacksLeader: cluster.lacks.contains(.leader) ? true : nil
         )
     }
 }

@@ -1,6 +1,6 @@
-import ClusterModel
 import Basics
 import Chaos
+import ClusterModel
 import Clusters
 import Faults
 import LabPlatform
@@ -79,7 +79,13 @@ actor Supervisor {
                 try await self.host.start(member.name)
             }
         }
-        guard let pending = cluster.pendingOperation else { return }
+        guard let pending = cluster.pendingOperation else {
+            // The copies of a restore that was interrupted before it stopped any member.
+            for path in cluster.localStorage where !cluster.hasForeignUnits {
+                try? Files.remove(ResolvedCluster.staged(path))
+            }
+            return
+        }
         self.journal.write("resuming \(pending.fault)")
         let admin = ClusterAdmin(roster: self.roster, injector: self.faults, isOwnedByRun: false)
         self.resumption = Task { _ = try await admin.complete(pending) }

@@ -1,7 +1,7 @@
-import Board
-import Supervision
 import ArgumentParser
+import Board
 import Glibc
+import Supervision
 
 struct BoardCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

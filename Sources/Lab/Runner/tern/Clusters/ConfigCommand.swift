@@ -1,6 +1,6 @@
-import ClusterCommands
 import ArgumentParser
 import Basics
+import ClusterCommands
 import Clusters
 
 struct ConfigCommand: ParsableCommand {

@@ -1,8 +1,8 @@
-import ClusterModel
-import ClusterCommands
-import Supervision
 import ArgumentParser
+import ClusterCommands
+import ClusterModel
 import Clusters
+import Supervision
 
 struct DownCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

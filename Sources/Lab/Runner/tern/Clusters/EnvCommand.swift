@@ -1,7 +1,7 @@
-import ClusterModel
-import Supervision
 import ArgumentParser
+import ClusterModel
 import Clusters
+import Supervision
 
 struct EnvCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

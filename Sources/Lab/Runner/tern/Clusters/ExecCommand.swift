@@ -1,7 +1,7 @@
-import Supervision
 import ArgumentParser
 import Glibc
 import Platform
+import Supervision
 
 struct ExecCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

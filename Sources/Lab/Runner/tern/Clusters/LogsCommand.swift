@@ -1,6 +1,6 @@
-import Supervision
-import ClusterCommands
 import ArgumentParser
+import ClusterCommands
+import Supervision
 
 struct LogsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,6 @@
+import ArgumentParser
 import ClusterCommands
 import Supervision
-import ArgumentParser
 
 struct PsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,5 +1,5 @@
-import ClusterCommands
 import ArgumentParser
+import ClusterCommands
 
 struct StartCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

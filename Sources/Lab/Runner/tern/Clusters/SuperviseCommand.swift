@@ -1,5 +1,5 @@
-import Supervision
 import ArgumentParser
+import Supervision
 
 struct SuperviseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

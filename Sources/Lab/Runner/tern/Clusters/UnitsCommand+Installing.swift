@@ -1,8 +1,8 @@
+import ArgumentParser
 import ClusterCommands
 import ClusterModel
-import Supervision
-import ArgumentParser
 import Clusters
+import Supervision
 
 extension UnitsCommand {
     struct Install: AsyncParsableCommand {

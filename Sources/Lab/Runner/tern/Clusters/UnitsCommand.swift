@@ -1,7 +1,7 @@
-import ClusterCommands
-import ClusterModel
 import ArgumentParser
 import Basics
+import ClusterCommands
+import ClusterModel
 import Clusters
 
 struct UnitsCommand: ParsableCommand {

@@ -1,9 +1,9 @@
+import ArgumentParser
 import ClusterCommands
 import ClusterModel
-import Supervision
-import ArgumentParser
 import Clusters
 import Faults
+import Supervision
 
 struct UpCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

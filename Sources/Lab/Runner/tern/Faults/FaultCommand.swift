@@ -1,5 +1,5 @@
-import ClusterCommands
 import ArgumentParser
+import ClusterCommands
 import Faults
 
 /// The command that does one kind of fault: the same words as in an experiment file, and its options.

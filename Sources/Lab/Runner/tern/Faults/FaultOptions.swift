@@ -1,7 +1,7 @@
-import Supervision
-import ClusterCommands
 import ArgumentParser
+import ClusterCommands
 import Faults
+import Supervision
 
 /// The options that faults and cluster operations share.
 struct FaultOptions: ParsableArguments {

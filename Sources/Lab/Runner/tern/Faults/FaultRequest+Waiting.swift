@@ -1,7 +1,7 @@
 import ClusterCommands
-import Supervision
 import Faults
 import Platform
+import Supervision
 
 extension FaultRequest {
     private enum Event: Sendable {

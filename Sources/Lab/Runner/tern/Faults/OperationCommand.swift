@@ -1,5 +1,5 @@
-import ClusterCommands
 import ArgumentParser
+import ClusterCommands
 import Faults
 
 /// The command for one kind of cluster operation, with the same words as in an experiment file.

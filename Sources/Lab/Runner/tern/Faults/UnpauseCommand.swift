@@ -1,5 +1,5 @@
-import ClusterCommands
 import ArgumentParser
+import ClusterCommands
 
 struct UnpauseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

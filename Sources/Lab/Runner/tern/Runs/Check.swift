@@ -1,7 +1,7 @@
-import ClusterCommands
 import ArgumentParser
 import Basics
 import Checkers
+import ClusterCommands
 import Foundation
 import Histories
 import Platform

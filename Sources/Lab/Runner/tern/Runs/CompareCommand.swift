@@ -1,6 +1,6 @@
-import Runs
 import ArgumentParser
 import Reports
+import Runs
 
 struct CompareCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

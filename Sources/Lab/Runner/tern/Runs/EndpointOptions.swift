@@ -1,8 +1,8 @@
-import Runs
 import ArgumentParser
 import Clusters
 import Glibc
 import Platform
+import Runs
 import TLS
 
 /// The options of `tern run` for a cluster that already runs, with the names that `ternctl` uses.

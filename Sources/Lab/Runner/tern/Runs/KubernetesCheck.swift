@@ -1,6 +1,6 @@
-import Runs
 import ArgumentParser
 import Basics
+import Runs
 import TLS
 
 /// `tern check kubernetes`: checks the requirements through each endpoint in turn.

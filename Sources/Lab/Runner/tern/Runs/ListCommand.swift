@@ -1,6 +1,6 @@
+import ArgumentParser
 import ClusterCommands
 import Runs
-import ArgumentParser
 
 struct ListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,7 +1,7 @@
-import ClusterModel
-import Runs
 import ArgumentParser
+import ClusterModel
 import Clusters
+import Runs
 
 struct ReplayCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,9 +1,9 @@
-import ClusterCommands
-import Runs
 import ArgumentParser
+import ClusterCommands
 import Foundation
 import Platform
 import Reports
+import Runs
 import Verdicts
 
 struct ReportCommand: ParsableCommand {

@@ -1,12 +1,12 @@
-import ClusterCommands
-import ClusterModel
-import Runs
 import ArgumentParser
 import Board
+import ClusterCommands
+import ClusterModel
 import Clusters
 import Faults
 import Platform
 import Reports
+import Runs
 import Verdicts
 
 struct RunCommand: AsyncParsableCommand {

@@ -1,7 +1,7 @@
-import ClusterCommands
-import Runs
 import ArgumentParser
+import ClusterCommands
 import Reports
+import Runs
 import Verdicts
 
 /// The options that make a set of runs.

@@ -1,8 +1,8 @@
-import ClusterCommands
-import Runs
 import ArgumentParser
+import ClusterCommands
 import Clusters
 import Faults
+import Runs
 
 struct ShrinkCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,8 +1,8 @@
-import Runs
-import Simulations
 import ArgumentParser
 import Glibc
 import Platform
+import Runs
+import Simulations
 import Simulator
 import Verdicts
 

@@ -1,5 +1,5 @@
-import Simulations
 import ArgumentParser
+import Simulations
 import Simulator
 
 struct SimShrinkCommand: AsyncParsableCommand {

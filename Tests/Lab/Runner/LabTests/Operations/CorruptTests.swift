@@ -1,11 +1,11 @@
 import ClusterModel
-import Runs
-import Supervision
 import Clusters
 import Faults
 import Glibc
 import Histories
 import Platform
+import Runs
+import Supervision
 import TestSupport
 import Testing
 import Verdicts

@@ -1,11 +1,11 @@
-import ClusterModel
-import Supervision
 import Basics
+import ClusterModel
 import Clusters
 import Faults
 import Foundation
 import LabPlatform
 import Platform
+import Supervision
 import TestSupport
 import Testing
 

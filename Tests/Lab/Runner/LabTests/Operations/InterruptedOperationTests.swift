@@ -1,9 +1,9 @@
 import ClusterModel
-import Supervision
 import Clusters
 import Faults
 import Glibc
 import Platform
+import Supervision
 import TestSupport
 import Testing
 

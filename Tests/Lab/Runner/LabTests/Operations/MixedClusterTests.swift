@@ -1,7 +1,7 @@
-import Supervision
 import ClusterModel
 import Clusters
 import Platform
+import Supervision
 import TestSupport
 import Testing
 

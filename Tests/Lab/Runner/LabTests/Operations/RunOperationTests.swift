@@ -1,8 +1,8 @@
-import Runs
 import Clusters
 import Faults
 import Histories
 import Platform
+import Runs
 import TestSupport
 import Testing
 import Verdicts

@@ -1,8 +1,8 @@
 import ClusterModel
-import Supervision
 import Clusters
 import Glibc
 import Platform
+import Supervision
 import TestSupport
 import Testing
 

@@ -1,5 +1,5 @@
-import ClusterModel
 import Basics
+import ClusterModel
 import Clusters
 package import Faults
 import Platform

@@ -1,0 +1,49 @@
+import Checkers
+import Faults
+import Histories
+
+/// Finds members that served requests while they were to be paused, between the probes of that fault.
+struct PauseReview {
+    private(set) var doubts: [String] = []
+    /// The pauses that another fault or a restart interrupted.
+    private(set) var remarks: [String] = []
+
+    init(of course: RunCourse) {
+        let history = course.history
+        // Elsewhere, a member may be resumed on purpose.
+        guard history.events(of: RunPhase.self).contains(where: { $0.event == .setup }) else {
+            return
+        }
+        let starts = history.events(of: MemberStateEvent.self).filter { $0.event.state == .started }
+        for pause in course.faults where pause.fault.kind == .pause && pause.outcome == .effective {
+            guard let start = pause.effectiveStart, let end = pause.requestedEnd else { continue }
+            let during = history.operations[history.operations.countInFront { $0.call <= start }...]
+                .prefix { $0.call < end }
+            for (index, member) in history.members.enumerated()
+            where pause.resolved.contains(member) {
+                guard
+                    let time = during.first(where: {
+                        $0.member == index && $0.outcome == .ok && $0.ret < end
+                    })?.ret
+                else { continue }
+                let sentence =
+                    "\(member) served a request at \(Figures.moment(time)), during \"\(pause.rowTitle)\"."
+                let isExplained =
+                    starts.contains {
+                        $0.event.member == member && (start...time).contains($0.time)
+                    }
+                    || course.faults.contains {
+                        $0.id != pause.id && $0.resolved.contains(member)
+                            && $0.requestedStart <= time && $0.end ?? .max >= start
+                    }
+                if isExplained {
+                    self.remarks.append(
+                        "\(sentence) The figures of that fault include the time in which it ran."
+                    )
+                } else {
+                    self.doubts.append("\(sentence) It was resumed outside the lab.")
+                }
+            }
+        }
+    }
+}
