@@ -91,7 +91,7 @@ struct Wording: Sendable {
 
     /// A key or value, shortened and in quotes.
     func text(_ symbol: Symbol) -> String {
-        let text = self.history.symbols.unpaddedText(of: symbol)
+        let text = self.history.symbols.unpaddedText(of: symbol).replacing("\0", with: "\\0")
         let short = text.count > Self.textMax ? text.prefix(Self.textMax) + "…" : text[...]
         return "\"\(short)\""
     }

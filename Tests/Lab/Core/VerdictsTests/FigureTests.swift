@@ -267,7 +267,7 @@ private struct Run {
     @Test func `slow responses to other requests do not add up to a write outage`() throws {
         let run = Run { time, _ in time % 2_000 == 0 ? .write(after: 130) : .emptyDelete(after: 130)
         }
-        #expect(try #require(run.course.writes.outages.map(\.gap).max()) < 700 * Run.millisecond)
+        #expect(try #require(run.course.writes.outages.map(\.gap).max()) <= 260 * Run.millisecond)
     }
 
     @Test func `a low rate does not split timeouts in a row`() {

@@ -150,7 +150,7 @@ struct OutageSearch: Sendable {
                 isDirect: operation.outcome == .ok
                     ? self.history.acknowledges(operation, as: wanted) : isOwn,
                 hasEnd: operation.ret != .max,
-                wasServed: operation.outcome == .ok
+                wasServed: !self.requests.hasFailed(operation)
             )
         }
     }
@@ -159,12 +159,18 @@ struct OutageSearch: Sendable {
     ///
     /// Nothing but an acknowledgement separates two failures of the wanted class.
     private func periods(of waits: [Wait], in gap: Range<Int64>) -> [Range<Int64>] {
-        let lastFailure = waits.last { $0.hasFailed && $0.isDirect }?.time.lowerBound ?? .min
-        // If nothing failed, idle time is no longer than the wait beside it.
-        let isOnlySlow = !waits.contains(where: \.hasFailed)
-        func idleMax(beside time: Range<Int64>) -> Int64 {
-            isOnlySlow ? min(Self.idleMax, Int64(time.count)) : Self.idleMax
+        // Requests that were only slow account for no more than twice the longest wait.
+        if waits.allSatisfy(\.wasServed) {
+            guard
+                let longest = waits.map({ $0.time.clamped(to: gap) }).max(by: {
+                    $0.count < $1.count
+                })
+            else { return [] }
+            return [
+                gap.count - longest.count <= min(longest.count, Int(Self.idleMax)) ? gap : longest
+            ]
         }
+        let lastFailure = waits.last { $0.hasFailed && $0.isDirect }?.time.lowerBound ?? .min
         var periods: [Range<Int64>] = []
         for wait in waits {
             let end = max(
@@ -172,15 +178,14 @@ struct OutageSearch: Sendable {
                 wait.hasFailed && wait.isDirect ? lastFailure : .min
             )
             var time = (wait.time.lowerBound..<end).clamped(to: gap)
-            if let last = periods.last, time.lowerBound - last.upperBound <= idleMax(beside: time) {
+            if let last = periods.last, time.lowerBound - last.upperBound <= Self.idleMax {
                 time = periods.removeLast().lowerBound..<max(last.upperBound, time.upperBound)
             }
             periods.append(time)
         }
         return periods.compactMap { time in
-            let idleMax = idleMax(beside: time)
-            let start = time.lowerBound - gap.lowerBound <= idleMax ? gap : time
-            let end = gap.upperBound - time.upperBound <= idleMax ? gap : time
+            let start = time.lowerBound - gap.lowerBound <= Self.idleMax ? gap : time
+            let end = gap.upperBound - time.upperBound <= Self.idleMax ? gap : time
             return end.upperBound - time.lowerBound >= self.waitMin
                 ? start.lowerBound..<end.upperBound : nil
         }
