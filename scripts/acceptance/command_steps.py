@@ -102,7 +102,8 @@ FAULTS = ("blackhole: n1", "bridge: n3", "cut: n1 n2", "isolate: n1", "ring", "s
           "split: n1,n2/n3,n4,n5", "throttle: n1 n2 1mbit", "slow-disk: n1 10ms", "full-disk: n1", "slow-cpu: n1 50%",
           "failed-sync: n1", "power-loss: n1", "clock: n1 +1s")
 TERN = below(
-    "tern", "schema: cluster", "config: three", "units render: three --out units",
+    "tern", "init", Step("import", "etcd.env", before="echo ETCD_NAME=a >etcd.env"),
+    "schema: cluster", "config: three", "units render: three --out units",
     # Only their refusals, so that this machine gets no units. SystemdLauncherTests runs them in a private systemd.
     *(Step(f"units {verb}", "./absent.yaml", statuses=(3, 64)) for verb in ("diff", "install", "uninstall")),
     # It ends with 3 on a machine without etcd or systemd.

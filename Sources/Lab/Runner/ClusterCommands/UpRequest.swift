@@ -162,7 +162,7 @@ package struct UpRequest: Sendable {
     }
 
     /// The name, if a cluster file could give it too.
-    private static func checked(_ name: String) throws -> String {
+    package static func checked(_ name: String) throws -> String {
         let text = "apiVersion: tern/v1\nkind: Cluster\nname: \"\(name)\"\nmembers: 1\n"
         do {
             return try ClusterSpec(parsing: text, file: "--name").name

@@ -39,7 +39,8 @@ struct Tern: AsyncParsableCommand {
     ]
 
     private static let setupCommands: [any ParsableCommand.Type] = [
-        DoctorCommand.self, ConfigCommand.self, SchemaCommand.self, UnitsCommand.self,
+        DoctorCommand.self, InitCommand.self, ImportCommand.self, ConfigCommand.self,
+        SchemaCommand.self, UnitsCommand.self,
         PKICommand.self,
     ]
 

@@ -8,7 +8,11 @@ import Testing
             let help = try await BuiltTool.tern(words + ["--help"], environment: [:]).output
             self.expectFit(help, of: (["tern"] + words).joined(separator: " "))
             // exec prints nothing of its own, and shrink takes the options of sim.
-            let isExempt = help.contains("SUBCOMMANDS:") || ["exec", "shrink"].contains(words.last)
+            // These print a file with comments.
+            let printsFile = [["import"], ["init"]].contains(words)
+            let isExempt =
+                printsFile || help.contains("SUBCOMMANDS:")
+                || ["exec", "shrink"].contains(words.last)
             #expect(isExempt || help.contains("-o, --output"), "\(words)")
             if help.contains("--seed"), words.count == 1, !["run", "sim"].contains(words[0]) {
                 self.expectOwnOptions(of: words[0], in: help)

@@ -21,7 +21,11 @@ struct ExitChecker: Checker {
                     ? "\(failure.instance) did not exit within \(failure.text) after the cluster's recovery."
                     : "\(failure.instance) ended with \(failure.text) at \(Figures.moment(failure.time))"
                         + (failure.kind == .stopped ? ", after the lab's SIGTERM." : "."),
-                witness: "Its output is in logs/\(failure.instance).log of the run's directory.",
+                witness: failure.output.isEmpty
+                    ? "Its output is in logs/\(failure.instance).log of the run's directory."
+                    : (["The end of logs/\(failure.instance).log:"] + failure.output).joined(
+                        separator: "\n    "
+                    ),
                 observed: failure.number.map { "\($0)" } ?? "no exit",
                 evidence: evidence
             )

@@ -29,6 +29,8 @@ package struct ProgramEvent: RunEvent, Hashable {
     package var text: String
     /// The fencing token of a claim, or the resource's sequence number of an action.
     package var number: Int64?
+    /// The last lines that a failed instance printed.
+    package var output: [String] = []
 
     package init(
         _ kind: Kind,
@@ -67,6 +69,7 @@ package struct ProgramEvent: RunEvent, Hashable {
         else { return nil }
         let number = event["number"].flatMap { Int64($0) }
         self.init(kind, of: instance, at: event.time, text: event["text"] ?? "", number: number)
+        self.output = (event["output"] ?? "").split(separator: "\n").map(String.init)
     }
 
     package var fields: [LabEvent.Field] {
@@ -75,6 +78,9 @@ package struct ProgramEvent: RunEvent, Hashable {
         ]
         if !self.text.isEmpty { fields.append(.init("text", self.text)) }
         if let number = self.number { fields.append(.init("number", "\(number)")) }
+        if !self.output.isEmpty {
+            fields.append(.init("output", self.output.joined(separator: "\n")))
+        }
         return fields
     }
 

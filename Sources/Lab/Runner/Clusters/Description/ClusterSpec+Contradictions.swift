@@ -26,7 +26,7 @@ extension ClusterSpec {
     package func contradictions() -> [YAMLProblem] {
         self.memberNameProblems() + self.flagProblems() + self.urlProblems()
             + (self.tls == nil ? self.certificateProblems() : []) + self.securityProblems()
-            + self.signalProblems()
+            + self.signalProblems() + self.variableProblems()
     }
 
     private func memberNameProblems() -> [YAMLProblem] {
@@ -70,6 +70,33 @@ extension ClusterSpec {
                 return self.problem(place, "--\(flag.name) cannot be used here: \(foreign.why)")
             }
             return nil
+        }
+    }
+
+    /// etcd refuses to start if a setting is both a flag and a variable.
+    private func variableProblems() -> [YAMLProblem] {
+        guard self.store.profile == nil, !self.hasForeignUnits else { return [] }
+        let places =
+            [("store", self.store.flags, self.store.environment)]
+            + self.members.enumerated().map { ("members.\($0)", $1.flags, $1.environment) }
+        return places.flatMap { path, flags, environment in
+            environment.filter { !$0.value.isEmpty }.compactMap { variable -> YAMLProblem? in
+                let (name, place) = (variable.name, "\(path).environment.\(variable.name)")
+                if let derived = Self.derivedFlags.first(where: {
+                    ResolvedMember.variable(for: $0.flag) == name
+                }) {
+                    return self.problem(
+                        place,
+                        "\(name) is derived by Tern; set \(derived.key) instead"
+                    )
+                }
+                return flags.first { ResolvedMember.variable(for: $0.name) == name }.map {
+                    self.problem(
+                        place,
+                        "\(name) and the flag \($0.name) are one setting; remove one"
+                    )
+                }
+            }
         }
     }
 

@@ -7,7 +7,10 @@ extension ClusterSpec {
     package func setting(_ flag: ServerFlag, from position: SourcePosition?) -> ClusterSpec {
         var cluster = self
         cluster.store.flags = self.store.flags.filter { $0.name != flag.name } + [flag]
+        let variable = ResolvedMember.variable(for: flag.name)
+        cluster.store.environment.removeAll { $0.name == variable }
         for index in self.members.indices {
+            cluster.members[index].environment.removeAll { $0.name == variable }
             cluster.members[index].flags.removeAll { $0.name == flag.name }
         }
         cluster.positions = self.positions.filter { !$0.key.hasSuffix("flags.\(flag.name)") }

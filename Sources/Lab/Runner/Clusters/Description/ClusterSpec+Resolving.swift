@@ -262,6 +262,15 @@ extension ClusterSpec {
         let derived =
             isLocal ? "\(stateDirectory)/data/\(member.name)" : self.remoteDataDirectory(of: member)
         let data = member.dataDirectory.map { StoreBinary.absolute($0, in: self.directory) }
+        // A member's setting overrides the store's, whichever of them is a flag or a variable.
+        let own = Set(
+            member.flags.map { ResolvedMember.variable(for: $0.name) }
+                + member.environment.map(\.name)
+        )
+        let inheritedFlags = self.store.flags.filter {
+            !own.contains(ResolvedMember.variable(for: $0.name))
+        }
+        let inheritedVariables = self.store.environment.filter { !own.contains($0.name) }
         var resolved = ResolvedMember(
             name: member.name,
             host: member.effectiveHost,
@@ -271,8 +280,8 @@ extension ClusterSpec {
             advertiseClientURL: urls.advertiseClient,
             listenPeerURL: urls.listenPeer,
             advertisePeerURL: urls.advertisePeer,
-            extraFlags: Self.merged(self.store.flags, member.flags, by: \.name),
-            environment: Self.merged(self.store.environment, member.environment, by: \.name),
+            extraFlags: Self.merged(inheritedFlags, member.flags, by: \.name),
+            environment: Self.merged(inheritedVariables, member.environment, by: \.name),
             client: urls.listenClient.isSecure ? self.clientFiles(for: member) : nil
         )
         resolved.unit = member.unit

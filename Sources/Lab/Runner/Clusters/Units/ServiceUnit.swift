@@ -103,7 +103,7 @@ extension UnitFile {
         return zeroIsEver && span == .zero ? nil : span
     }
 
-    fileprivate func environment() throws(UnitFileError) -> [EnvironmentVariable] {
+    func environment() throws(UnitFileError) -> [EnvironmentVariable] {
         var variables: [EnvironmentVariable] = []
         for value in self.values("Environment", in: "Service") {
             for word in try self.words(of: value, in: "Environment") {
@@ -137,10 +137,17 @@ extension UnitFile {
             throw self.error("ExecStart= must begin with the absolute path of an executable")
         }
         // systemd looks variables up in arguments only, never in the executable's path.
-        var arguments = [executable]
+        return try [executable] + self.expanding(Array(words.dropFirst()), environment: environment)
+    }
+
+    func expanding(
+        _ words: [String],
+        environment: [EnvironmentVariable]
+    ) throws(UnitFileError) -> [String] {
+        var arguments: [String] = []
         let values = Dictionary(environment.map { ($0.name, $0.value) }) { _, last in last }
         var bytesLeft = Self.expansionBytesMax
-        for word in words.dropFirst() {
+        for word in words {
             arguments += Self.expandingVariables(word) { name in
                 let value = values[String(name)] ?? ""
                 bytesLeft -= value.utf8.count

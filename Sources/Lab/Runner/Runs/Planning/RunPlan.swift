@@ -172,9 +172,19 @@ extension RunPlan.Options {
     }
 
     /// Throws the error of a run that cannot start, and starts nothing.
-    func check() async throws {
+    ///
+    /// - Returns: The cluster if it is installed.
+    @discardableResult
+    func check() async throws -> ResolvedCluster? {
         var options = self
-        guard try await options.surveyHosts() == nil else { return }
+        if let installed = try await options.surveyHosts() { return installed }
+        try self.checkFiles()
+        return nil
+    }
+
+    /// Checks the experiment against its cluster file, without asking any host.
+    package func checkFiles() throws {
+        var options = self
         let (experiment, written) = try options.experimentAndCluster()
         let seed = options.seed(for: experiment)
         let cluster = try experiment.applyingFlags(to: written, seed: seed).withoutData().resolve()

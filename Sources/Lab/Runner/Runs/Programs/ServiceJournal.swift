@@ -117,6 +117,17 @@ final class ServiceJournal: Sendable {
             return
         }
         let expected = self.session.experiment.expectations.exitStatus ?? 0
+        var event = event
+        if event.violates(exitStatus: expected)
+            || event.kind == .restarting && event.number != Int64(expected)
+        {
+            let lines =
+                (try? MemberLog.lastLines(8, of: self.session.directory.file("logs/\(name).log")))
+                ?? []
+            event.output = lines.map {
+                UnitText.comment(String($0.prefix(300)).replacing(/\e\[[0-9;]*m/, with: ""))
+            }
+        }
         self.session.recorder.record(event, at: event.time)
         self.state.withLock { state in
             state.claims.removeAll {

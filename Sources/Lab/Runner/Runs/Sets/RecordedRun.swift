@@ -1,3 +1,4 @@
+import ClusterModel
 import ClusterCommands
 import Faults
 import Histories
@@ -59,6 +60,34 @@ extension Experiment {
     /// Writes a resolved experiment, and returns the path.
     func write(to path: String) throws -> String {
         let text = self.resolvedText(schedule: FaultSchedule(self.steps), seed: self.seed ?? 0)
+        try OutputFile.write(Array(text.utf8), to: path)
+        return path
+    }
+
+    /// The same with paths relative to the new file, and a shipped cluster by name, so that its folder can move.
+    func writeMovable(to path: String) throws -> String {
+        let home = try Files.parent(of: Files.absolute(path)).split(separator: "/")
+        func relative(_ path: String) -> String {
+            let parts = path.split(separator: "/")
+            let shared = zip(parts, home).prefix { $0 == $1 }.count
+            let up: [Substring] =
+                shared == home.count ? ["."] : home.dropFirst(shared).map { _ in ".." }
+            return shared == 0 ? path : (up + parts.dropFirst(shared)).joined(separator: "/")
+        }
+        var moved = self
+        moved.file = self.name
+        for (index, program) in self.programs.enumerated() {
+            moved.programs[index].service.directory = relative(program.service.directory)
+        }
+        let cluster = try Files.absolute(self.clusterFile)
+        let name = ShippedFiles.names().first { name in
+            ShippedFiles.directories().dropFirst().contains { "\($0)/\(name).yaml" == cluster }
+        }
+        let text = moved.resolvedText(
+            schedule: FaultSchedule(self.steps),
+            seed: self.seed ?? 0,
+            clusterPath: name ?? relative(cluster)
+        )
         try OutputFile.write(Array(text.utf8), to: path)
         return path
     }

@@ -43,10 +43,25 @@ package struct SetRunner: Sendable {
         let seed = options.seed(for: experiment)
         var base = options
         (base.seed, base.dropsPercentiles) = (seed, true)
-        let variants = try Self.variants(of: base, variations)
+        var variants = try Self.variants(of: base, variations)
         let rounds = rounds ?? (untilViolation ? Self.runsMax / variants.count : 1)
         try Self.check(rounds: rounds, variants: variants.count)
-        for variant in variants { try await variant.options.check() }
+        for (index, variant) in variants.enumerated() {
+            guard let installed = try await variant.options.check() else { continue }
+            guard variant.options.flags.isEmpty else {
+                throw UnfitExperiment(
+                    description:
+                        "the flags of the installed cluster \(installed.name) cannot be set or varied"
+                )
+            }
+            guard experiment.disturbance != .none else { continue }
+            // The runs have no terminal to ask at.
+            try Consent(isGiven: options.hasConsent).require(
+                "Inject the faults of \(experiment.name) in \(Figures.quantity(rounds, "run"))",
+                on: installed
+            )
+            variants[index].options.hasConsent = true
+        }
         let more =
             ["--repeat", "\(rounds)"] + variations.flatMap { ["--vary", "\($0)"] }
             + (untilViolation ? ["--until-violation"] : [])

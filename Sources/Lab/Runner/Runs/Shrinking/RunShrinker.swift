@@ -91,7 +91,7 @@ package struct RunShrinker: Sendable {
             )
             (sample.faults, sample.sentence) = ([], "\(sample.sentence) (\(proposal.size))")
             if fails {
-                (result.file, result.run) = (try proposal.write(to: self.file), child.path)
+                (result.file, result.run) = (try proposal.writeMovable(to: self.file), child.path)
                 for index in set.runs.indices {
                     try set.runs[index].deleteFiles(in: self.directory)
                 }

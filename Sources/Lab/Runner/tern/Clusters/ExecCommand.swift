@@ -1,3 +1,5 @@
+import Clusters
+import ClusterCommands
 import ArgumentParser
 import Glibc
 import Platform
@@ -17,6 +19,9 @@ struct ExecCommand: AsyncParsableCommand {
 
     @OptionGroup var cluster: ClusterOption
 
+    @Option(help: "Pass only the endpoint of this member, or of @leader.")
+    var member: String?
+
     @Argument(parsing: .captureForPassthrough, help: "Command and arguments.")
     var command: [String] = []
 
@@ -26,14 +31,40 @@ struct ExecCommand: AsyncParsableCommand {
         guard !words.isEmpty else { throw ValidationError("missing command after --") }
         let directory = try ClusterCatalog()
             .find(self.cluster.cluster, advice: "tern exec --cluster NAME -- COMMAND")
-        let settings = ClientSettings(of: try await directory.runningClient().status())
+        let client = try await directory.runningClient()
+        var status = try await client.status()
+        let isClient =
+            words[words.startIndex].hasSuffix("etcdctl")
+            || words[words.startIndex].hasSuffix("ternctl")
+        if let member = self.member {
+            let names = try await client.members(meantBy: [member])
+            if let unknown = names.first(where: { status[$0] == nil }) {
+                throw LaunchError.unknownMember(
+                    unknown,
+                    known: status.members.map(\.process.member)
+                )
+            }
+            status.members.removeAll { !names.contains($0.process.member) }
+            for index in status.members.indices { status.members[index].isLearner = false }
+        } else if isClient, words.contains(["snapshot", "save"]) {
+            // It takes exactly one endpoint.
+            let source =
+                status[status.leader]
+                ?? status.members.first { $0.process.state == .running && $0.isLearner != true }
+            status.members = source.map { [$0] } ?? status.members
+        }
+        let settings = ClientSettings(of: status)
+        // etcdctl refuses a setting that is both a flag and a variable.
+        let flags = words.filter { isClient && $0.hasPrefix("--") }.map {
+            LabState.variable(for: String($0.dropFirst(2).prefix { $0 != "=" }))
+        }
         // Otherwise nsenter would report it, in its own words.
         let isMissing = Executables.find(words[words.startIndex]) == nil
         // As they were given: the parser has made text of them, and a key need not be.
         let failure = OwnArguments.become(
             (isMissing ? [] : settings.entry).map { Array($0.utf8) }
                 + OwnArguments.all.suffix(words.count),
-            variables: try settings.variables()
+            variables: try settings.variables().map { ($0, flags.contains($0) ? nil : $1) }
         )
         note("tern: \(failure)")
         Glibc.exit(127)

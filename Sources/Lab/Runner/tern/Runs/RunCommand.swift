@@ -83,6 +83,9 @@ struct RunCommand: AsyncParsableCommand {
     @Flag(help: "Leave out the faults that cannot work on this cluster, and list them.")
     var skipUnsupported = false
 
+    @Flag(help: "Check the experiment against its cluster file, and start nothing.")
+    var dryRun = false
+
     @Flag(help: "Serve a live web page of the run, as tern board does, and print its URL.")
     var board = false
 
@@ -99,12 +102,15 @@ struct RunCommand: AsyncParsableCommand {
         let given: KeyValuePairs = [
             "--store": self.store != nil, "--keep": self.keep, "--repeat": self.set.rounds != nil,
             "--vary": !self.set.vary.isEmpty, "--until-violation": self.set.untilViolation,
-            "--board": self.board,
+            "--board": self.board, "--dry-run": self.dryRun,
         ]
         if self.board, self.set.isSet {
             throw ValidationError(
                 "--board shows one run, and cannot be combined with a set of runs"
             )
+        }
+        if self.dryRun, !self.set.vary.isEmpty {
+            throw ValidationError("--dry-run checks one variant; remove --vary")
         }
         if self.boardPort != nil, !self.board {
             throw ValidationError("--board-port needs --board")
@@ -134,6 +140,10 @@ struct RunCommand: AsyncParsableCommand {
         options.dropsPercentiles = self.set.noPercentiles
         options.writeBudget = self.existing.writeBudget
         options.hasConsent = self.consent.yes
+        if self.dryRun {
+            try options.checkFiles()
+            return note("\(self.experiment) is valid; nothing was started")
+        }
         guard self.set.isSet else { return try await self.runOnce(options) }
         try await self.options.run(
             SetRunner(
