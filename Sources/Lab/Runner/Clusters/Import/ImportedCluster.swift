@@ -28,6 +28,8 @@ package struct ImportedCluster {
         "tls-min-version", "unsafe-no-fsync",
     ])
 
+    private static let runtime = ["GOGC", "GOMAXPROCS", "GOMEMLIMIT"]
+
     /// What the user should know about the copy; they are also comments in the file.
     package private(set) var notes: [String]
     private let configuration: MemberConfiguration
@@ -53,6 +55,12 @@ package struct ImportedCluster {
         self.countMembers(nodes)
         try self.copyTuning()
         self.copySecurity()
+        self.dropped.formUnion(
+            self.configuration.variables.filter {
+                $0.name.hasPrefix("GO")
+                    && (!Self.runtime.contains($0.name) || $0.value.contains("$"))
+            }.map(\.name)
+        )
         if let version = self.configuration.version {
             self.notes.append(
                 "The original runs etcd \(version); set store.binary to test that release."
@@ -61,7 +69,7 @@ package struct ImportedCluster {
     }
 
     package var text: String {
-        let runtime = ["GOGC", "GOMAXPROCS", "GOMEMLIMIT"].compactMap { name in
+        let runtime = Self.runtime.compactMap { name in
             self.configuration.variables.last { $0.name == name && !$0.value.contains("$") }.map {
                 (name, $0.value)
             }
@@ -95,7 +103,7 @@ package struct ImportedCluster {
         guard nodes == nil else { return }
         if names.count < 2 {
             self.notes.append(
-                "The input lists no other member, as on the first node of a kubeadm cluster; --nodes sets the count."
+                "The input lists no other member (a first kubeadm node never does); --nodes sets the count."
             )
         } else if self.values("initial-cluster-state").contains("existing") {
             self.notes.append(
@@ -114,7 +122,10 @@ package struct ImportedCluster {
             guard Self.tuning.contains(stem) || MemberStore.gates[name] != nil,
                 let setting = strongest.last
             else {
-                self.dropped.insert(name)
+                let isReplaced =
+                    ClusterSpec.automaticFlags.contains(name)
+                    || ClusterSpec.derivedFlags.contains { $0.flag == name }
+                if !isReplaced { self.dropped.insert(name) }
                 continue
             }
             guard setting.value.wholeMatch(of: /[\w.,=-]+/) != nil else {
@@ -145,17 +156,22 @@ package struct ImportedCluster {
     }
 
     private mutating func copySecurity() {
-        let secure = MemberPort.allCases.filter {
-            self.values("listen-\($0.rawValue)-urls").contains { $0.contains("https:") }
-                || !self.values($0.flag("cert-file")).isEmpty
+        let secure = MemberPort.allCases.filter { port in
+            let urls = self.values("listen-\(port.rawValue)-urls")
+            return urls.isEmpty
+                ? !self.values(port.flag("cert-file")).isEmpty
+                : urls.contains { $0.contains("https:") }
         }
         let mutual = secure.filter { !self.values($0.flag("trusted-ca-file")).isEmpty }
-        guard !secure.isEmpty else { return }
+        guard !secure.isEmpty else {
+            for name in ["cipher-suites", "tls-max-version", "tls-min-version"]
+            where self.flags.removeValue(forKey: name) != nil { self.dropped.insert(name) }
+            return
+        }
         if mutual.isEmpty {
             self.keys.append(("scheme", .string("https")))
             for port in MemberPort.allCases {
                 self.flags[port.flag("auto-tls")] = "true"
-                self.dropped.remove(port.flag("auto-tls"))
             }
         } else {
             self.keys.append(("tls", .string("auto")))

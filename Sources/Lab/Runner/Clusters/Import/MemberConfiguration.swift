@@ -21,7 +21,7 @@ struct MemberConfiguration {
     /// The etcd version in a pod's image tag.
     private(set) var version: String?
     private(set) var notes: [String] = []
-    private var hasEnvironmentFile = false
+    private var environmentFileCount = 0
 
     init(files: [String]) throws(YAMLError) {
         var units: [(file: String, lines: [Substring])] = []
@@ -42,6 +42,13 @@ struct MemberConfiguration {
         // A command line may refer to the variables of any file.
         for (file, lines) in units { try self.read(unit: lines, of: file) }
         if self.settings.contains(where: { $0.source == .configurationFile }) {
+            if self.settings.contains(where: {
+                $0.source != .configurationFile && $0.name != "config-file"
+            }) {
+                self.notes.append(
+                    "As in etcd, the configuration file overrides all flags and variables."
+                )
+            }
             self.settings.removeAll { $0.source != .configurationFile }
         } else if let setting = self.settings.first(where: { $0.name == "config-file" }) {
             throw Self.error(
@@ -74,14 +81,24 @@ struct MemberConfiguration {
     private mutating func add(command: [(word: String, position: SourcePosition)]) {
         let program = command.indices.last { index in
             command[index].word.wholeMatch(of: /([^\s=]*\/)?(etcd|ternd)/) != nil
-                && (index == 0 || command[index - 1].word.wholeMatch(of: /-[\w-]+/) == nil)
+                && (index == 0 || command[index - 1].word.wholeMatch(of: /--[\w-]+/) == nil)
+        }
+        // As in docker run -e NAME=value, or env NAME=value.
+        for (word, position) in command {
+            guard let match = word.wholeMatch(of: /(?:--env=)?((?:ETCD_|GO)[A-Z0-9_]+)=(.*)/) else {
+                continue
+            }
+            self.add(EnvironmentVariable(String(match.1), String(match.2)), .variable, at: position)
         }
         var rest = command.dropFirst(program.map { $0 + 1 } ?? 0)
         while let (word, position) = rest.popFirst() {
             guard let flag = word.wholeMatch(of: /(?s)--?([a-z][\w-]*)(?:=(.*))?/) else { continue }
+            // A secret may begin with a dash.
+            let isSecret = flag.1.hasSuffix("token") || flag.1.hasSuffix("password")
+            let hasValue = rest.first.map { isSecret || !$0.word.hasPrefix("-") } ?? false
             let value =
                 flag.2.map(String.init)
-                ?? (rest.first?.word.hasPrefix("-") == false ? rest.removeFirst().word : "true")
+                ?? (hasValue ? rest.removeFirst().word : "true")
             self.settings.append(
                 Setting(name: String(flag.1), value: value, source: .flag, position: position)
             )
@@ -89,7 +106,7 @@ struct MemberConfiguration {
     }
 
     private mutating func read(environment lines: [Substring], of file: String) throws(YAMLError) {
-        self.hasEnvironmentFile = true
+        self.environmentFileCount += 1
         var rest = lines[...]
         while var line = rest.popFirst() {
             guard !Self.isBlank(line) else { continue }
@@ -137,6 +154,14 @@ struct MemberConfiguration {
             for variable in try unit.environment() {
                 self.add(variable, .unitVariable, at: position(key))
             }
+            let ignored = unit.sections.flatMap(\.assignments).map(\.key).filter {
+                $0.wholeMatch(of: /--[a-z-]+|Nice|(CPU|Memory|IO)\w+/) != nil
+            }
+            if !ignored.isEmpty {
+                self.notes.append(
+                    "These lines of the unit are not copied: \(ignored.joined(separator: ", "))."
+                )
+            }
             key = "ExecStart="
             let words = try unit.expanding(
                 unit.words(of: unit.value("ExecStart", in: "Service") ?? "", in: "ExecStart"),
@@ -150,7 +175,12 @@ struct MemberConfiguration {
                 error.message
             )
         }
-        for path in environmentFiles where !self.hasEnvironmentFile {
+        if (1..<max(1, environmentFiles.count)).contains(self.environmentFileCount) {
+            self.notes.append(
+                "The unit has \(environmentFiles.count) environment files, and not all were given; settings may be missing."
+            )
+        }
+        for path in environmentFiles where self.environmentFileCount == 0 {
             guard path.first == "-",
                 self.settings.contains(where: {
                     $0.name == "initial-cluster" || $0.source == .configurationFile
@@ -158,7 +188,7 @@ struct MemberConfiguration {
             else {
                 throw Self.error(
                     position("EnvironmentFile"),
-                    "the settings are in \(path.trimmingPrefix("-")); give a copy of that file too"
+                    "the settings are in \(path.trimmingPrefix("-").replacing("%%", with: "%")); give a copy of that file too"
                 )
             }
             self.notes.append("The unit's optional environment file was not given.")
@@ -202,6 +232,14 @@ struct MemberConfiguration {
         self.add(command: words.enumerated().map { ($1, items[min($0, items.count - 1)].position) })
     }
 
+    /// etcd reads YAML 1.1, in which `yes` is true and numbers may have underscores.
+    private static func flagValue(_ value: YAMLValue) -> String {
+        guard let text = value.scalarText else { return value.words.joined(separator: ",") }
+        if let number = value.integer ?? Int(text.replacing("_", with: "")) { return "\(number)" }
+        return ["yes": "true", "on": "true", "no": "false", "off": "false"][text.lowercased()]
+            ?? text
+    }
+
     private mutating func read(configuration: YAMLValue) throws(YAMLError) {
         guard
             ["name", "data-dir", "initial-cluster", "listen-client-urls"].contains(where: {
@@ -218,7 +256,7 @@ struct MemberConfiguration {
                 entry.key
             ]
             for leaf in prefix == nil ? [entry] : entry.value.entries {
-                let value = leaf.value.scalarText ?? leaf.value.words.joined(separator: ",")
+                let value = Self.flagValue(leaf.value)
                 guard !value.isEmpty else { continue }
                 self.settings.append(
                     Setting(

@@ -128,20 +128,7 @@ package struct RunPlan: Sendable {
 
     /// What can be told of the schedule before it begins.
     var forecast: ScheduleForecast {
-        let policy = self.cluster.systemd.restart
-        let capabilities = self.cluster.capabilities(.planned, instances: self.experiment.instances)
-        var forecast = ScheduleForecast(
-            FaultSchedule(
-                self.schedule.steps.filter {
-                    !$0.fault.targets.contains(where: capabilities.isService)
-                }
-            ),
-            members: self.cluster.members.map(\.name),
-            restarts: { policy.applies(to: .signaled($0)) }
-        )
-        // What may be left out is no news.
-        forecast.impossible.removeAll { $0.step.isOptional }
-        return forecast
+        ScheduleForecast(self.schedule, of: self.experiment, on: self.cluster)
     }
 
     /// The command that repeats this run.
@@ -183,7 +170,10 @@ extension RunPlan.Options {
     }
 
     /// Checks the experiment against its cluster file, without asking any host.
-    package func checkFiles() throws {
+    ///
+    /// - Returns: Warnings about its schedule.
+    @discardableResult
+    package func checkFiles() throws -> [String] {
         var options = self
         let (experiment, written) = try options.experimentAndCluster()
         let seed = options.seed(for: experiment)
@@ -192,6 +182,7 @@ extension RunPlan.Options {
         try experiment.fit(&script, to: cluster, .planned, skipsUnsupported: self.skipsUnsupported)
         if !self.skipsUnsupported { try experiment.checkNemesis(on: cluster) }
         try cluster.checkIsLaunchable()
+        return ScheduleForecast(script.schedule, of: experiment, on: cluster).sentences
     }
 
     /// The experiment and its cluster, with the command line applied to both.
@@ -246,5 +237,24 @@ extension RunPlan.Options {
         if let wait = self.wait { words += ["--wait", SpanText.print(wait)] }
         if let budget = self.writeBudget { words += ["--write-budget", "\(budget)"] }
         return words + more + (self.program.isEmpty ? [] : ["--"] + self.program)
+    }
+}
+
+extension ScheduleForecast {
+    fileprivate init(
+        _ schedule: FaultSchedule,
+        of experiment: Experiment,
+        on cluster: ResolvedCluster
+    ) {
+        let capabilities = cluster.capabilities(.planned, instances: experiment.instances)
+        self.init(
+            FaultSchedule(
+                schedule.steps.filter { !$0.fault.targets.contains(where: capabilities.isService) }
+            ),
+            members: cluster.members.map(\.name),
+            restarts: { cluster.systemd.restart.applies(to: .signaled($0)) }
+        )
+        // What may be left out is no news.
+        self.impossible.removeAll { $0.step.isOptional }
     }
 }

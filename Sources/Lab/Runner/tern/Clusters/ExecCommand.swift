@@ -66,7 +66,9 @@ struct ExecCommand: AsyncParsableCommand {
                 + OwnArguments.all.suffix(words.count),
             variables: try settings.variables().map { ($0, flags.contains($0) ? nil : $1) }
         )
-        note("tern: \(failure)")
+        note(
+            "tern: \(failure)" + (words.first == "etcdctl" ? "; ternctl has the same commands" : "")
+        )
         Glibc.exit(127)
     }
 }

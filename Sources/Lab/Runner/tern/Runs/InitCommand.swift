@@ -19,9 +19,8 @@ struct InitCommand: ParsableCommand {
             schedule:  # tern --help lists the faults
               - {at: 2s, fault: "kill @leader", for: 3s}
               - {at: 8s, fault: "isolate @leader", for: 4s}
-            expectations:
-              newLeaderWithin: 5s
-              writeOutage: 6s
+            # Linearizability and lost writes are always checked. Limits depend on your election timeout:
+            # expectations: {newLeaderWithin: 5s, writeOutage: 6s}
             """
         )
     }

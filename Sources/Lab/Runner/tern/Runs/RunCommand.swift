@@ -141,8 +141,14 @@ struct RunCommand: AsyncParsableCommand {
         options.writeBudget = self.existing.writeBudget
         options.hasConsent = self.consent.yes
         if self.dryRun {
-            try options.checkFiles()
-            return note("\(self.experiment) is valid; nothing was started")
+            let warnings = try options.checkFiles()
+            let lines =
+                warnings.map { "warning: \($0)" } + [
+                    "\(self.experiment) can start; nothing was run"
+                ]
+            return print(
+                try self.options.show(["warnings": warnings], as: lines.joined(separator: "\n"))
+            )
         }
         guard self.set.isSet else { return try await self.runOnce(options) }
         try await self.options.run(
