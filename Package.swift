@@ -445,7 +445,7 @@ let package = Package(
         ),
         tests(
             "Store/Server/PeerTransportTests",
-            ["Basics", "HTTP", "PeerTransport", "Raft", "StoreBasics", nioHTTP] + nio
+            ["Basics", "HTTP", "PeerTransport", "Platform", "Raft", "StoreBasics", nioHTTP] + nio
         ),
         tests("Shared/GRPCTransportTests", ["Basics", "GRPCTransport"] + nio),
         tests(

@@ -1,6 +1,7 @@
 import NIOCore
 import NIOPosix
 import PeerTransport
+import Platform
 import Raft
 import Testing
 import TestSupport
@@ -120,16 +121,24 @@ struct SnapshotTests {
         let transfer = try await Transfer.start(readTimeout: readTimeout) {
             $0.isHolding = true
         }
-        let source = try await transfer.send(pieces: 200, pieceBytes: 256 << 10)
+        // The kernel may grow the sockets' buffers to these limits.
+        let buffered = try ["rmem", "wmem"].reduce(0) { sum, name in
+            let limits = try Files.readText("/proc/sys/net/ipv4/tcp_\(name)").split(
+                whereSeparator: \.isWhitespace
+            )
+            return sum + (limits.last.flatMap { Int($0) } ?? 0)
+        }
+        let piecesMax = (buffered + 10 << 20) / (256 << 10)
+        let source = try await transfer.send(pieces: piecesMax + 20, pieceBytes: 256 << 10)
         #expect(try await eventually { try await transfer.sink(\.byteCount) > 4 << 20 })
         // Longer than a sender may be silent, and a third that had just begun: it is not its fault.
         try await Task.sleep(for: Duration(readTimeout) + .milliseconds(700))
         // What the receiver has in memory, and what both sockets take on top.
         #expect(try await transfer.sink(\.byteCount) < 6 << 20)
-        #expect(try await transfer.sender.on { _, _ in source.value.given } < 150)
+        #expect(try await transfer.sender.on { _, _ in source.value.given } < piecesMax)
         try await transfer.receiver.on { _, _ in transfer.sink.value.release() }
         #expect(try await transfer.ended(succeeded: true))
-        #expect(try await transfer.sink(\.byteCount) == 50 << 20)
+        #expect(try await transfer.sink(\.byteCount) == (piecesMax + 20) * (256 << 10))
         try await transfer.stop()
     }
 
