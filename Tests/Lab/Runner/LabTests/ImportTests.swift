@@ -102,6 +102,19 @@ import Testing
         #expect(output.contains("order 41 is missing"))
     }
 
+    @Test(arguments: [("etcd", Int32(64)), ("tern", 0)])
+    func `only etcd refuses a variable for a flag that is set`(
+        _ store: String,
+        _ status: Int32
+    ) async throws {
+        let shell = try Shell(experiment: "", cluster: "./c.yaml")
+        try shell.write(
+            "apiVersion: tern/v1\nkind: Cluster\nname: c\nmembers: 1\nstore: {environment: {ETCD_NAME: x}}",
+            to: "c.yaml"
+        )
+        try await shell.expect(status, "run try.yaml --dry-run --store \(store)")
+    }
+
     @Test func `exec suits commands that take one endpoint or give their own`() async throws {
         try await Shell.use { shell in
             let etcdctl = try Files.parent(of: ToolLookup.etcd()) + "/etcdctl"

@@ -26,7 +26,7 @@ extension ClusterSpec {
     package func contradictions() -> [YAMLProblem] {
         self.memberNameProblems() + self.flagProblems() + self.urlProblems()
             + (self.tls == nil ? self.certificateProblems() : []) + self.securityProblems()
-            + self.signalProblems() + self.variableProblems()
+            + self.signalProblems()
     }
 
     private func memberNameProblems() -> [YAMLProblem] {
@@ -73,9 +73,11 @@ extension ClusterSpec {
         }
     }
 
-    /// etcd refuses to start if a setting is both a flag and a variable.
-    private func variableProblems() -> [YAMLProblem] {
-        guard self.store.profile == nil, !self.hasForeignUnits else { return [] }
+    /// etcd refuses to start if a setting is both a flag and a variable; in `ternd` the flag wins.
+    func variableProblems(in cluster: ResolvedCluster) -> [YAMLProblem] {
+        guard cluster.stores.allSatisfy({ $0.kind == .etcd }), !self.hasForeignUnits else {
+            return []
+        }
         let places =
             [("store", self.store.flags, self.store.environment)]
             + self.members.enumerated().map { ("members.\($0)", $1.flags, $1.environment) }

@@ -96,6 +96,7 @@ extension ClusterSpec {
         problems +=
             self.unwritablePaths(of: cluster) + self.profileProblems(in: cluster)
             + self.dependencyProblems(in: cluster)
+        problems += self.variableProblems(in: cluster)
         if binary.isHere, cluster.profile == nil { problems += try self.flagProblems(of: cluster) }
         guard problems.isEmpty else { throw YAMLError(problems) }
         return cluster
@@ -262,11 +263,14 @@ extension ClusterSpec {
         let derived =
             isLocal ? "\(stateDirectory)/data/\(member.name)" : self.remoteDataDirectory(of: member)
         let data = member.dataDirectory.map { StoreBinary.absolute($0, in: self.directory) }
-        // A member's setting overrides the store's, whichever of them is a flag or a variable.
-        let own = Set(
-            member.flags.map { ResolvedMember.variable(for: $0.name) }
-                + member.environment.map(\.name)
-        )
+        // etcd refuses a setting in both forms, so the member's form replaces the store's.
+        let own: Set<String> =
+            (member.store ?? self.store).kind != .etcd
+            ? []
+            : Set(
+                member.flags.map { ResolvedMember.variable(for: $0.name) }
+                    + member.environment.map(\.name)
+            )
         let inheritedFlags = self.store.flags.filter {
             !own.contains(ResolvedMember.variable(for: $0.name))
         }

@@ -84,8 +84,9 @@ package struct ImportedCluster {
             + self.notes
             + (self.dropped.isEmpty
                 ? [] : ["Dropped: \(self.dropped.sorted().joined(separator: ", "))."])
-        return comments.flatMap { TextWrap.wrapped(UnitText.comment($0)).split(separator: "\n") }
-            .map { "# \($0)\n" }.joined()
+        return comments.flatMap {
+            TextWrap.wrapped("# " + UnitText.comment($0)).split(separator: "\n")
+        }.map { "# \($0.drop { "# ".contains($0) })\n" }.joined()
             + JSONText.object(self.keys + (store.isEmpty ? [] : [("store", .object(store))])).yaml
     }
 

@@ -134,10 +134,6 @@ package struct RunPlan: Sendable {
     /// The command that repeats this run.
     package var command: String { self.options.command(seed: self.seed) }
 
-    /// The store's kind and version, such as `etcd 3.4.23`.
-    package var store: String {
-        self.cluster.stores.map(\.recordedName).joined(separator: ", ")
-    }
 }
 
 extension RunPlan.Options {

@@ -10,7 +10,8 @@ struct InitCommand: ParsableCommand {
     func run() {
         print(
             """
-            # Check this file with tern run FILE --dry-run. tern schema experiment lists all keys.
+            # Check this file with tern run FILE --dry-run.
+            # tern schema experiment lists all keys.
             apiVersion: tern/v1
             kind: Experiment
             cluster: three  # a shipped cluster, or a path such as ./prod.yaml
@@ -19,7 +20,8 @@ struct InitCommand: ParsableCommand {
             schedule:  # tern --help lists the faults
               - {at: 2s, fault: "kill @leader", for: 3s}
               - {at: 8s, fault: "isolate @leader", for: 4s}
-            # Linearizability and lost writes are always checked. Limits depend on your election timeout:
+            # Linearizability and lost writes are always checked.
+            # Limits depend on your election timeout:
             # expectations: {newLeaderWithin: 5s, writeOutage: 6s}
             """
         )
