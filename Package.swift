@@ -263,7 +263,8 @@ let package = Package(
             "Lab/Runner/Supervision",
             [
                 "Basics", "Chaos", "ClusterModel", "Clusters", "EtcdAPI", "EtcdClient", "Faults",
-                "GRPCTransport", "HTTP", "LabPlatform", "Platform", "TerminalText", "Verdicts",
+                "GRPCTransport", "HTTP", "LabPlatform", "Platform", "TerminalText", "TLS",
+                "Verdicts",
             ] + nio
         ),
         edge(
@@ -277,9 +278,9 @@ let package = Package(
             "Lab/Runner/Runs",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "EtcdAPI",
-                "EtcdClient", "Faults", "GRPCTransport", "Histories", "LabPlatform", "Platform",
-                "Reports", "Supervision", "TerminalText", "TLS", "Verdicts", "WorkloadMessages",
-                "Workloads",
+                "EtcdClient", "Faults", "GRPCTransport", "Histories", "HTTP", "LabPlatform",
+                "Platform", "Reports", "Supervision", "TerminalText", "TLS", "Verdicts",
+                "WorkloadMessages", "Workloads",
             ] + nio
         ),
         edge(

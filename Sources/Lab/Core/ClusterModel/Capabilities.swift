@@ -39,6 +39,12 @@ package struct Capabilities: Sendable {
 
     /// The reason why a fault cannot work; nil if it can.
     package func obstacle(to fault: Fault) -> String? {
+        for case .zone(let zone) in fault.targets where !self.cluster.zoneNames.contains(zone) {
+            let known = self.cluster.zoneNames.joined(separator: ", ")
+            return known.isEmpty
+                ? "the cluster file has no zones"
+                : "no member is in zone \(zone); the zones are \(known)"
+        }
         guard fault.targets.contains(where: self.isService) else {
             // A run intercepts the file calls of a group of crash points; by hand, its functions may do.
             let hasCalls = self.use == .planned && fault.process?.point?.group != nil
@@ -80,7 +86,7 @@ package struct Capabilities: Sendable {
         case .peerLinks where cluster.profile?.hasPeers == false:
             return "the members of \(store) have no peer ports; cut them off from @clients instead"
         case .localLinks where cluster.filtersPackets, .ownProcesses where cluster.usesSystemd,
-            .builtInStore where cluster.profile != nil:
+            .builtInStore where cluster.profile != nil, .ownCertificates where cluster.tls == nil:
             return "it needs \(capability.text)"
         case .syncCalls where cluster.diskInterception == nil && self.use != .planned,
             .fileCalls where cluster.diskInterception != .writes && self.use != .planned:

@@ -33,7 +33,7 @@ package struct PendingOperation: Codable, Hashable, Sendable {
     package var formerID: UInt64?
     /// The store revision of the backup that is restored.
     package var backupRevision: Int64?
-    /// The cluster version before an upgrade.
+    /// The cluster version before an upgrade, or after a downgrade.
     package var clusterVersion: String?
     /// The store that members are upgraded to.
     package var store: MemberStore?
@@ -46,8 +46,8 @@ package struct PendingOperation: Codable, Hashable, Sendable {
     /// The members that only the operation may start, because their data may be incomplete.
     package var reservedMembers: [String] {
         switch self.fault.operation {
-        case .add, .replace, .restore, .corrupt: self.members
-        case .upgrade: Array(self.members.prefix(1))
+        case .add, .replace, .restore, .corrupt, .oldDisk, .forceNewCluster: self.members
+        case .upgrade, .downgrade: Array(self.members.prefix(1))
         default: []
         }
     }

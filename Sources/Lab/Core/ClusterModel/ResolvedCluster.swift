@@ -43,6 +43,10 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var profile: StoreProfile?
     /// The services that start before the members, in order.
     package var dependencies: [Service]?
+    package var data: InitialData?
+    package var zones: Zones?
+    /// The time that the lab adds to every sync of a member.
+    package var syncTime: Duration?
 
     package init(
         name: String,
@@ -83,7 +87,8 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
 
     /// `--initial-cluster`: every member's name and advertised peer URL.
     package var initialCluster: String {
-        self.members.map { "\($0.name)=\($0.advertisePeerURL)" }.joined(separator: ",")
+        self.members.filter { $0.isUnlisted != true }.map { "\($0.name)=\($0.advertisePeerURL)" }
+            .joined(separator: ",")
     }
 
     /// The URLs that clients use, in the order of the members.
@@ -126,6 +131,9 @@ package struct ResolvedMember: Codable, Hashable, Sendable {
     package var unit: String?
     /// The number in its addresses with `links: netns`.
     package var networkNumber: Int?
+    package var zone: String?
+    /// True from a `force-new-cluster` of another member until this one is added again.
+    package var isUnlisted: Bool?
 
     package init(
         name: String,

@@ -2,7 +2,7 @@
 package enum Capability: Hashable, Sendable {
     case blockedLinks, delayedLinks, packetLoss, localLinks, peerLinks
     case ownProcesses, syncCalls, fileCalls, clocks, breakpoints
-    case ownUnits, threeVoters
+    case ownUnits, ownCertificates, threeVoters
     /// The lab may change members or data; `mustBeScheduled` if a run has to know of it in advance.
     case changes(mustBeScheduled: Bool)
     case builtInStore
@@ -22,6 +22,7 @@ package enum Capability: Hashable, Sendable {
         case .clocks: "a vDSO that can be patched"
         case .breakpoints: "hardware breakpoints"
         case .ownUnits: "units that the lab rendered"
+        case .ownCertificates: "tls: auto"
         case .threeVoters: "three voters"
         case .changes: "in a run, a cluster that the run starts"
         case .builtInStore: "etcd or ternd"

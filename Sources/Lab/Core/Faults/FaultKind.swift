@@ -12,7 +12,7 @@ public struct FaultKind: Sendable {
     /// Help texts and schemas list their kinds in this order.
     private static let classes: [any FaultClass.Type] = [
         ProcessFault.self, LinkFault.self, OperationFault.self, DiskFault.self, ClockFault.self,
-        SlowCPU.self,
+        SlowCPU.self, FullQuota.self, ExpiredCertificate.self,
     ]
 
     /// The verb.
@@ -78,6 +78,10 @@ public struct FaultKind: Sendable {
 
     /// The nearest verb if the text is a misspelling of it, and otherwise all verbs.
     static func hint(for text: String) -> String {
+        if ["heal", "start", "unpause"].contains(text) {
+            return "; a fault ends after the time in its key \"for\""
+        }
+        if text == "partition" { return "; did you mean \"isolate\" or \"split\"?" }
         let verbs = self.allCases.map(\.rawValue)
         let guess = Suggestion.clause(for: text, in: verbs)
         return guess.isEmpty ? ": choose one of \(verbs.joined(separator: ", "))" : guess

@@ -1,6 +1,6 @@
 /// The positional arguments of a kind of fault.
 package struct FaultOperands: Sendable {
-    private static let roles = "@leader, @followers, @any, @majority or @all"
+    private static let roles = "@leader, @followers, @any, @majority, @all or @zone:NAME"
 
     /// Their form, such as `TARGET... LATENCY`.
     package let text: String

@@ -18,6 +18,8 @@ public enum Target: Hashable, Sendable {
     case apps
     /// The instance of the user's program with the newest claim.
     case holder
+    /// The running members of a zone.
+    case zone(String)
 
     public var needsProgram: Bool { self == .apps || self == .holder }
 }
@@ -35,6 +37,7 @@ extension Target: CustomStringConvertible {
         case .clients: "@clients"
         case .apps: "@apps"
         case .holder: "@holder"
+        case .zone(let name): "@zone:\(name)"
         }
     }
 
@@ -48,9 +51,20 @@ extension Target: CustomStringConvertible {
             self = role
             return
         }
+        if text.hasPrefix("@zone:"), case let name = String(text.dropFirst(6)),
+            PlannedRoster.isName(name)
+        {
+            self = .zone(name)
+            return
+        }
         guard text.first != "@" else {
             let roles = Self.roles.map(\.description).joined(separator: ", ")
-            throw FaultSyntaxError("\"\(text)\" is not a role: choose one of \(roles)")
+            throw FaultSyntaxError("\"\(text)\" is not a role: choose one of \(roles), @zone:NAME")
+        }
+        guard text != "--for" else {
+            throw FaultSyntaxError(
+                "in a file, the duration is a key of the step, as in {at: 1s, fault: kill n1, for: 2s}"
+            )
         }
         let isName = text.allSatisfy {
             $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0))

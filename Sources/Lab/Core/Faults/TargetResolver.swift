@@ -22,6 +22,8 @@ public struct TargetResolver: Sendable {
     package var instances: [String] = []
     /// The instance with the newest claim.
     package var holder: String?
+    /// The zone of each member that has one.
+    package var zones: [String: String] = [:]
     /// Whether halves and rings are drawn, which simulated members, all alike, do not need.
     public var shuffles = true
 
@@ -71,6 +73,12 @@ public struct TargetResolver: Sendable {
         case .all: return try self.someone(self.running, as: target)
         case .clients:
             throw UnfitFault("@clients is not valid here: give a member name")
+        case .zone(let zone):
+            let all = self.members.filter { self.zones[$0] == zone }
+            guard !all.isEmpty else { throw UnfitFault("no member is in zone \(zone)") }
+            // A zone that is down must still be a target of `tern start`.
+            return all.contains(where: self.running.contains)
+                ? all.filter(self.running.contains) : all
         case .apps where !self.instances.isEmpty: return self.instances
         case .apps, .holder:
             guard let holder = self.holder else {

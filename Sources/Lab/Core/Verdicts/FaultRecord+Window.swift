@@ -15,7 +15,7 @@ extension FaultRecord {
         self.fault.operation != nil
     }
 
-    package var isRestore: Bool { self.fault.kind == .restore }
+    package var isRestore: Bool { self.fault.startsEpoch }
 
     var isLeaderTransfer: Bool { self.fault.kind == .moveLeader }
 
@@ -38,6 +38,13 @@ extension FaultRecord {
     /// share (the isolated member), or without such a one every end.
     package var hit: [String] {
         let links = self.resolved.map { $0.split(separator: ">").map(String.init) }
+        // The links around a zone have no common end, but each pair of them starts inside it.
+        if case .around(let targets, _) = self.fault.link?.topology, targets.count == 1,
+            case .zone = targets[0]
+        {
+            return stride(from: 0, to: links.count, by: 2).compactMap { links[$0].first }.reduce(
+                into: []) { if !$0.contains($1) { $0.append($1) } }
+        }
         var ends: [String] = []
         for end in links.joined() where !ends.contains(end) { ends.append(end) }
         guard links.contains(where: { $0.count > 1 }) else { return ends }

@@ -49,7 +49,9 @@ extension Namespace {
     }
 
     private func stripped(key: [UInt8]) -> [UInt8] {
-        key.starts(with: self.prefix) ? Array(key.dropFirst(self.prefix.count)) : key
+        key.starts(with: self.prefix)
+            ? Array(key.dropFirst(self.prefix.count))
+            : self.masksOthers ? Array("(another key)".utf8) : key
     }
 
     private func own(_ lease: Int64) -> Int64? {
@@ -58,6 +60,7 @@ extension Namespace {
 
     private func stripped(_ keyValue: KeyValue) -> KeyValue {
         var keyValue = keyValue
+        if self.masksOthers, !keyValue.key.starts(with: self.prefix) { keyValue.value = [] }
         keyValue.key = self.stripped(key: keyValue.key)
         keyValue.lease = self.own(keyValue.lease) ?? keyValue.lease
         return keyValue

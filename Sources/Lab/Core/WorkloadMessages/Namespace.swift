@@ -26,6 +26,8 @@ public struct Namespace: Sendable {
     public let prefix: [UInt8]
     /// What is added to a workload's lease IDs.
     let leaseOffset: Int64
+    /// Whether keys and values from outside it are masked, should a faulty store return any.
+    public var masksOthers = false
 
     /// - Parameters:
     ///   - prefix: Not empty, and no prefix of an existing key.

@@ -29,6 +29,7 @@ package enum ClusterText {
             \(TextTable.lay(["MEMBER", "ROLE", "PID", "CLIENT URL"], rows))
             \(security)\(self.network(status).map { "\n\($0)" } ?? "")
             use it:   \(ClientSettings(of: status).greeting)
+            etcdctl:  tern exec -c \(status.name) -- etcdctl member list
             next:     tern status \(status.name)   or   tern down \(status.name)
             """
     }
@@ -136,7 +137,7 @@ package enum ClusterText {
         let faults = status.activeFaults.map { fault in
             fault.fault.operation == nil
                 ? "fault \(fault.id): \(fault.title)\(fault.requestedEnd == nil ? "" : ", healing")"
-                : "in progress: \(fault.fault)"
+                : "in progress: \(fault.fault)" + (status.progress.map { " (\($0))" } ?? "")
         }
         let heading =
             self.warnings(status)
@@ -149,13 +150,22 @@ package enum ClusterText {
         }
         // The addresses alone let nobody in.
         let entrance = self.security(status).map {
-            "security: \($0)\nuse it:   \(ClientSettings(of: status).greeting)"
+            "security: \($0)\nuse it:   tern exec -c \(status.name) -- ternctl put greeting hello"
+        }
+        let alarms = Set(status.members.flatMap { $0.observation?.alarms ?? [] }).sorted()
+        let places = status.members.map {
+            [$0.process.member, $0.peerURL ?? "-", $0.dataDirectory ?? "-"]
         }
         let sections: [[String?]] = [
-            [heading, self.lostQuorum(status)],
+            [
+                heading, self.lostQuorum(status),
+                alarms.isEmpty ? nil : "alarm: \(alarms.joined(separator: ", "))",
+            ],
             [self.memberTable(status.members, of: status)] + faults + [self.lockout(status)],
             [self.serviceTable(status.services ?? [])],
             [self.addressTable(status.members, isVerbose: isVerbose)],
+            [status.conditions.map { TextWrap.wrapped("conditions: \($0)") }],
+            isVerbose ? [TextTable.lay(["MEMBER", "PEER URL", "DATA DIRECTORY"], places)] : [],
             isVerbose ? messages : [],
             [ignored.map { TextWrap.wrapped($0) }],
             [self.network(status), entrance],
@@ -230,10 +240,14 @@ package enum ClusterText {
     /// The URLs that clients connect to; when verbose, also the URLs behind the proxies, which link
     /// faults do not affect.
     private static func addressTable(_ members: [MemberStatus], isVerbose: Bool) -> String {
-        let columns = ["MEMBER", "CLIENT URL"] + (isVerbose ? ["LISTEN URL", "RESTARTS"] : [])
-        let rows = members.map { member in
-            [member.process.member, member.clientURL]
-                + (isVerbose ? [member.listenClientURL, "\(member.process.restarts)"] : [])
+        var columns = ["MEMBER", "CLIENT URL"] + (isVerbose ? ["LISTEN URL", "RESTARTS"] : [])
+        columns += members.contains { $0.zone != nil } ? ["DB SIZE", "ZONE"] : ["DB SIZE"]
+        let rows = members.map { member -> [String] in
+            let size = Int(member.observation?.databaseBytes ?? 0)
+            var cells = [member.process.member, member.clientURL]
+            if isVerbose { cells += [member.listenClientURL, "\(member.process.restarts)"] }
+            return cells
+                + [size == 0 ? "-" : Quantity.text(ofBytes: size), member.zone].compactMap(\.self)
         }
         return TextTable.lay(columns, rows)
     }

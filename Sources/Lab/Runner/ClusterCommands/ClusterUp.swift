@@ -192,7 +192,9 @@ package struct ClusterUp: Sendable {
             self.progress("\(member.name) is on remote host \(member.host); not starting it")
         }
         try self.catalog.register(cluster.name, at: directory)
+        let isNew = !Files.exists(directory.clusterPath)
         try directory.prepare(cluster, source: self.request.source)
+        if isNew { try await cluster.seed(progress: self.progress) }
         let isRunning = !units.isEmpty && units.allSatisfy(\.isActive)
         if self.request.installs, !cluster.hasForeignUnits {
             try await InstalledUnits(cluster).install(from: directory)
@@ -221,7 +223,10 @@ package struct ClusterUp: Sendable {
         }
         if cluster.isInstalled == true { return try await self.join(directory) }
         try await ClusterReadiness(client: directory.client)
-            .wait(within: self.timeout, advice: Self.advice)
+            .wait(
+                within: self.timeout + (cluster.data == nil ? .zero : cluster.extraTime),
+                advice: Self.advice
+            )
         return try await directory.client.status()
     }
 

@@ -66,8 +66,3 @@ package struct Consent: Sendable {
         }
     }
 }
-
-extension Fault {
-    /// Whether it takes a member's data away.
-    var discardsData: Bool { [.remove, .replace, .restore].contains(self.kind) }
-}

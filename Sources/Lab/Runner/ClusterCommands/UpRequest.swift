@@ -175,6 +175,17 @@ package struct UpRequest: Sendable {
         }
     }
 
+    /// Sets the contents of a new cluster.
+    package mutating func start(with data: InitialData) throws {
+        guard case .spec(let spec) = self.definition else {
+            throw ControlError(
+                "cluster \(self.source) already has data; delete it with tern down \(self.source) -v, or use tern restore",
+                exitCode: 64
+            )
+        }
+        self.definition = .spec(spec.starting(with: data))
+    }
+
     /// Selects the launcher.
     ///
     /// Without one, a cluster that is up or installed keeps its own.

@@ -17,7 +17,10 @@ extension Fault {
 extension FaultKind {
     public static let slow: FaultKind = FaultKind(
         "slow",
-        operands: .link.then("LATENCY[±JITTER]", "a latency such as 80ms"),
+        operands: .link.then(
+            "LATENCY[±JITTER]",
+            "a one-way latency such as 80ms, which adds twice as much to a round trip"
+        ),
         button: FaultButton(label: "Delay", value: ("latency", "200ms")),
         example: "n1 n2 80ms+-20ms --for 30s",
         summary: "Add latency between members or clients, in both directions.",

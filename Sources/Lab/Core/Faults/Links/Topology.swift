@@ -30,7 +30,14 @@ extension TargetResolver {
             let links = try self.links(from: one, to: other)
             return oneWay ? links : Self.bothWays(links)
         case .around(let targets, let withClients):
-            return self.around(try self.members(of: targets), withClients: withClients)
+            // The members of an isolated zone still reach each other.
+            return self.around(try self.members(of: targets), withClients: withClients).filter {
+                link in
+                guard let zone = self.zones["\(link.source)"], targets.contains(.zone(zone)) else {
+                    return true
+                }
+                return self.zones["\(link.target)"] != zone
+            }
         case .groups(let groups):
             return Self.between(try self.disjoint(groups))
         case .bridge(let targets):

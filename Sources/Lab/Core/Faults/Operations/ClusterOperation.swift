@@ -17,10 +17,25 @@ public enum ClusterOperation: Hashable, Sendable {
     /// A `bump` above 0 raises the revision by that much and marks it compacted.
     case restore(file: String, bump: Int64)
     case corrupt(Target, CorruptedFile)
+    /// Without a store and an executable, `ternd` members report the previous minor version.
+    case downgrade(store: String?, binary: String?)
+    case rotateCertificates([Target])
+    case oldDisk(Target)
+    case forceNewCluster(Target)
 }
 
 extension Fault {
     public var operation: ClusterOperation? { (self.rules as? OperationFault)?.operation }
+
+    /// Whether it may take the store back to an earlier revision.
+    package var startsEpoch: Bool { [.restore, .forceNewCluster].contains(self.kind) }
+
+    /// Whether it deletes or replaces a member's data.
+    package var discardsData: Bool {
+        self.startsEpoch || [.remove, .replace, .corrupt, .oldDisk].contains(self.kind)
+    }
+
+    package var changesVersion: Bool { [.upgrade, .downgrade].contains(self.kind) }
 
     /// Whether it is an operation that proceeds although it loses the quorum.
     public var isForced: Bool { (self.rules as? OperationFault)?.isForced ?? false }
@@ -38,6 +53,8 @@ extension Fault {
             self.with(.restore(file: try transform(file), bump: bump))
         case .upgrade(let targets, let store, let binary?) where binary.contains("/"):
             self.with(.upgrade(targets, store: store, binary: try transform(binary)))
+        case .downgrade(let store, let binary?) where binary.contains("/"):
+            self.with(.downgrade(store: store, binary: try transform(binary)))
         default: self
         }
     }
@@ -51,7 +68,7 @@ extension Fault {
 struct OperationFault: FaultClass {
     static let kinds: [FaultKind] = [
         .add, .promote, .remove, .replace, .upgrade, .moveLeader, .compact, .defrag, .backup,
-        .restore, .corrupt,
+        .restore, .corrupt, .downgrade, .rotateCertificate, .oldDisk, .forceNewCluster,
     ]
 
     let operation: ClusterOperation
@@ -60,10 +77,12 @@ struct OperationFault: FaultClass {
     var targets: [Target] {
         switch self.operation {
         case .promote(let target), .remove(let target), .replace(let target),
-            .moveLeader(let target), .corrupt(let target, _):
+            .moveLeader(let target), .corrupt(let target, _), .oldDisk(let target),
+            .forceNewCluster(let target):
             [target]
-        case .upgrade(let targets, _, _), .defrag(let targets): targets
-        case .add, .compact, .backup, .restore: []
+        case .upgrade(let targets, _, _), .defrag(let targets), .rotateCertificates(let targets):
+            targets
+        case .add, .compact, .backup, .restore, .downgrade: []
         }
     }
 
@@ -75,14 +94,16 @@ struct OperationFault: FaultClass {
         switch self.operation {
         case .add(let name, let isLearner):
             [name, isLearner ? "--learner" : nil].compactMap(\.self)
-        case .upgrade(_, let store, let binary):
+        case .upgrade(_, let store, let binary), .downgrade(let store, let binary):
             (store.map { ["--store", $0] } ?? []) + (binary.map { ["--binary", $0] } ?? [])
         case .compact(let revision): revision.map { ["\($0)"] } ?? []
         case .backup(let file): [file]
         case .corrupt(_, let file): [file.rawValue]
         case .restore(let file, let bump):
             [file] + (bump > 0 ? ["--bump-revision", "\(bump)", "--mark-compacted"] : [])
-        case .promote, .remove, .replace, .moveLeader, .defrag: []
+        case .promote, .remove, .replace, .moveLeader, .defrag, .rotateCertificates, .oldDisk,
+            .forceNewCluster:
+            []
         }
     }
 
@@ -91,13 +112,15 @@ struct OperationFault: FaultClass {
         return switch self.operation {
         case .add, .remove, .replace: change + [.ownUnits, .store(.membership)]
         case .promote: change + [.store(.membership)]
-        case .upgrade: change + [.ownUnits, .builtInStore]
+        case .rotateCertificates: [.ownCertificates, .ownProcesses]
+        case .forceNewCluster: change + [.ownProcesses, .builtInStore]
+        case .upgrade, .downgrade: change + [.ownUnits, .builtInStore]
         case .moveLeader: [.store(.leader)]
         case .compact: change + [.store(.compaction)]
         case .defrag: [.changes(mustBeScheduled: false), .store(.leader), .store(.defragmentation)]
         case .backup: change + [.store(.backup)]
         case .restore: change + [.ownUnits, .store(.backup), .store(.etcdFiles)]
-        case .corrupt:
+        case .corrupt, .oldDisk:
             change + [.ownProcesses, .threeVoters, .store(.membership), .store(.etcdFiles)]
         }
     }
@@ -117,7 +140,14 @@ struct OperationFault: FaultClass {
         switch self.operation {
         case .add(let name, _):
             return FaultAction(members: [name ?? PlannedRoster.name(after: resolver.members)])
-        case .restore: return FaultAction(members: resolver.members)
+        case .forceNewCluster where members.count == 1:
+            return FaultAction(members: members + resolver.members.filter { $0 != members[0] })
+        case .restore, .downgrade: return FaultAction(members: resolver.members)
+        case .forceNewCluster, .oldDisk:
+            guard members.count > 1 else { return FaultAction(members: members) }
+            throw UnfitFault(
+                "\(self.targets.words) matches \(members.joined(separator: ", ")); name one member"
+            )
         case .moveLeader where members.count > 1:
             let followers = members.filter { $0 != resolver.leader }
             return FaultAction(members: [followers[resolver.random.below(followers.count)]])
@@ -132,7 +162,7 @@ struct OperationFault: FaultClass {
                 "\(self.targets.words) matches \(members.joined(separator: ", ")), but corrupt damages"
                     + " one member at a time"
             )
-        case .upgrade, .moveLeader, .compact, .defrag, .backup, .corrupt:
+        case .upgrade, .moveLeader, .compact, .defrag, .backup, .corrupt, .rotateCertificates:
             return FaultAction(members: members)
         }
     }

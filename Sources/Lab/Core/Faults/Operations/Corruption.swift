@@ -35,7 +35,9 @@ extension [FaultRecord] {
     /// Whether a member has files at this time that `corrupt` damaged.
     public func haveDamaged(_ member: String, at time: Int64) -> Bool {
         let changes = self.filter { record in
-            let wipes = [.remove, .replace, .restore].contains(record.fault.kind)
+            let wipes =
+                [.remove, .replace, .restore].contains(record.fault.kind)
+                || record.fault.kind == .forceNewCluster && record.resolved.first != member
             return (record.fault.kind == .corrupt || wipes && record.outcome == .effective)
                 && record.resolved.contains(member) && record.requestedStart <= time
         }

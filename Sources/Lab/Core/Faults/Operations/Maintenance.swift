@@ -2,13 +2,7 @@ extension FaultKind {
     public static let upgrade: FaultKind = FaultKind(
         "upgrade",
         operands: .members,
-        options: [
-            FaultOption(
-                name: "store",
-                value: "kind",
-                help: "Store to run: etcd, or tern for ternd."
-            ), FaultOption(name: "binary", value: "path", help: "Executable to run."), .force,
-        ],
+        options: FaultOption.store + [.force],
         example: "@all --store tern",
         summary: "Restart members on another executable or store, one at a time.",
         details: """
@@ -18,17 +12,31 @@ extension FaultKind {
             """
     ) { words throws(FaultSyntaxError) in
         let isForced = words.flag("--force")
-        let store = try words.option("--store", "etcd or tern").map { $0 == "ternd" ? "tern" : $0 }
-        let binary = try words.option("--binary", "a path")
-        if let store, !["etcd", "tern"].contains(store) {
-            throw words.error("--store must be etcd or tern, not \"\(store)\"")
-        }
+        let (store, binary) = try words.store()
         guard store != nil || binary != nil else { throw words.error("give --store or --binary") }
         let operation = ClusterOperation.upgrade(try words.targets(), store: store, binary: binary)
         return Fault(.upgrade, operation, isForced: isForced)
     } draw: { drawing in
         guard drawing.roster.hasSpareVote else { return nil }
         return Fault(.upgrade, .upgrade([.member(drawing.members[0])], store: "tern", binary: nil))
+    }
+
+    public static let downgrade: FaultKind = FaultKind(
+        "downgrade",
+        operands: .none,
+        options: FaultOption.store + [.force],
+        example: "--binary /opt/etcd-3.5/etcd",
+        summary: "Downgrade the cluster by one minor version, by etcd's procedure.",
+        details: """
+            The downgrade is validated and enabled. When every member has lowered its storage version, they are \
+            restarted on the older release, one at a time. Members that run ternd need no other executable.
+            """
+    ) { words throws(FaultSyntaxError) in
+        let isForced = words.flag("--force")
+        let (store, binary) = try words.store()
+        return Fault(.downgrade, .downgrade(store: store, binary: binary), isForced: isForced)
+    } draw: { drawing in
+        drawing.roster.isDowngraded ? nil : Fault(.downgrade, .downgrade(store: nil, binary: nil))
     }
 
     public static let moveLeader: FaultKind = FaultKind(
@@ -73,7 +81,22 @@ extension FaultKind {
     }
 }
 
+extension FaultOption {
+    fileprivate static let store = [
+        FaultOption(name: "store", value: "kind", help: "Store to run: etcd, or tern for ternd."),
+        FaultOption(name: "binary", value: "path", help: "Executable to run."),
+    ]
+}
+
 extension FaultWords {
+    fileprivate mutating func store() throws(FaultSyntaxError) -> (kind: String?, binary: String?) {
+        let store = try self.option("--store", "etcd or tern").map { $0 == "ternd" ? "tern" : $0 }
+        if let store, !["etcd", "tern"].contains(store) {
+            throw self.error("--store must be etcd or tern, not \"\(store)\"")
+        }
+        return (store, try self.option("--binary", "a path"))
+    }
+
     /// A positive number of revisions, small enough to be added to any real revision.
     func revision(_ text: String) throws(FaultSyntaxError) -> Int64 {
         guard let number = Int64(text), (1...1 << 60).contains(number) else {

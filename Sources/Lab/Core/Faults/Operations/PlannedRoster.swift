@@ -8,6 +8,7 @@ public struct PlannedRoster: Hashable, Sendable {
     public private(set) var names: [String]
     /// The files of the backups so far.
     public private(set) var backups: Set<String> = []
+    private(set) var isDowngraded = false
     let initialCount: Int
 
     public init(members: [String]) {
@@ -37,7 +38,8 @@ public struct PlannedRoster: Hashable, Sendable {
             self.members.removeAll { $0 == name }
             self.learners.removeAll { $0 == name }
         case .backup(let file): self.backups.insert(file)
-        case .restore: self.learners = []
+        case .restore, .forceNewCluster: self.learners = []
+        case .downgrade: self.isDowngraded = true
         default: break
         }
     }

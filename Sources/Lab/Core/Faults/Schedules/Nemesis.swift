@@ -143,11 +143,16 @@ private struct NemesisDrawing {
         guard
             let fault = self.fault(choice.kind).flatMap({ self.aimed($0) }),
             self.active.count < self.nemesis.overlap,
-            !self.active.contains(where: { fault.rules.conflicts(with: $0.fault.rules) }),
+            !self.active.contains(where: {
+                fault.rules.conflicts(with: $0.fault.rules)
+                    || [.fullQuota, .expireCertificate].contains($0.fault.kind)
+            }),
             choice.kind != .reset || self.active.isEmpty
         else { return nil }
         // Nobody knows yet who will lead: under the other faults there may be no leader to hit.
-        self.mayBeLate = self.mayBeLate || fault.runsToCompletion || fault.process?.point != nil
+        self.mayBeLate =
+            self.mayBeLate || fault.runsToCompletion || fault.kind == .fullQuota
+            || fault.process?.point != nil
         self.roster.apply(fault)
         var step = ScheduledFault(
             at: now,

@@ -16,11 +16,13 @@ public struct ScheduleForecast: Sendable {
     /// - Parameters:
     ///   - schedule: What is to happen.
     ///   - members: To whom.
+    ///   - zones: The zone of each member that has one.
     ///   - restarts: Whether its unit starts a member again that this signal ended, unless the kill says
     ///     for how long it stays down.
     public init(
         _ schedule: FaultSchedule,
         members: [String],
+        zones: [String: String] = [:],
         restarts: (Int32) -> Bool = { _ in false }
     ) {
         self.members = members.count
@@ -37,10 +39,20 @@ public struct ScheduleForecast: Sendable {
                 leader: cluster.possibleLeaders.first,
                 random: SeededRandom(seed: step.seed ?? 0)
             )
+            resolver.zones = zones
             do throws(UnfitFault) {
                 let action = try resolver.action(of: step.fault)
                 if step.fault.operation != nil {
                     roster.apply(step.fault)
+                    // All members run again afterwards.
+                    if step.fault.startsEpoch {
+                        for index in records.indices
+                        where records[index].fault.keepsDown && records[index].end ?? .max > step.at
+                        {
+                            records[index].requestedEnd = step.at
+                        }
+                        lasting.removeAll(where: \.fault.keepsDown)
+                    }
                     voters.append(
                         (step.at, roster.members.filter { !roster.learners.contains($0) })
                     )

@@ -122,13 +122,18 @@ struct CrashReview {
         }
         let (start, end) = (crash.startedAt ?? .min, fault.end ?? time)
         if fault.isOperation {
+            // Raft's assertions fail in a member that has forgotten entries.
+            if fault.fault.kind == .oldDisk {
+                return time <= end && start > fault.requestedStart && crash.signal != 11
+            }
             guard time <= end, crash.fatalSignal == nil else { return false }
             // A removed member stops by itself, and etcd panics if it gets a request meanwhile.
             if [.remove, .replace].contains(fault.fault.kind), start < fault.requestedStart {
                 return true
             }
             // A member may refuse to join. If it never starts, the operation fails and says so.
-            return [.add, .remove, .replace, .upgrade, .restore].contains(fault.fault.kind)
+            return [.add, .remove, .replace, .upgrade, .restore, .downgrade, .forceNewCluster]
+                .contains(fault.fault.kind)
                 && !crash.wasReady && (!crash.isPanic || fault.outcome != .effective)
         }
         switch fault.fault.disk?.effect {

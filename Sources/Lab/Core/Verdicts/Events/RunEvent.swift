@@ -41,7 +41,9 @@ extension LabEvent {
 
 extension [LabEvent.Field] {
     /// The fields that have a value; a flag is `yes` or absent.
-    static func present(_ values: KeyValuePairs<String, (any CustomStringConvertible)?>) -> Self {
+    package static func present(
+        _ values: KeyValuePairs<String, (any CustomStringConvertible)?>
+    ) -> Self {
         values.compactMap { name, value in
             if let flag = value as? Bool { return flag ? .init(name, "yes") : nil }
             return value.map { .init(name, $0.description) }

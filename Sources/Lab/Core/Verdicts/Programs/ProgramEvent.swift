@@ -110,5 +110,6 @@ extension History {
     /// Whether the cluster was running before the lab came.
     package var isOfExistingCluster: Bool {
         self.hasForeignWrites && self.program == nil && !self.storeLacks("emptyStart")
+            && !self.header.contains { $0.name == "otherKeys" }
     }
 }

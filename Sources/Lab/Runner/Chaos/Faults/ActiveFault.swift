@@ -49,7 +49,7 @@ package struct ActiveFault: Sendable {
     }
 
     /// `fault 3 (kill n2)`, for details of other faults' probes.
-    var title: String { "fault \(self.id) (\(self.record.fault))" }
+    package var title: String { "fault \(self.id) (\(self.record.fault))" }
 }
 
 /// A step in the life of a fault, for whoever records the run.

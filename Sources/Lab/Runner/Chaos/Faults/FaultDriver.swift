@@ -50,7 +50,7 @@ extension FaultInjector {
 
 extension Array where Element: Sendable {
     /// Probes all elements concurrently, and returns the results in their order.
-    func probeEach(
+    package func probeEach(
         _ probe: @escaping @Sendable (Element) async -> [ProbeResult]
     ) async -> [ProbeResult] {
         await withTaskGroup(of: (Int, [ProbeResult]).self) { group in

@@ -6,7 +6,7 @@ import Platform
 /// The members that faults keep stopped or frozen. Drivers consult this where faults overlap.
 extension FaultInjector {
     /// Another fault that keeps a member from answering.
-    func hindrance(of member: String, besides id: Int) -> ActiveFault? {
+    package func hindrance(of member: String, besides id: Int) -> ActiveFault? {
         let needed =
             [member] + (self.member(member) == nil ? [] : self.cluster?.dependencyNames ?? [])
         return self.active.first { $0.id != id && !$0.isUndone && needed.contains(where: $0.holds) }
@@ -75,7 +75,7 @@ extension FaultInjector {
         self.update(id) { $0.released.remove(member) }
     }
 
-    func noteStruck(_ member: String, by id: Int) {
+    package func noteStruck(_ member: String, by id: Int) {
         self.update(id) { $0.struck.insert(member) }
     }
 

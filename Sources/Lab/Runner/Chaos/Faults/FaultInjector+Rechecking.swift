@@ -21,7 +21,8 @@ extension FaultInjector {
             || self.records.contains { other in
                 let restarts =
                     other.fault.keepsDown
-                    || [.kill, .powerLoss, .restart, .add, .replace, .restore, .upgrade, .corrupt]
+                    || other.fault.discardsData || other.fault.changesVersion
+                    || [.restart, .add]
                         .contains(other.fault.kind)
                 return restarts && other.id != fault.id && other.resolved.contains(member)
                     && other.end ?? .max >= fault.record.requestedStart

@@ -96,6 +96,7 @@ extension FaultInjector {
             leader: targets.needLeader ? await self.findLeader() : nil,
             random: SeededRandom(seed: seed)
         )
+        resolver.zones = self.cluster?.memberZones ?? [:]
         resolver.services = self.services.map(\.name)
         resolver.instances = self.instances.map(\.name)
         resolver.learners = Set(self.members.filter(\.isLearner).map(\.name))

@@ -257,7 +257,9 @@ package actor FaultInjector {
                 fault.expiry?.cancel()
             }
         }
-        for id in own {
+        // The recovery from a full quota needs the members that other faults keep away.
+        let quotas = own.filter { self.fault($0)?.record.fault.kind == .fullQuota }
+        for id in own.filter({ !quotas.contains($0) }) + quotas {
             guard let fault = self.fault(id) else { continue }
             do { try await fault.driver.undo(fault) } catch { failures[id] = "\(error)" }
             self.update(id) { $0.record.effectiveEnd = MonotonicClock.now() }

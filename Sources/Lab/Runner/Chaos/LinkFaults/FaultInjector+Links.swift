@@ -1,4 +1,4 @@
-import Faults
+package import Faults
 
 /// The other faults that stand in the way of a link's probe.
 extension FaultInjector {
@@ -13,7 +13,7 @@ extension FaultInjector {
     }
 
     /// What keeps the ends of a link from being asked: another fault, or that one of them is down.
-    func hindrance(of link: Link, besides id: Int) async -> String? {
+    package func hindrance(of link: Link, besides id: Int) async -> String? {
         if let other = self.obstacle(on: link, besides: id) {
             return "\(other.title) interferes"
         }

@@ -41,6 +41,10 @@ extension LinkFabric {
     ) async -> VersionAnswer? {
         let kind: ProxyKind = if case .member = end { .peer } else { .client }
         guard let proxy = self.proxy(of: member, kind) else { return nil }
+        // Silence proves nothing until a round trip between the zones has passed.
+        let limit =
+            limit
+            + .nanoseconds(2 * (self.standing[Link(from: end, to: .member(member))]?.latency ?? 0))
         var port = 0
         defer { self.probes[port] = nil }
         return await VersionProbe.ask(proxy.address, tls: proxy.tls, padding: padding, limit: limit)
@@ -50,6 +54,19 @@ extension LinkFabric {
         } traffic: {
             self.probes[port]?.connection?.traffic ?? ConnectionTraffic()
         }
+    }
+
+    /// The shortest of five round trips between two members; nil if none was answered.
+    package func roundTrip(from one: String, to other: String) async -> Duration? {
+        var trips: [Duration] = []
+        for _ in 0..<5 {
+            if let answer = await self.probe(from: .member(one), to: other, limit: .seconds(1)),
+                answer.answered
+            {
+                trips.append(answer.elapsed)
+            }
+        }
+        return trips.min()
     }
 
     /// Asks a member for its version directly, past every proxy.

@@ -1,3 +1,4 @@
+package import ClusterModel
 import Basics
 package import Clusters
 package import Faults
@@ -24,6 +25,8 @@ package final class LinkFabric {
     private var random: SeededRandom
     private var links: [Link: LinkState] = [:]
     private var rules: [(id: String, rules: [LinkRule])] = []
+    /// The conditions between zones, to which faults add.
+    private(set) var standing: [Link: LinkCondition] = [:]
     var connections: [UInt64: ProxiedConnection] = [:]
     private var lastConnection: UInt64 = 0
     let owners = ConnectionOwner()
@@ -193,11 +196,35 @@ package final class LinkFabric {
         if let state = self.links[link] { return state }
         let state = LinkState(link, random: self.random.split())
         self.links[link] = state
-        _ = state.change(to: self.condition(of: link))
+        _ = state.change(to: self.totalCondition(of: link))
         return state
     }
 
-    /// The composed condition of one link.
+    /// Applies the latency and bandwidth between a cluster's zones.
+    package func followZones(of cluster: ResolvedCluster) {
+        self.standing = [:]
+        for one in cluster.members {
+            for other in cluster.members {
+                self.standing[Link(from: .member(one.name), to: .member(other.name))] =
+                    cluster.path(from: one, to: other).map {
+                        LinkCondition(
+                            latency: ($0.roundTrip ?? .zero).nanoseconds / 2,
+                            bytesPerSecond: $0.bytesPerSecond
+                        )
+                    }
+            }
+        }
+        self.rulesChanged()
+    }
+
+    private func totalCondition(of link: Link) -> LinkCondition {
+        let (faults, standing) = (self.condition(of: link), self.standing[link] ?? .open)
+        var total = faults.combined(with: standing)
+        total.latency = faults.latency + standing.latency
+        return total
+    }
+
+    /// The composed condition that faults give one link.
     package func condition(of link: Link) -> LinkCondition {
         var condition = LinkCondition.open
         for rule in self.rules.lazy.flatMap(\.rules) where rule.link.covers(link) {
@@ -233,7 +260,7 @@ package final class LinkFabric {
         // All links take up their new condition before any pump moves a byte.
         for state in self.orderedLinks {
             let old = state.condition.blockage
-            let pumps = state.change(to: self.condition(of: state.link))
+            let pumps = state.change(to: self.totalCondition(of: state.link))
             changed.append(contentsOf: pumps.map { ($0, old) })
         }
         for (pump, old) in changed { pump.conditionChanged(from: old) }

@@ -72,6 +72,25 @@ expectations:
   exclusive: true
 
 """##,
+"experiments/assess.yaml": ##"""
+# yaml-language-server: $schema=../experiment.schema.json
+#
+# The failures and the maintenance that a cluster meets, one after the other.
+# The schedule is fitted to the cluster's zones and election timeout, and each step waits for the recovery.
+#     tern run assess --cluster prod.yaml --data backup.db
+apiVersion: tern/v1
+kind: Experiment
+cluster: three
+workload:
+  kind: register
+  keys: 32
+  weights: {read: 1, write: 1, cas: 0, cas-revision: 0, list: 0, delete: 0, txn: 0}
+rate: 80
+clients: 90
+duration: 9m30s
+schedule: assessment
+
+"""##,
 "experiments/catch-up.yaml": ##"""
 # yaml-language-server: $schema=../experiment.schema.json
 #
@@ -322,6 +341,28 @@ schedule:
 expectations:
   linearizable: true
   lostAcks: 0
+
+"""##,
+"experiments/incidents.yaml": ##"""
+# yaml-language-server: $schema=../experiment.schema.json
+#
+# A full quota, an expired certificate, a reverted disk and a lost quorum, each with its recovery.
+#     tern run incidents
+apiVersion: tern/v1
+kind: Experiment
+cluster: secure
+flags: {quota-backend-bytes: 16000000}
+workload: {kind: kubernetes}
+rate: 100
+duration: 25s
+sequential: true
+schedule:
+  - {at: 1s, fault: "full-quota", for: 3s}
+  - {at: 6s, fault: "expire-cert @leader", for: 5s}
+  - {at: 13s, fault: "rotate-cert @all"}
+  - {at: 15s, fault: "old-disk n2"}
+  - {at: 18s, fault: "kill n2 n3"}
+  - {at: 21s, fault: "force-new-cluster n1"}
 
 """##,
 "experiments/kill-heavy.yaml": ##"""

@@ -195,6 +195,29 @@ package enum ClusterDescription {
             }
         )
         keys.add(
+            "data",
+            .text(YAMLText("a snapshot file or a size")),
+            "The contents of a new cluster: a snapshot file, relative to this file, or a size such as 2GB of generated objects. Default: empty.",
+            read: { spec, value in
+                spec.data = value.string.map { InitialData($0, in: spec.directory) }
+            },
+            write: { $0.data.map { .string($0.argument) } }
+        )
+        keys.add(
+            "zones",
+            ZonesDescription.zones.shape,
+            "The zones and the network between them.",
+            check: { $0.zones = ZonesDescription.zones.read($1, over: Zones(), &$2) },
+            write: { $0.zones.map(ZonesDescription.zones.document) }
+        )
+        keys.add(
+            "syncTime",
+            .duration,
+            "The time that is added to every sync of a member's disk. Default: none.",
+            read: { $0.syncTime = $1.duration == .zero ? nil : $1.duration },
+            write: { $0.syncTime.map { .string(Quantity.text(of: $0)) } }
+        )
+        keys.add(
             "stateDirectory",
             .text(Self.pathForm),
             "The directory for the data, logs and units of the local members, relative"
@@ -327,6 +350,13 @@ package enum ClusterDescription {
             "The host that the member runs on, as ssh knows it. Default: its address, or this machine.",
             read: { $0.host = $1.string },
             write: { $0.networkNumber == nil ? .string($0.host) : nil }
+        )
+        keys.add(
+            "zone",
+            .text(ZonesDescription.nameForm),
+            "The member's zone. Default: the next of zones.names.",
+            read: { $0.zone = $1.string },
+            write: { $0.zone.map(JSONText.string) }
         )
         keys.add(
             "address",

@@ -9,7 +9,22 @@ extension ClusterSpec {
         let ports = links.isEmpty ? self.portProblems(cluster) : links
         return self.schemeProblems(cluster) + ports + self.dataProblems(cluster)
             + self.wildcardProblems(cluster) + self.securityProblems(in: cluster)
-            + self.launcherProblems(in: cluster)
+            + self.launcherProblems(in: cluster) + self.metricsProblems(cluster)
+    }
+
+    private func metricsProblems(_ cluster: ResolvedCluster) -> [YAMLProblem] {
+        let urls = cluster.localMembers.compactMap { $0.setting("listen-metrics-urls") }.filter {
+            $0.hasPrefix("http") && !$0.hasSuffix(":0")
+        }
+        guard cluster.links != .netns, Set(urls).count < urls.count,
+            !cluster.members.contains(where: { $0.setting("socket-reuse-port") != nil })
+        else { return [] }
+        return [
+            self.problem(
+                "store.flags.listen-metrics-urls",
+                "members on one machine cannot share listen-metrics-urls; set it for each member, or use /metrics on the client port"
+            )
+        ]
     }
 
     /// The place to show for a URL of a member: where it was written, or what it was derived from.
@@ -60,6 +75,9 @@ extension ClusterSpec {
                 let message =
                     "port \(use.url.port) of \(use.host) is used twice: for \(other.what) and for"
                     + " \(use.what)"
+                    + (self.basePorts == nil
+                        ? ""
+                        : "; each member adds 1, so keep the two apart, as in {client: 2379, peer: 2480}")
                 problems.append(self.problem(place, message))
             }
         }

@@ -91,12 +91,15 @@ extension ClusterSpec {
             self.dependencies.isEmpty
             ? nil : self.dependencies.map { $0.placed(besides: self.file) }
         self.place(&cluster, options)
+        self.addConditions(to: &cluster, options)
         var problems =
             self.contradictions(in: cluster) + self.departures(of: cluster, options.previous)
         problems +=
             self.unwritablePaths(of: cluster) + self.profileProblems(in: cluster)
             + self.dependencyProblems(in: cluster)
-        problems += self.variableProblems(in: cluster)
+        problems +=
+            self.variableProblems(in: cluster)
+            + self.conditionProblems(in: cluster, previous: options.previous)
         if binary.isHere, cluster.profile == nil { problems += try self.flagProblems(of: cluster) }
         guard problems.isEmpty else { throw YAMLError(problems) }
         return cluster

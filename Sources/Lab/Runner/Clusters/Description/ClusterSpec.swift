@@ -33,6 +33,9 @@ package struct ClusterSpec: Sendable {
     /// Whether the store's binary is copied from this machine to the other hosts.
     package var copiesBinary = false
     package var dependencies: [Service] = []
+    package var data: InitialData?
+    package var zones: Zones?
+    package var syncTime: Duration?
     /// Where things stand in the file, by path, such as `store.flags.cert-file`.
     var positions: [String: SourcePosition] = [:]
 }
@@ -69,6 +72,7 @@ package struct MemberSpec: Sendable, Equatable {
     package var store: StoreSpec?
     /// An existing unit that runs the member.
     package var unit: String?
+    package var zone: String?
 
     /// The URLs of a member as far as its file tells them.
     package struct URLs: Sendable, Equatable {

@@ -28,6 +28,8 @@ package struct ImportedCluster {
         "tls-min-version", "unsafe-no-fsync",
     ])
 
+    private static let zonesHint =
+        "# If the members are in several zones:\n# zones: {names: [a, b, c], roundTrip: 2ms, bandwidth: 1gbit}\n"
     private static let runtime = ["GOGC", "GOMAXPROCS", "GOMEMLIMIT"]
 
     /// What the user should know about the copy; they are also comments in the file.
@@ -88,6 +90,7 @@ package struct ImportedCluster {
             TextWrap.wrapped("# " + UnitText.comment($0)).split(separator: "\n")
         }.map { "# \($0.drop { "# ".contains($0) })\n" }.joined()
             + JSONText.object(self.keys + (store.isEmpty ? [] : [("store", .object(store))])).yaml
+            + Self.zonesHint
     }
 
     private func values(_ name: String) -> [String] {

@@ -90,7 +90,7 @@ package final class MemberClients: Sendable {
     ) -> EtcdClient {
         access.client(of: member, way: .direct, group: .singletonMultiThreadedEventLoopGroup) {
             // A member that takes longer is reported as silent, and asked again.
-            $0.timeout = .milliseconds(500)
+            $0.timeout = .milliseconds(500) + access.cluster.longestRoundTrip * 2
             change(&$0)
         }
     }

@@ -33,6 +33,10 @@ extension MemberClients {
             observation.appliedIndex = status.raftAppliedIndex
             observation.databaseBytes = status.dbSize
             observation.version = status.version
+            let alarms = ["NOSPACE", "CORRUPT"].filter { name in
+                status.errors.contains { $0.contains(name) }
+            }
+            observation.alarms = alarms.isEmpty ? nil : alarms
             return observation
         } catch {
             // What the member says itself, and its silence, are signs of a process.

@@ -25,6 +25,8 @@ package struct MemberObservation: Codable, Hashable, Sendable {
     package var appliedIndex: UInt64 = 0
     package var databaseBytes: Int64 = 0
     package var version = ""
+    /// The active alarms, such as `NOSPACE`; nil if there are none.
+    package var alarms: [String]?
 
     package static func unreachable(
         _ member: String,

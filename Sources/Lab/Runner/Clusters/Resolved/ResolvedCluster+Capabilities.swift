@@ -27,13 +27,22 @@ extension ResolvedCluster {
         let calls = faults.flatMap { $0.process?.point?.group?.points ?? [] }.compactMap(\.fileCall)
         let needsWrites = needs.contains(.fileCalls) || calls.contains { $0 != .sync }
         self.diskInterception =
-            needsWrites ? .writes : needs.contains(.syncCalls) || !calls.isEmpty ? .syncs : nil
+            needsWrites
+            ? .writes
+            : needs.contains(.syncCalls) || self.syncTime != nil || !calls.isEmpty ? .syncs : nil
     }
 
     /// Intercepts the calls for faults by hand: all or none as told, and otherwise syncs where that is possible.
     package mutating func interceptDisks(asTold allows: Bool?) throws(ClustersError) {
         let capabilities = self.capabilities(.planned)
         let obstacle = capabilities.lack(of: .ownProcesses) ?? capabilities.lack(of: .syncCalls)
+        if allows == false, self.syncTime != nil {
+            throw ClustersError(
+                "--no-disk-faults",
+                "syncTime in the cluster file needs intercepted syncs",
+                exitCode: 64
+            )
+        }
         if allows == true, let obstacle {
             throw ClustersError("--disk-faults", obstacle, exitCode: 64)
         }
@@ -47,7 +56,7 @@ extension ResolvedCluster {
     package func unknownFunction(in faults: [Fault]) -> String? {
         var names: [String] = []
         for case .function(let name, _)? in faults.map(\.process?.point) { names.append(name) }
-        guard !names.isEmpty, !faults.contains(where: { $0.kind == .upgrade }),
+        guard !names.isEmpty, !faults.contains(where: \.changesVersion),
             let tables = try? self.stores.compactMap({ try GoFunctions(file: $0.binary) })
         else { return nil }
         return names.first { name in tables.allSatisfy { $0.matching(name).isEmpty } }

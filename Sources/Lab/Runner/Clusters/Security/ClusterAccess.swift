@@ -39,6 +39,7 @@ package struct ClusterAccess: Sendable {
     /// The options of a lab client of that member.
     package func options(for member: ResolvedMember, as user: User = .root) -> EtcdClientOptions {
         var options = EtcdClientOptions.lab
+        options.timeout += self.cluster.longestRoundTrip * 4
         options.tls = self.contexts[member.name]
         switch user {
         case .root: options.credentials = self.root

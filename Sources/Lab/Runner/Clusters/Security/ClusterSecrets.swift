@@ -44,7 +44,8 @@ package struct ClusterSecrets: Sendable {
         }
         guard self.cluster.users != nil, !Files.exists(self.passwordFile) else { return }
         try Files.makeDirectories(self.path)
-        let line = Array("\(Self.newPassword())\n".utf8)
+        let given = self.cluster.hasPrivateData ? InitialData.rootPassword : nil
+        let line = Array("\(given ?? Self.newPassword())\n".utf8)
         try Files.writeAtomically(line, to: self.passwordFile, mode: 0o600)
     }
 
@@ -76,6 +77,21 @@ package struct ClusterSecrets: Sendable {
                 usage: usage
             )
         }
+    }
+
+    /// Renews a member's certificate with the same key, and returns its path.
+    @discardableResult
+    package func renewCertificate(
+        of member: ResolvedMember,
+        isExpired: Bool = false
+    ) throws -> String {
+        let path = self.pair(of: member).certificate
+        let text = try Authority(self.pair("ca")).renew(
+            path,
+            days: isExpired ? -1 : Int32(Self.days)
+        )
+        try OutputFile.write(text, to: path)
+        return path
     }
 
     package func removeCertificate(of member: ResolvedMember) throws {

@@ -38,6 +38,17 @@ package enum Quantity {
         return "\(nanoseconds)ns"
     }
 
+    /// A size for people, in the decimal units of etcdctl: `504 MB`, `2.1 GB`.
+    package static func text(ofBytes bytes: Int) -> String {
+        for (unit, size) in [("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1_000)]
+        where bytes >= size {
+            let tenths = (bytes / (size / 100) + 5) / 10
+            return tenths < 100
+                ? "\(tenths / 10).\(tenths % 10) \(unit)" : "\((tenths + 5) / 10) \(unit)"
+        }
+        return "\(bytes) B"
+    }
+
     /// Whether every point stands between digits: `.5` and `1.` are numbers too, but the patterns
     /// refuse them.
     private static func isWritten(_ text: String) -> Bool {

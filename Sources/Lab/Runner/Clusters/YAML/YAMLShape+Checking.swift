@@ -68,6 +68,17 @@ extension YAMLShape {
         if case .text = self, value.scalarText != nil {
             message += "; put it in quotes to make it a string"
         }
+        if case .list = self, let text = value.string {
+            message += "; write it as [\(text.split(separator: " ").joined(separator: ", "))]"
+        }
+        if case .object(let object) = self, object.fields.first?.key == "kind",
+            let text = value.string
+        {
+            message += "; write it as {kind: \(text)}"
+        }
+        if case .integer = self, let bytes = value.string.flatMap(Quantity.bytes(parsing:)) {
+            message += "; write it as \(bytes)"
+        }
         return [value.problem(message)]
     }
 
@@ -107,6 +118,11 @@ extension YAMLText {
 }
 
 extension YAMLObject {
+    private static let synonyms = [
+        "faults": "schedule", "steps": "schedule", "expect": "expectations", "nodes": "members",
+        "timeout": "clientTimeout", "rtt": "roundTrip", "latency": "roundTrip",
+    ]
+
     /// Unknown keys, missing keys, and whatever is wrong inside the known ones.
     fileprivate func problems(in value: YAMLValue) -> [YAMLProblem] {
         var problems: [YAMLProblem] = []
@@ -137,7 +153,13 @@ extension YAMLObject {
     private func unknown(_ entry: YAMLEntry, meant: String?, missing: String?) -> YAMLProblem {
         let keys = self.fields.map(\.key)
         let hint =
-            if let guess = meant ?? Suggestion.nearest(to: entry.key, in: keys) {
+            if keys.contains("fault"), entry.value.scalarText == nil, !entry.value.isList,
+                !entry.value.isMapping
+            {
+                "; put a fault that has commas in quotes"
+            } else if let guess = meant ?? Suggestion.nearest(to: entry.key, in: keys)
+                ?? keys.first(where: { $0 == Self.synonyms[entry.key] })
+            {
                 "; did you mean \"\(guess)\"?"
             } else if let missing {
                 ", which needs the key \"\(missing)\" instead"

@@ -62,7 +62,7 @@ struct ExistingCluster: LoadTarget {
     /// Counts the writes of the connections that are made after it is set.
     var space: SpaceGuard?
     private let namespace: Namespace
-    private var options = EtcdClientOptions.lab
+    var options = EtcdClientOptions.lab
 
     /// Verifies that the endpoints answer for one cluster, and that the user may use the prefix.
     init(_ settings: EndpointSettings) async throws {

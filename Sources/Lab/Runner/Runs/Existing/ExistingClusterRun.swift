@@ -55,19 +55,18 @@ package struct ExistingClusterRun: Sendable {
             notes.append("no endpoint tells its status, so leaders are not observed")
         }
         let seed = options.seed(for: experiment)
-        var script = RunScript(
-            experiment,
-            members: cluster.names,
-            faulted: units?.members.map(\.name),
-            seed: seed
-        )
+        let script =
+            try units.map {
+                try experiment.script(
+                    on: $0,
+                    .runOnInstalled,
+                    seed: seed,
+                    names: cluster.names,
+                    skipsUnsupported: options.skipsUnsupported
+                )
+            } ?? RunScript(experiment, members: cluster.names, seed: seed)
+        cluster.options.timeout = experiment.timeout
         if let units {
-            try experiment.fit(
-                &script,
-                to: units,
-                .runOnInstalled,
-                skipsUnsupported: options.skipsUnsupported
-            )
             try cluster.checkIsDescribed(by: units)
             if !script.schedule.steps.isEmpty {
                 try consent.require("Inject the faults of \(experiment.name)", on: units)
@@ -78,7 +77,7 @@ package struct ExistingClusterRun: Sendable {
         let endpoints = cluster.entries.map { "\($0.endpoint)" }.joined(separator: ",")
         let isSecure = settings.tls == nil && cluster.entries.allSatisfy(\.endpoint.isSecure)
         let security = (isSecure ? ["TLS"] : []) + settings.security
-        let facts = RunSession.Facts(
+        var facts = RunSession.Facts(
             seed: seed,
             cluster: units?.name ?? endpoints,
             store: versions.isEmpty ? "" : "etcd API \(versions.joined(separator: ", "))",
@@ -89,6 +88,7 @@ package struct ExistingClusterRun: Sendable {
             ),
             prefix: cluster.prefix
         )
+        facts.settings = units?.headerFields ?? []
         self.cluster = cluster
         self.session = try RunSession(
             experiment,

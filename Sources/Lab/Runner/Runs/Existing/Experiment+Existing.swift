@@ -1,3 +1,4 @@
+import ClusterModel
 import Faults
 import Verdicts
 import Workloads
@@ -24,6 +25,9 @@ extension Experiment {
                     "a program runs only on a cluster that the run starts; use tern exec beside this run"
             )
         }
+        guard self.data == nil else {
+            throw UnfitExperiment(description: "initial data needs a cluster that the run starts")
+        }
         var notes = try self.shareStore(hasUnits ? "on an installed cluster" : "with --endpoints")
         if !self.flags.isEmpty {
             self.flags = []
@@ -36,6 +40,14 @@ extension Experiment {
         }
         self.expectations.percentiles.removeAll { $0.subject == .newLeaderWithin }
         return notes
+    }
+
+    /// The source of the keys that the lab itself puts beside those of the workload; nil if there are none.
+    func otherKeys(data: InitialData?) -> String? {
+        let kinds =
+            self.steps.map(\.fault.kind)
+            + (self.nemesis?.choices ?? []).filter { $0.weight > 0 }.map(\.kind)
+        return data != nil ? "initial data" : kinds.contains(.fullQuota) ? "full-quota" : nil
     }
 
     /// Adapts the workload to a store with other clients; `place` completes the sentence of a refusal.

@@ -58,12 +58,32 @@ extension Experiment {
             )
         }
         if self.workload.kind == .lock,
-            schedule.steps.contains(where: { $0.fault.kind == .restore })
+            schedule.steps.contains(where: \.fault.startsEpoch)
         {
             throw UnfitExperiment(
                 description:
                     "the workload \"lock\" cannot be checked across a restore; remove one of them"
             )
+        }
+        for operation in schedule.steps.map(\.fault.operation)
+        where cluster.members.allSatisfy(\.isLocal) {
+            switch operation {
+            case .upgrade(_, let kind, let binary?), .downgrade(let kind, let binary?):
+                do {
+                    _ = try MemberStore.find(kind: kind.flatMap(StoreKind.init), binary: binary)
+                } catch { throw UnfitExperiment(description: "\(self.name): \(error)") }
+            case .backup(let file) where cluster.data == .snapshot(path: file):
+                throw UnfitExperiment(
+                    description:
+                        "the backup would overwrite the snapshot \(file); choose another file"
+                )
+            case .forceNewCluster where self.expectations.exclusive:
+                throw UnfitExperiment(
+                    description:
+                        "force-new-cluster may repeat the revisions by which \"exclusive\" orders claims; remove one of them"
+                )
+            default: break
+            }
         }
         for case .restore(_, bump: 0)? in schedule.steps.map(\.fault.operation)
         where self.expectations.exclusive {
@@ -190,6 +210,9 @@ extension Experiment.Mention {
 
     /// Where several members are as near, as n1 and n2 are to n9, a guess at one says nothing.
     private func guess(among members: [String]) -> String {
+        if (try? Target(parsing: "@\(self.member)")) != nil {
+            return "; the role is written @\(self.member)"
+        }
         guard let nearest = Suggestion.nearest(to: self.member, in: members),
             Suggestion.nearest(to: self.member, in: members.filter { $0 != nearest }) == nil
         else { return "" }

@@ -165,12 +165,14 @@ extension Experiment {
             if isUnderstood, let problem = self.tooShort(for: drawing, length) {
                 problems.append(nemesis.problem(problem))
             }
+        } else if value["schedule"]?.string != nil {
+            self.disturbance = .assessment
         } else if let schedule = value["schedule"] {
             var steps: [ScheduledFault] = []
             var late: [YAMLValue] = []
             for item in schedule.items {
                 guard var step = ScheduledFault(item, &problems) else { continue }
-                if step.fault.kind == .upgrade { step.fault = step.fault.mappingPaths(self.path) }
+                if step.fault.changesVersion { step.fault = step.fault.mappingPaths(self.path) }
                 if case .restore(let file, _) = step.fault.operation,
                     !steps.contains(where: {
                         $0.at <= step.at && $0.fault.operation == .backup(file: file)
@@ -215,7 +217,7 @@ extension Experiment {
     }
 
     /// The absolute form of a path that is relative to the experiment's file.
-    private func path(_ written: String) -> String {
+    func path(_ written: String) -> String {
         let path = written.hasPrefix("/") ? written : "\(Files.parent(of: self.file))/\(written)"
         return (try? Files.absolute(path)) ?? path
     }

@@ -15,6 +15,15 @@ package struct Experiment: Sendable, Hashable {
     /// The kind of store that wins over the cluster file's.
     package var store: StoreKind?
     package var flags: [Flag] = []
+    /// The initial data that overrides the cluster file's.
+    package var data: InitialData?
+    /// The title and the description of its reports.
+    package var title: String?
+    package var summary: String?
+    /// The timeout of the clients' requests, in nanoseconds; nil for the default.
+    package var clientTimeout: Int64?
+    /// Whether each step waits until the cluster has recovered from the one before it.
+    package var isSequential = false
     package var workload = WorkloadOptions()
     /// How many operations the clients together begin in a second.
     package var rate: Double = 200
@@ -34,6 +43,8 @@ package struct Experiment: Sendable, Hashable {
         case none
         case schedule(FaultSchedule)
         case nemesis(Nemesis)
+        /// The schedule is yet to be derived from the cluster.
+        case assessment
     }
 
     /// Where its file names members, in the order of the file.
@@ -53,6 +64,8 @@ package struct Experiment: Sendable, Hashable {
         self.clusterFile = clusterFile
     }
 
+    var timeout: Duration { .nanoseconds(self.clientTimeout ?? 1_000_000_000) }
+
     var nemesis: Nemesis? {
         if case .nemesis(let nemesis) = self.disturbance { nemesis } else { nil }
     }
@@ -60,7 +73,7 @@ package struct Experiment: Sendable, Hashable {
     /// The schedule for these members; the same seed gives the same one.
     package func schedule(members: [String], seed: UInt64) -> FaultSchedule {
         switch self.disturbance {
-        case .none: FaultSchedule([])
+        case .none, .assessment: FaultSchedule([])
         case .schedule(let schedule): schedule
         case .nemesis(let nemesis):
             nemesis.schedule(members: members, length: self.duration, seed: seed)

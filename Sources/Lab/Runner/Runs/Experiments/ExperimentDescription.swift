@@ -52,6 +52,20 @@ package enum ExperimentDescription {
             write: { _ in .string("Experiment") }
         )
         keys.add(
+            "name",
+            .text(YAMLText("a title")),
+            "The title of its reports. Default: the name of this file.",
+            read: { $0.title = $1.string },
+            write: { $0.title.map(JSONText.string) }
+        )
+        keys.add(
+            "description",
+            .text(YAMLText("a text")),
+            "A description for its reports.",
+            read: { $0.summary = $1.string },
+            write: { $0.summary.map(JSONText.string) }
+        )
+        keys.add(
             "cluster",
             .text(YAMLText("a cluster file or name")),
             required: true,
@@ -79,6 +93,15 @@ package enum ExperimentDescription {
             write: { JSONText.settings($0.flags.map { ($0.name, $0.values[0]) }) }
         )
         keys.add(
+            "data",
+            .text(YAMLText("a snapshot file or a size")),
+            "The initial data: a snapshot file, relative to this file, or a size. Overrides the cluster file.",
+            read: { experiment, value in
+                experiment.data = value.string.map { InitialData($0, in: experiment.path(".")) }
+            },
+            write: { $0.data.map { .string($0.argument) } }
+        )
+        keys.add(
             "workload",
             Self.workload.shape,
             "The client workload.",
@@ -99,6 +122,13 @@ package enum ExperimentDescription {
                 + " 6.",
             read: { $0.clients = $1.integer ?? $0.clients },
             write: { .integer($0.clients) }
+        )
+        keys.add(
+            "clientTimeout",
+            .duration,
+            "The timeout of each request of the clients. Default: 1s.",
+            check: { $0.clientTimeout = $1.length(of: "timeout", &$2) },
+            write: { $0.clientTimeout.map(JSONText.span) }
         )
         keys.add(
             "clientPinning",
@@ -137,10 +167,16 @@ package enum ExperimentDescription {
         )
         keys.add(
             "schedule",
-            .list(Self.step.shape, count: 0...10_000),
-            "An explicit list of faults, which may overlap. Mutually exclusive with"
-                + " nemesis.",
+            .either([.list(Self.step.shape, count: 0...10_000), .choice(["assessment"])]),
+            "A list of faults, which may overlap, or assessment for a list that is fitted to the cluster. Mutually exclusive with nemesis.",
             write: { .array($0.steps.map(Self.step.document)) }
+        )
+        keys.add(
+            "sequential",
+            .boolean,
+            "Whether each step waits until the cluster has recovered from the one before it, which lengthens the load. Default: false.",
+            read: { $0.isSequential = $1.boolean ?? false },
+            write: { $0.isSequential ? .boolean(true) : nil }
         )
         keys.add(
             "nemesis",

@@ -33,10 +33,10 @@ struct LoadClient: Sendable {
         while staysAtMember: () -> Bool
     ) async -> Int32? {
         var process = first
-        while !board.endsEarly, let due = pace.next(from: self.recorder.clock.now) {
+        while !board.isLoadOver, let due = pace.next(from: self.recorder.clock.now) {
             guard (try? await self.recorder.clock.sleep(until: due)) != nil else { return nil }
             // A cluster that has gone meanwhile may have left its ports to another.
-            guard !board.endsEarly else { return nil }
+            guard !board.isLoadOver else { return nil }
             guard staysAtMember() else { return process + Int32(self.clients) }
             let begun = self.recorder.begin(
                 client: self.number,

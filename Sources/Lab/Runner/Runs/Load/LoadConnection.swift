@@ -94,7 +94,9 @@ package struct LoadConnection: Sendable {
     }
 
     func hashKV(_ request: HashKVRequest) async throws(EtcdClientError) -> HashKVResponse {
-        try await self.client.hashKV(request)
+        // The time allows for a member that hashes only 5 MB a second.
+        let size = try await self.client.status().dbSize
+        return try await self.client.hashKV(request, timeout: .seconds(1 + size / 5_000_000))
     }
 
     package func shutdown() async { await self.client.shutdown() }

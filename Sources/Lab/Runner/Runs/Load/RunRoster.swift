@@ -11,10 +11,12 @@ package final class RunRoster: LoadTarget {
     /// All members that the run will ever have, in the order of its history.
     let names: [String]
     private let namespace: Namespace?
+    private let timeout: Duration
     private let state: Mutex<ClusterAccess>
     private let changes = Atomic(0)
 
-    init(_ access: ClusterAccess, names: [String], namespace: Namespace? = nil) {
+    init(_ access: ClusterAccess, names: [String], namespace: Namespace?, timeout: Duration) {
+        self.timeout = timeout
         self.namespace = namespace
         self.names = names
         self.state = Mutex(access)
@@ -51,7 +53,10 @@ package final class RunRoster: LoadTarget {
                     of: member,
                     as: user.map { .named($0) } ?? .root,
                     group: .singletonMultiThreadedEventLoopGroup
-                ) { $0.localAddress = bindsLoopback ? number.map(LoadPace.address(of:)) : nil }
+                ) {
+                    $0.timeout = number == nil ? max($0.timeout, self.timeout) : self.timeout
+                    $0.localAddress = bindsLoopback ? number.map(LoadPace.address(of:)) : nil
+                }
                 return LoadConnection(client, namespace: self.namespace)
             }
         }

@@ -20,17 +20,21 @@ package struct ExperimentRun: Sendable {
     /// Prepares a run: its directory says what will happen, but nothing is started.
     package init(_ plan: RunPlan) throws {
         self.plan = plan
+        let otherKeys = plan.experiment.otherKeys(data: plan.cluster.data)
         let sharesStore =
-            !plan.experiment.programs.isEmpty || plan.cluster.lacks.contains(.emptyStart)
-        // The database behind a profile may still have the keys of an earlier run.
+            otherKeys != nil || !plan.experiment.programs.isEmpty
+            || plan.cluster.lacks.contains(.emptyStart)
+        // A snapshot, or the database behind a profile, may still have the keys of an earlier run.
         let ownPrefix = "/tern-workload/\(String(UInt32.random(in: 0 ... .max), radix: 16))/"
         var facts = RunSession.Facts(
             of: plan.cluster,
             seed: plan.seed,
             command: plan.command,
-            prefix: !sharesStore ? nil : plan.cluster.profile == nil ? "/tern-workload/" : ownPrefix
+            prefix: !sharesStore
+                ? nil
+                : plan.cluster.profile == nil && otherKeys == nil ? "/tern-workload/" : ownPrefix
         )
-        facts.settings = plan.settings
+        facts.settings += plan.settings + .present(["otherKeys": otherKeys])
         self.session = try RunSession(
             plan.experiment,
             plan.script,
@@ -51,13 +55,37 @@ package struct ExperimentRun: Sendable {
                 "\(cluster.name) (\(cluster.members.count) × \(ClusterText.stores(cluster.stores)))",
             seed: self.plan.seed,
             program + self.plan.schedule.steps.map { "  \($0)" }
-                + self.plan.forecast.sentences.map { "note: \($0)" }
+                + self.plan.warnings.map { "note: \($0)" }
         )
+        if let conditions = cluster.conditionsText { self.printer.say("conditions: \(conditions)") }
+        defer { self.deletePrivateData() }
         let report = try await self.session.record {
             try await self.runOnNewCluster()
         }
-        try self.tidyData(keeps: report.status != .holds || self.plan.options.keepsData)
+        try self.tidyData(
+            keeps: report.status != .holds && !cluster.hasPrivateData || self.plan.options.keepsData
+        )
         return report
+    }
+
+    /// Deletes every copy of the user's snapshot, however the run has ended.
+    private func deletePrivateData() {
+        guard self.plan.cluster.hasPrivateData else { return }
+        let directory = ClusterDirectory(path: self.plan.directory.path)
+        guard !self.plan.options.keepsData else {
+            return self.printer.say("note: \(directory.path) contains copies of the snapshot")
+        }
+        let backups = self.plan.schedule.roster(from: []).backups.filter {
+            !$0.hasPrefix("/") && !$0.contains("..")
+        }
+        let partial = ((try? Files.list(directory.path)) ?? []).filter { $0.hasSuffix(".part") }
+        for path in [directory.dataPath, directory.secretsPath]
+            + (backups + partial).map(self.plan.directory.file)
+        {
+            do { try Files.remove(path) } catch {
+                self.printer.say("warning: a copy of the snapshot remains: \(error)")
+            }
+        }
     }
 
     private func tidyData(keeps: Bool) throws {
@@ -83,6 +111,7 @@ package struct ExperimentRun: Sendable {
         self.session.enter(.setup)
         let directory = ClusterDirectory(path: self.plan.directory.path)
         try directory.prepare(self.plan.cluster, source: self.plan.experiment.clusterFile)
+        try await self.plan.cluster.seed { self.printer.say($0) }
         let supervisor = try await SupervisorProcess.start(
             in: directory,
             ownership: .owned,

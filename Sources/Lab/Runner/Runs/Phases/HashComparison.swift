@@ -89,6 +89,11 @@ struct HashComparison: Sendable {
     ) async -> MemberAgreement.Entry? {
         var request = HashKVRequest()
         var hasCaughtUp = false
+        // Under load, a request without a revision would hash a large database in vain.
+        if (try? await reader.store.status().header?.revision) ?? 0 > revision {
+            request.revision = revision
+        }
+        var deadline = deadline
         while self.recorder.clock.now < deadline, !Task.isCancelled {
             if let response = try? await reader.store.hashKV(request),
                 let current = response.header?.revision
@@ -101,6 +106,7 @@ struct HashComparison: Sendable {
                 }
                 if current > revision, request.revision == 0 {
                     request.revision = revision
+                    deadline = max(deadline, self.recorder.clock.now + Self.earlyWaitMax)
                     continue
                 }
                 let digits = String(response.hash, radix: 16)

@@ -28,7 +28,9 @@ final class NemesisDriver: Sendable {
     init(_ supervision: RunSupervision) {
         self.session = supervision.session
         self.schedule = supervision.session.script.schedule
-        self.duration = supervision.session.experiment.duration
+        self.duration =
+            supervision.session.experiment.isSequential
+            ? .max / 2 : supervision.session.experiment.duration
         self.queue = FaultQueue(self.schedule)
         self.client = supervision.client
         self.events = supervision.events
@@ -40,6 +42,9 @@ final class NemesisDriver: Sendable {
 
     /// Does every fault of the schedule, `start` being its time zero on the run's clock.
     func run(from start: Int64) async {
+        guard !self.session.experiment.isSequential else {
+            return await self.runInSequence(from: start)
+        }
         await withDiscardingTaskGroup { group in
             for (index, step) in self.schedule.steps.enumerated() {
                 guard await self.waits(until: start + step.at) else { return }
@@ -59,6 +64,40 @@ final class NemesisDriver: Sendable {
                 }
             }
         }
+    }
+
+    /// Keeps the planned pause between the recovery from one step and the start of the next.
+    private func runInSequence(from start: Int64) async {
+        defer { self.board.finishSchedule() }
+        var overrun: Int64 = 0
+        for (index, step) in self.schedule.steps.enumerated() {
+            guard await self.waits(until: start + overrun + step.at) else { return }
+            if let record = await self.inject(index), let duration = step.duration {
+                await self.awaitEnd(of: record, after: duration, start: start)
+            }
+            guard await self.awaitRecovery() else {
+                if !self.board.endsEarly, !Task.isCancelled {
+                    self.doubt(
+                        "The cluster did not recover from \"\(step.fault)\", so the later steps were not run."
+                    )
+                }
+                return
+            }
+            overrun = self.recorder.clock.now - start - (step.end ?? step.at)
+            self.board.note(overrun: overrun)
+        }
+        _ = await self.waits(until: start + overrun + self.session.experiment.duration)
+    }
+
+    /// Waits until every voter serves linearizable reads, unless a fault without a duration is in force.
+    private func awaitRecovery() async -> Bool {
+        guard
+            (try? await self.client.status())?.activeFaults.allSatisfy({ $0.effectiveEnd != nil })
+                != false
+        else { return true }
+        let finale = RunFinale(target: self.roster, session: self.session)
+        defer { Task { await finale.shutdown() } }
+        return (try? await finale.awaitRecovery(hasFailed: self.hasFailed)) == []
     }
 
     /// Waits for a moment of the run's clock; false when the faults end before.
@@ -151,7 +190,7 @@ final class NemesisDriver: Sendable {
         let step = self.schedule.steps[index]
         self.queue.noteStart(of: index)
         // These discard a member's data, which would hide a divergence.
-        if [.corrupt, .remove, .replace, .restore].contains(step.fault.kind),
+        if step.fault.discardsData,
             !self.session.lacks.contains(.hashes),
             await HashComparison.findsDifference(in: self.roster, session: self.session)
         {

@@ -1,3 +1,4 @@
+import Platform
 import LabPlatform
 import Workloads
 
@@ -6,7 +7,7 @@ import Workloads
 struct RunFinale: Sendable {
 
     /// How long the cluster may take to serve linearizable reads through every member again.
-    static let recoveryMax: Int64 = 60_000_000_000
+    var recoveryMax: Int64 { 60_000_000_000 + self.session.extraTime.nanoseconds }
 
     private let readers: [FinalClient]
     private let session: RunSession
@@ -28,7 +29,7 @@ struct RunFinale: Sendable {
     /// member if the failed ones leave no quorum.
     func awaitRecovery(hasFailed: (String) async -> Bool = { _ in false }) async throws -> [String]
     {
-        let deadline = self.recorder.clock.now + Self.recoveryMax
+        let deadline = self.recorder.clock.now + self.recoveryMax
         var silent: [String] = []
         var failed: [String] = []
         for reader in self.readers where await hasFailed(reader.name) { failed.append(reader.name) }
@@ -50,7 +51,7 @@ struct RunFinale: Sendable {
 
     /// Waits until a linearizable read succeeds through any member, or the time for it is over.
     func awaitAnyMember() async {
-        await pollUntil(within: .nanoseconds(Self.recoveryMax), every: .milliseconds(50)) {
+        await pollUntil(within: .nanoseconds(self.recoveryMax), every: .milliseconds(50)) {
             for reader in self.readers where await reader.catchesUp() { return true }
             return false
         }

@@ -35,6 +35,9 @@ struct RunPhases: Sendable {
         try await RunSession.doing {
             if let access = self.supervision?.roster.access { try await users.add(to: access) }
             try await self.programs?.start()
+            try await self.supervision?.measureRoundTrips()
+            let sampling = Task { await self.supervision.map(ResourceSampler.init)?.run() }
+            defer { sampling.cancel() }
             let start = recorder.clock.now
             try await self.target.guarding(session) { try await session.work(load, self.nemesis) }
             try await self.close()
@@ -99,7 +102,7 @@ struct RunPhases: Sendable {
         for member in silent where await nemesis.hasFailed(member) { failed.append(member) }
         let reason =
             failed.isEmpty
-            ? "no linearizable read succeeded through \(silent.joined(separator: ", ")) within \(RunFinale.recoveryMax / 1_000_000_000) s after all faults were healed"
+            ? "no linearizable read succeeded through \(silent.joined(separator: ", ")) within \(finale.recoveryMax / 1_000_000_000) s after all faults were healed"
             : "\(failed.joined(separator: ", ")) exited and stayed down"
         self.session.recorder.doubt("The cluster did not recover: \(reason).")
     }

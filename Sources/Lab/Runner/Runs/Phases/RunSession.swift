@@ -33,12 +33,17 @@ package struct RunSession: Sendable {
         var links: String?
         var lacks: [StoreFeature] = []
         var dependencies: [String] = []
+        var hasPrivateData = false
+        var extraTime = Duration.zero
     }
 
     package let experiment: Experiment
     package let directory: RunDirectory
     let script: RunScript
     let lacks: [StoreFeature]
+    let hasPrivateData: Bool
+    /// The time that waits for the cluster allow for its data and its election timeout.
+    let extraTime: Duration
     /// The confinement of the workload in a store that has other clients.
     let namespace: Namespace?
     package let recorder: RunRecorder
@@ -56,7 +61,16 @@ package struct RunSession: Sendable {
         self.directory = directory
         self.script = script
         self.lacks = facts.lacks
-        self.namespace = facts.prefix.map { Namespace(prefix: Array($0.utf8), random: facts.seed) }
+        (self.hasPrivateData, self.extraTime) = (facts.hasPrivateData, facts.extraTime)
+        // A snapshot may still have the leases of an earlier run with the same seed.
+        var namespace = facts.prefix.map {
+            Namespace(
+                prefix: Array($0.utf8),
+                random: facts.hasPrivateData ? .random(in: 0 ... .max) : facts.seed
+            )
+        }
+        namespace?.masksOthers = facts.hasPrivateData
+        self.namespace = namespace
         let text = experiment.resolvedText(schedule: script.schedule, seed: facts.seed)
         try Files.writeAtomically(Array(text.utf8), to: directory.experiment)
         let clock = RunClock()
@@ -78,6 +92,10 @@ package struct RunSession: Sendable {
             .init("epoch", "\(clock.epoch)"),
         ]
         header += facts.settings
+        header += [LabEvent.Field].present([
+            "title": experiment.title, "description": experiment.summary,
+            "clientTimeout": experiment.clientTimeout,
+        ])
         if !experiment.programs.isEmpty {
             header.append(.init("program", experiment.programs.map(\.text).joined(separator: "; ")))
         }
@@ -165,7 +183,9 @@ package struct RunSession: Sendable {
         await load.prepare()
         self.enter(.load)
         let start = self.recorder.clock.now
-        let end = start + self.experiment.duration
+        let end =
+            nemesis != nil && self.experiment.isSequential
+            ? Int64.max : start + self.experiment.duration
         let watching = [
             Task {
                 await self.checkMeanwhile {
@@ -229,7 +249,10 @@ package struct RunSession: Sendable {
             self.printer.show(
                 RunProgress(
                     elapsed: now - start,
-                    duration: self.experiment.duration,
+                    duration: max(
+                        now - start,
+                        self.experiment.duration + self.board.snapshot.overrun
+                    ),
                     operationsPerSecond: Double(ended) * 1e9 / Double(max(1, now - time)),
                     counts: counts,
                     board: self.board.snapshot
@@ -248,11 +271,14 @@ extension RunSession.Facts {
             cluster: cluster.name,
             store: cluster.stores.map(\.recordedName).joined(separator: ", "),
             security: cluster.security,
+            settings: cluster.headerFields,
             command: command,
             prefix: prefix,
             links: cluster.recordedLinks,
             lacks: cluster.lacks,
-            dependencies: cluster.dependencyNames
+            dependencies: cluster.dependencyNames,
+            hasPrivateData: cluster.hasPrivateData,
+            extraTime: cluster.extraTime
         )
     }
 }

@@ -1,3 +1,4 @@
+import Platform
 import ClusterCommands
 package import ClusterModel
 import Clusters
@@ -31,7 +32,8 @@ package struct RunSupervision: Sendable {
         self.roster = RunRoster(
             try ClusterAccess(cluster),
             names: session.script.members,
-            namespace: session.namespace
+            namespace: session.namespace,
+            timeout: session.experiment.timeout
         )
         let events = RunEvents(session, roster: self.roster)
         self.events = events
@@ -68,7 +70,9 @@ package struct RunSupervision: Sendable {
 
     private func awaitCluster(_ cluster: ResolvedCluster) async throws {
         if cluster.isInstalled != true {
-            try await ClusterReadiness(client: self.client).wait()
+            try await ClusterReadiness(client: self.client).wait(
+                within: ClusterReadiness.usualLimit + cluster.extraTime
+            )
         } else if try await !pollUntil(
             within: .seconds(10),
             { try await !self.client.status().leader.isEmpty }
@@ -93,6 +97,35 @@ package struct RunSupervision: Sendable {
             throw ControlError(
                 "\(service.member) terminated with \(service.lastExit ?? "an error"); its log is \(self.directory.logPath(of: service.member))"
             )
+        }
+    }
+
+    /// Measures the network between the zones; a run without its conditions would answer another question.
+    func measureRoundTrips() async throws {
+        for (one, other, path) in self.roster.access.cluster.zonePairs {
+            guard let configured = path.roundTrip else { continue }
+            let subject =
+                "The round trip between the zones \(path.between.joined(separator: " and "))"
+            guard
+                case .roundTrip(let measured?) = try await self.client.send(
+                    .roundTrip(from: one, to: other)
+                ), measured >= configured * 0.8
+            else {
+                self.session.recorder.doubt("\(subject) is not in force.")
+                continue
+            }
+            self.session.recorder.record(
+                RoundTripEvent(
+                    zones: path.between,
+                    configured: configured.nanoseconds,
+                    measured: measured.nanoseconds
+                )
+            )
+            if measured - configured > max(configured / 5, .milliseconds(2)) {
+                self.session.note(
+                    "\(subject) takes \(Figures.duration(measured.nanoseconds)) on this machine, not \(Quantity.text(of: configured))."
+                )
+            }
         }
     }
 

@@ -1,3 +1,4 @@
+import Supervision
 import Basics
 import ClusterCommands
 package import ClusterModel
@@ -35,6 +36,9 @@ package struct RunPlan: Sendable {
         package var launcher: Launcher?
         /// The store flags that override the files.
         package var flags: [ServerFlag] = []
+        /// The initial data and the timeout in nanoseconds that override the files.
+        package var data: InitialData?
+        package var clientTimeout: Int64?
         /// The command, the number of instances and the wait that override the experiment's program.
         package var program: [String] = []
         package var instances: Int?
@@ -84,22 +88,25 @@ package struct RunPlan: Sendable {
     /// Reads and resolves everything, and makes the run's directory.
     package init(_ options: Options) throws {
         var options = options
-        let (experiment, written) = try options.experimentAndCluster()
+        var (experiment, written) = try options.experimentAndCluster()
         let seed = options.seed(for: experiment)
         // A run needs an empty store, and the cluster file's directories may hold a user's data.
         let spec = try experiment.applyingFlags(to: written, seed: seed).withoutData()
-        self.experiment = experiment
         self.options = options
         self.settings = spec.headerFields
         self.seed = seed
-        var script = RunScript(experiment, members: spec.members.map(\.name), seed: seed)
         var resolution = ResolutionOptions()
         resolution.runID = String(UInt32.random(in: 0x10_0000...0xFF_FFFF), radix: 16)
         resolution.reservation = try spec.reservePorts(resolution)
         // Whatever is wrong shows here, before a directory is made for a run that cannot be.
         let draft = try spec.resolve(resolution)
-        try experiment.fit(&script, to: draft, .planned, skipsUnsupported: options.skipsUnsupported)
-        self.script = script
+        self.script = try experiment.script(
+            on: draft,
+            .planned,
+            seed: seed,
+            skipsUnsupported: options.skipsUnsupported
+        )
+        self.experiment = experiment
         try draft.checkIsLaunchable()
         try draft.checkPortsAreFree()
         let directory = try RunDirectory.create(told: options.directory, name: experiment.name)
@@ -120,6 +127,12 @@ package struct RunPlan: Sendable {
             throw UnfitExperiment(description: "there is no file \(word)")
         }
         if let file = ShippedFiles.file(word) { return file }
+        if (try? ClusterCatalog().names().contains(word)) == true {
+            throw UnfitExperiment(
+                description:
+                    "a run starts its own copy of cluster \(word): give its file, and its data with tern backup FILE and --data FILE"
+            )
+        }
         let hint = Suggestion.clause(for: word, in: ShippedFiles.names())
         throw UnfitExperiment(
             description: "\"\(word)\" is neither a file nor a shipped cluster\(hint)"
@@ -127,9 +140,7 @@ package struct RunPlan: Sendable {
     }
 
     /// What can be told of the schedule before it begins.
-    var forecast: ScheduleForecast {
-        ScheduleForecast(self.schedule, of: self.experiment, on: self.cluster)
-    }
+    var warnings: [String] { self.experiment.warnings(about: self.schedule, on: self.cluster) }
 
     /// The command that repeats this run.
     package var command: String { self.options.command(seed: self.seed) }
@@ -150,6 +161,8 @@ extension RunPlan.Options {
             )
         }
         if self.dropsPercentiles || self.dropsFaults { experiment.expectations.percentiles = [] }
+        experiment.data = self.data ?? experiment.data
+        experiment.clientTimeout = self.clientTimeout ?? experiment.clientTimeout
         try experiment.adaptToPrograms(self)
         return experiment
     }
@@ -171,14 +184,18 @@ extension RunPlan.Options {
     @discardableResult
     package func checkFiles() throws -> [String] {
         var options = self
-        let (experiment, written) = try options.experimentAndCluster()
+        var (experiment, written) = try options.experimentAndCluster()
         let seed = options.seed(for: experiment)
         let cluster = try experiment.applyingFlags(to: written, seed: seed).withoutData().resolve()
-        var script = RunScript(experiment, members: cluster.members.map(\.name), seed: seed)
-        try experiment.fit(&script, to: cluster, .planned, skipsUnsupported: self.skipsUnsupported)
+        let script = try experiment.script(
+            on: cluster,
+            .planned,
+            seed: seed,
+            skipsUnsupported: self.skipsUnsupported
+        )
         if !self.skipsUnsupported { try experiment.checkNemesis(on: cluster) }
         try cluster.checkIsLaunchable()
-        return ScheduleForecast(script.schedule, of: experiment, on: cluster).sentences
+        return experiment.warnings(about: script.schedule, on: cluster)
     }
 
     /// The experiment and its cluster, with the command line applied to both.
@@ -186,6 +203,7 @@ extension RunPlan.Options {
         var experiment = try self.experiment()
         experiment.clusterFile = try self.cluster.map(RunPlan.clusterFile) ?? experiment.clusterFile
         let written = try ClusterSpec.load(experiment.clusterFile).launched(by: self.launcher)
+            .starting(with: experiment.data)
         // As if it had been told, so that the run is repeated on this store where etcd is, too.
         let atHand = written.onStoreAtHand().store.kind
         if self.store == nil, experiment.store == nil, atHand != written.store.kind {
@@ -198,6 +216,9 @@ extension RunPlan.Options {
         let spec = experiment.store.map { written.running($0) } ?? written
         if spec.store.profile?.lacks.contains(.emptyStart) == true {
             _ = try experiment.shareStore("on a store with keys of its own")
+        }
+        if let keys = experiment.otherKeys(data: spec.data) {
+            _ = try experiment.shareStore("with \(keys)")
         }
         if var nemesis = experiment.nemesis {
             nemesis.avoidsLeader = spec.store.profile?.lacks.contains(.leader)
@@ -226,6 +247,10 @@ extension RunPlan.Options {
         if let cluster = self.cluster { words += ["--cluster", cluster] }
         if let store = self.store { words += ["--store", store.rawValue] }
         if let launcher = self.launcher { words += ["--launcher", launcher.rawValue] }
+        if let data = self.data { words += ["--data", data.argument] }
+        if let timeout = self.clientTimeout {
+            words += ["--client-timeout", SpanText.print(timeout)]
+        }
         if self.dropsFaults { words.append("--no-faults") }
         if self.skipsUnsupported { words.append("--skip-unsupported") }
         for flag in self.flags { words += ["--flag", "\(flag.name)=\(flag.value)"] }
@@ -233,6 +258,34 @@ extension RunPlan.Options {
         if let wait = self.wait { words += ["--wait", SpanText.print(wait)] }
         if let budget = self.writeBudget { words += ["--write-budget", "\(budget)"] }
         return words + more + (self.program.isEmpty ? [] : ["--"] + self.program)
+    }
+}
+
+extension Experiment {
+    fileprivate func warnings(
+        about schedule: FaultSchedule,
+        on cluster: ResolvedCluster
+    ) -> [String] {
+        var warnings = ScheduleForecast(schedule, of: self, on: cluster).sentences
+        if !self.isSequential,
+            let step = schedule.steps.first(where: { $0.end ?? 0 > self.duration })
+        {
+            warnings.append(
+                "\"\(step)\" is cut short by the end of the load at \(SpanText.print(self.duration))"
+            )
+        }
+        let election = cluster.electionTimeout.nanoseconds
+        if election > 1_000_000_000,
+            let step = self.steps.first(where: {
+                $0.fault.targets == [.leader] && $0.fault.kind != .stop
+                    && $0.duration ?? .max < 2 * election
+            })
+        {
+            warnings.append(
+                "\"\(step)\" may end before an election, which takes up to \(SpanText.print(2 * election)); tern run assess fits its timing to the cluster"
+            )
+        }
+        return warnings
     }
 }
 
@@ -248,6 +301,7 @@ extension ScheduleForecast {
                 schedule.steps.filter { !$0.fault.targets.contains(where: capabilities.isService) }
             ),
             members: cluster.members.map(\.name),
+            zones: cluster.memberZones,
             restarts: { cluster.systemd.restart.applies(to: .signaled($0)) }
         )
         // What may be left out is no news.

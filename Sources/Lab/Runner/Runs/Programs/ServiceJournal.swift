@@ -124,9 +124,12 @@ final class ServiceJournal: Sendable {
             let lines =
                 (try? MemberLog.lastLines(8, of: self.session.directory.file("logs/\(name).log")))
                 ?? []
-            event.output = lines.map {
-                UnitText.comment(String($0.prefix(300)).replacing(/\e\[[0-9;]*m/, with: ""))
-            }
+            event.output =
+                self.session.hasPrivateData
+                ? []
+                : lines.map {
+                    UnitText.comment(String($0.prefix(300)).replacing(/\e\[[0-9;]*m/, with: ""))
+                }
         }
         self.session.recorder.record(event, at: event.time)
         self.state.withLock { state in

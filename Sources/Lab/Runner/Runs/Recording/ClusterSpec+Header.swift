@@ -1,3 +1,4 @@
+import Verdicts
 import Checkers
 import ClusterModel
 import Clusters
@@ -8,6 +9,15 @@ extension ClusterSpec {
     /// The header fields for the store flags, automatic compaction, and the Raft timing if all members share it.
     var headerFields: [LabEvent.Field] {
         var flags: [String: String] = [:]
+        // Only numbers and truth values, because other variables may be secrets.
+        for variable in self.store.environment
+        where variable.name.hasPrefix("ETCD_")
+            && variable.value.wholeMatch(of: /[\d.]+[a-z]{0,2}|true|false/) != nil
+            && !variable.name.contains(/PASSWORD|TOKEN$/)
+        {
+            flags[variable.name.dropFirst(5).lowercased().replacing("_", with: "-")] =
+                variable.value
+        }
         for flag in self.store.flags { flags[flag.name] = flag.value }
         for member in self.members {
             for flag in member.flags { flags["\(member.name):\(flag.name)"] = flag.value }
@@ -32,5 +42,16 @@ extension ClusterSpec {
             if Set(values).count == 1 { fields.append(.init(name, values[0])) }
         }
         return fields
+    }
+}
+
+extension ResolvedCluster {
+    /// The header fields for its zones, conditions and initial data.
+    var headerFields: [LabEvent.Field] {
+        let zones = self.members.compactMap { member in member.zone.map { "\(member.name)=\($0)" } }
+        return .present([
+            "zones": zones.isEmpty ? nil : zones.joined(separator: " "),
+            "conditions": self.conditionsText, "data": self.data?.text,
+        ])
     }
 }

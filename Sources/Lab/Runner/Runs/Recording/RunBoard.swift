@@ -27,6 +27,9 @@ package final class RunBoard: Sendable {
         /// The start of the load on the monotonic clock.
         package var loadStart: Int64?
         var isLoadStopped = false
+        /// The time by which a sequential schedule is behind its plan, in nanoseconds.
+        var overrun: Int64 = 0
+        var isScheduleDone = false
         /// The members whose hosts were lost, which makes the run inconclusive.
         var lostMembers: Set<String> = []
         var hasSupervisor = true
@@ -82,6 +85,13 @@ package final class RunBoard: Sendable {
     func loseSupervisor() { self.state.withLock { $0.hasSupervisor = false } }
 
     package func stopLoad() { self.state.withLock { $0.isLoadStopped = true } }
+
+    func note(overrun: Int64) { self.state.withLock { $0.overrun = overrun } }
+
+    /// Ends the load of a sequential schedule in the regular way.
+    func finishSchedule() { self.state.withLock { $0.isScheduleDone = true } }
+
+    var isLoadOver: Bool { self.state.withLock { $0.endsEarly || $0.isScheduleDone } }
 
     package func stopChecking(_ reason: String) { self.state.withLock { $0.checkProblem = reason } }
 

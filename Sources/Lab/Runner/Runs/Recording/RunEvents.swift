@@ -64,7 +64,8 @@ actor RunEvents {
                 revision: restore.revision,
                 bump: restore.bump,
                 compacted: restore.bump > 0,
-                backupTime: self.backupTimes[restore.file]
+                backupTime: restore.file.map { self.backupTimes[$0] } ?? restore.time
+                    - self.recorder.clock.origin
             )
             self.recorder.record(
                 event,
@@ -131,6 +132,11 @@ actor RunEvents {
         for member in self.roster.names {
             let log = MemberOutput(path: "\(directory)/\(member).log")
             for (time, crash) in self.lives.crashes(of: member, log: log, origin: origin) {
+                var crash = crash
+                if case let cluster = self.roster.access.cluster, cluster.hasPrivateData {
+                    crash.firstLine = crash.firstLine.map(cluster.quotable)
+                    crash.log = crash.firstLine.map { [$0] } ?? []
+                }
                 self.recorder.record(crash, at: time ?? end)
             }
             for kind in SymptomEvent.Kind.allCases {

@@ -65,6 +65,7 @@ package struct RunSweeper {
         let restores = self.tail.history.events.count { $0.name == RestoreEvent.eventName }
         let clocks = self.tail.history.faults.count { $0.fault.kind == .clock }
         let begun = try await self.faultsBegun()
-        return begun.count { $0 == .restore } <= restores && begun.count { $0 == .clock } <= clocks
+        return begun.count { $0 == .restore || $0 == .forceNewCluster } <= restores
+            && begun.count { $0 == .clock } <= clocks
     }
 }

@@ -40,6 +40,10 @@ package struct ClusterStatus: Codable, Hashable, Sendable {
     package var services: [MemberSnapshot]?
     /// True if the store does not report leaders, terms or Raft indexes; otherwise nil.
     package var lacksLeader: Bool?
+    /// The network between its zones and its sync time, in words.
+    package var conditions: String?
+    /// The current step of a long operation.
+    package var progress: String?
 
     /// The members' processes, and then the services.
     package var processes: [MemberSnapshot] { self.members.map(\.process) + (self.services ?? []) }
@@ -69,6 +73,10 @@ package struct MemberStatus: Codable, Hashable, Sendable {
     package var isLearner: Bool?
     /// True if it does not answer and the leader's member list lacks it; otherwise nil.
     package var isRemoved: Bool?
+    package var zone: String?
+    /// An older supervisor does not report these two.
+    package var peerURL: String?
+    package var dataDirectory: String?
 
     var removalText: String? {
         guard self.isRemoved == true else { return nil }

@@ -34,6 +34,8 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case launch(instances: [Service], environment: [String: String], hasProxies: Bool)
     /// How late the lab itself was so far; answered by `delays`.
     case delays
+    /// Measure the round-trip time between two members; answered by `roundTrip`.
+    case roundTrip(from: String, to: String)
     /// Wait for the operation that an earlier supervisor left unfinished; answered by `done`.
     case resume
     /// Wait until these members serve, for a caller outside their network; answered by `done`.
@@ -55,6 +57,8 @@ package enum ControlResponse: Codable, Hashable, Sendable {
     case faults([FaultRecord])
     /// The lab's own delays, their times on the monotonic clock.
     case delays([LabDelay])
+    /// Nil if the member did not answer.
+    case roundTrip(Duration?)
     case event(SupervisorEvent)
 }
 
@@ -75,7 +79,8 @@ package enum SupervisorEvent: Codable, Hashable, Sendable {
     package struct Restore: Codable, Hashable, Sendable {
         /// Monotonic nanoseconds.
         package var time: Int64
-        package var file: String
+        /// Nil if the data is that of a surviving member.
+        package var file: String?
         /// The store revision of the backup.
         package var revision: Int64
         package var bump: Int64

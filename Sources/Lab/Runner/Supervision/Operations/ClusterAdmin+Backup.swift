@@ -26,19 +26,18 @@ extension ClusterAdmin {
         let (leader, size, revision) = try await self.retry("save a snapshot") {
             let (leader, client) = try await self.leader()
             let revision = try await Self.read(through: client)
-            try Files.writeAtomically([], to: partial, mode: 0o600)
-            let descriptor = try Files.openForAppending(partial)
-            defer { Files.close(descriptor) }
-            for try await chunk in try await client.snapshot(timeout: Self.transferLimit) {
-                try Files.write(chunk.blob, to: descriptor, path: partial)
-            }
-            guard fsync(descriptor) == 0 else { throw PlatformError("syncing", partial) }
+            await self.roster.show("saving the snapshot of \(leader.name)")
+            try await client.saveSnapshot(to: partial, within: self.copyLimit)
             return (leader.name, Files.size(partial) ?? 0, revision)
         }
         let note = Files.exists(path) ? ", which replaced the old file" : ""
         try LocalFiles().move(partial, to: path)
         if self.isOwnedByRun { await self.roster.noteBackup(file, after: revision) }
-        return .result(leader, "sent a snapshot of \(size) bytes\(note)", passed: size > 0)
+        return .result(
+            leader,
+            "sent a snapshot of \(Quantity.text(ofBytes: size))\(note)",
+            passed: size > 0
+        )
     }
 
     /// Restores a backup beside each member's directories, which verifies it while the members still run.
@@ -47,9 +46,9 @@ extension ClusterAdmin {
     func stageRestore(from file: String, bump: Int64) async throws {
         let cluster = await self.roster.cluster
         let shared =
-            ["snapshot", "restore", self.path(ofBackup: file)]
-            + ["--initial-cluster", cluster.initialCluster]
-            + ["--initial-cluster-token", "\(cluster.token)-\(UInt64.random(in: .min ... .max))"]
+            [self.path(ofBackup: file)] + [
+                "--initial-cluster-token", "\(cluster.token)-\(UInt64.random(in: .min ... .max))",
+            ]
             + (bump > 0 ? ["--bump-revision", "\(bump)", "--mark-compacted"] : [])
         try await self.discardStaged()
         do {
@@ -71,10 +70,8 @@ extension ClusterAdmin {
         defer { try? Files.remove(scratch) }
         let staged = cluster.storage(of: member).map(ResolvedCluster.staged)
         let local = member.isLocal ? staged : staged.indices.map { "\(scratch)/\($0)" }
-        let own =
-            ["--name", member.name, "--initial-advertise-peer-urls", "\(member.advertisePeerURL)"]
-            + zip(["--data-dir", "--wal-dir"], local).flatMap { [$0, $1] }
-        _ = try await LocalFiles().run(Ternctl.path(), shared + own)
+        await self.roster.show("restoring the files of \(member.name)")
+        try await Ternctl.restore(shared, as: member, of: cluster, into: local)
         for (directory, path) in zip(local, staged) {
             try await self.host.files(of: member).receive(
                 directory,
@@ -116,7 +113,9 @@ extension ClusterAdmin {
         }
         let learners = await self.roster.cluster.members.filter { $0.isLearner == true }.map(\.name)
         try await self.roster.update { cluster in
-            for name in pending.members { cluster.change(name) { $0.isLearner = nil } }
+            for name in pending.members {
+                cluster.change(name) { ($0.isLearner, $0.isUnlisted) = (nil, nil) }
+            }
         }
         // etcd holds a request until it has reached the Raft index in the request's token.
         await self.clients.reconnect()
@@ -182,5 +181,18 @@ extension ClusterAdmin {
         for (path, _, files) in try await self.directories() {
             try await files.remove(ResolvedCluster.staged(path))
         }
+    }
+}
+
+extension EtcdClient {
+    /// Saves a snapshot to a file that only this user can read.
+    func saveSnapshot(to path: String, within limit: Duration) async throws {
+        try Files.writeAtomically([], to: path, mode: 0o600)
+        let descriptor = try Files.openForAppending(path)
+        defer { Files.close(descriptor) }
+        for try await chunk in try await self.snapshot(timeout: limit) {
+            try Files.write(chunk.blob, to: descriptor, path: path)
+        }
+        guard fsync(descriptor) == 0 else { throw PlatformError("syncing", path) }
     }
 }

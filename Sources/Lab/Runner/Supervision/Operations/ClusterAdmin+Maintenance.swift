@@ -54,7 +54,8 @@ extension ClusterAdmin {
     }
 
     func defragment(_ member: ResolvedMember) async throws -> ProbeResult {
-        try await self.retry("defragment \(member.name)") {
+        await self.roster.show("defragmenting \(member.name)")
+        return try await self.retry("defragment \(member.name)") {
             try await self.requestDefragmentation(of: member)
         }
     }
@@ -63,8 +64,11 @@ extension ClusterAdmin {
         // A read makes the client log in; without a token it would act as its certificate's name.
         try await Self.read(through: self.clients.client(of: member))
         let before = try await self.clients.status(of: member).dbSize
-        _ = try await self.clients.client(of: member).defragment(timeout: Self.transferLimit)
+        _ = try await self.clients.client(of: member).defragment(timeout: self.copyLimit)
         let after = try await self.clients.status(of: member).dbSize
-        return .result(member.name, "defragmented its backend from \(before) to \(after) bytes")
+        return .result(
+            member.name,
+            "defragmented its backend from \(Quantity.text(ofBytes: Int(before))) to \(Quantity.text(ofBytes: Int(after)))"
+        )
     }
 }

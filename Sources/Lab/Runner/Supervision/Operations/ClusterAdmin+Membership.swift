@@ -120,7 +120,8 @@ extension ClusterAdmin {
     }
 
     /// Adds a member to the cluster unless it is listed, and returns its ID.
-    private func register(_ member: ResolvedMember) async throws -> UInt64 {
+    func register(_ member: ResolvedMember) async throws -> UInt64 {
+        try await self.roster.update { $0.change(member.name) { $0.isUnlisted = nil } }
         var request = MemberAddRequest()
         request.peerURLs = ["\(member.advertisePeerURL)"]
         request.isLearner = member.isLearner ?? false

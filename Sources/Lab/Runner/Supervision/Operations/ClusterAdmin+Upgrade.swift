@@ -13,12 +13,19 @@ extension ClusterAdmin {
     private static let snapshotAtOnce = ServerFlag("snapshot-count", "0x1")
 
     /// Throws unless a store can take the place of each of these members.
-    func checkUpgrade(of members: [ResolvedMember], to store: MemberStore) async throws {
+    func checkUpgrade(
+        of members: [ResolvedMember],
+        to store: MemberStore,
+        downgradedTo target: MinorVersion? = nil
+    ) async throws {
         let cluster = await self.roster.cluster
-        let current = try await self.clusterVersion()
+        let current = if let target { target } else { try await self.clusterVersion() }
         for member in members {
             func refusal(_ reason: String) -> ControlError {
-                ControlError("cannot upgrade \(member.name): \(reason)", exitCode: 64)
+                ControlError(
+                    "cannot \(target == nil ? "upgrade" : "downgrade") \(member.name): \(reason)",
+                    exitCode: 64
+                )
             }
             let changed = Self.member(member, of: cluster, running: store, clusterVersion: current)
             if let objection = try await self.objection(of: store, to: changed) {
@@ -36,10 +43,7 @@ extension ClusterAdmin {
             }
             guard store.kind == .etcd, let version = MinorVersion(store.version) else { continue }
             guard version >= current else {
-                let advice =
-                    current.minor == 6 && cluster.stores.contains { $0.kind == .tern }
-                    ? "for a way back to etcd 3.5, create the cluster with the flag compat-version: \"3.5\""
-                    : "give --binary with the path of etcd \(current)"
+                let advice = "use tern downgrade to go back by one minor version"
                 throw refusal(
                     "etcd \(version) cannot join a cluster at version \(current); \(advice)"
                 )
@@ -114,7 +118,17 @@ extension ClusterAdmin {
         if store.kind == .etcd, cluster.store(of: member).kind == .tern {
             try await self.migrateToEtcd(member, of: cluster, version: MinorVersion(store.version))
         }
-        let changed = Self.member(member, of: cluster, running: store, clusterVersion: version)
+        var changed = Self.member(member, of: cluster, running: store, clusterVersion: version)
+        if pending.fault.kind == .downgrade, store.kind == .tern,
+            let target = pending.clusterVersion
+        {
+            let variable = ResolvedMember.variable(for: Self.compatibility)
+            changed.extraFlags.removeAll { $0.name == Self.compatibility }
+            changed.environment =
+                changed.environment.filter { $0.name != variable } + [
+                    EnvironmentVariable(variable, target)
+                ]
+        }
         try await self.host.copyProgram(of: changed, isTrial: false)
         try await self.roster.update { $0.change(member.name) { $0 = changed } }
         let status = try await self.startAndCatchUp(changed)

@@ -12,7 +12,7 @@ import Faults
 package struct ClusterAdmin: Sendable {
     /// How long a step may take in a run, where faults delay it.
     package static let runLimit = Duration.seconds(60)
-    /// How long a member may take to catch up, or to defragment or send its backend.
+    /// How long a member may go without progress while it catches up.
     static let transferLimit = Duration.seconds(120)
     /// Deleting a key that does not exist takes a Raft entry, but no revision.
     static let filler = DeleteRangeRequest(key: Array("\0tern/log-filler".utf8))
@@ -24,7 +24,15 @@ package struct ClusterAdmin: Sendable {
     var faultID = 0
 
     /// How long a step may take.
-    var limit: Duration { self.isOwnedByRun ? Self.runLimit : .seconds(30) }
+    var limit: Duration {
+        (self.isOwnedByRun ? Self.runLimit : .seconds(30)) + self.clients.access.cluster.extraTime
+    }
+    /// The size of the largest backend.
+    var databaseBytes: Int {
+        Int(self.roster.observer.observations.map(\.databaseBytes).max() ?? 0)
+    }
+    /// The timeout of a single request that copies the backend, at 1 MB a second.
+    var copyLimit: Duration { Self.transferLimit + .seconds(self.databaseBytes / 1_000_000) }
     var host: any Host { self.roster.host }
     var clients: MemberClients { self.roster.clients }
 
@@ -34,6 +42,7 @@ package struct ClusterAdmin: Sendable {
     func complete(_ pending: PendingOperation) async throws -> [ProbeResult] {
         do {
             let results = try await self.steps(of: pending)
+            await self.roster.show(nil)
             try await self.roster.update { $0.pendingOperation = nil }
             return results
         } catch {
@@ -59,10 +68,16 @@ package struct ClusterAdmin: Sendable {
             case .remove: results.append(try await self.remove(member))
             case .replace:
                 results.append(try await self.replace(member, formerID: pending.formerID))
-            case .corrupt:
+            case .forceNewCluster:
+                results.append(
+                    member.isUnlisted == true || member.isLearner == true
+                        ? try await self.rejoin(member)
+                        : try await self.forceNewCluster(from: member, pending)
+                )
+            case .corrupt, .oldDisk:
                 results += try await self.startOrReplace(member, formerID: pending.formerID)
-            case .upgrade: results.append(try await self.upgrade(member, pending))
-            case .moveLeader, .compact, .defrag, .backup, .restore, nil:
+            case .upgrade, .downgrade: results.append(try await self.upgrade(member, pending))
+            case .moveLeader, .compact, .defrag, .backup, .restore, .rotateCertificates, nil:
                 throw ControlError("\(pending.fault) cannot be resumed")
             }
             try await self.roster.update { $0.pendingOperation?.members.removeAll { $0 == name } }
@@ -78,16 +93,19 @@ package struct ClusterAdmin: Sendable {
     /// - Parameters:
     ///   - goal: The step as an infinitive for the error message, such as `add n4`.
     ///   - limit: How long it may take, if not the usual time.
+    ///   - receiver: A member whose growing files restart the time limit.
     ///   - step: Returns nil while its condition is not met.
     /// - Returns: The step's value.
     /// - Throws: `ControlError` with the last obstacle when the time is over.
     func retry<Value>(
         _ goal: String,
         within limit: Duration? = nil,
+        receiver: ResolvedMember? = nil,
         _ step: () async throws -> Value?
     ) async throws -> Value {
         let limit = limit ?? self.limit
-        let deadline = ContinuousClock.now + limit
+        var deadline = ContinuousClock.now + limit
+        var transfer = receiver.map { TransferProgress(to: $0, admin: self) }
         var obstacle = "timed out"
         repeat {
             guard await !self.roster.isEnded else {
@@ -107,6 +125,7 @@ package struct ClusterAdmin: Sendable {
                 obstacle = error.description
             }
             try await Task.sleep(for: .milliseconds(50))
+            if await transfer?.hasAdvanced() == true { deadline = .now + limit }
         } while ContinuousClock.now < deadline
         throw ControlError("cannot \(goal) within \(limit.components.seconds) s: \(obstacle)")
     }
@@ -157,9 +176,14 @@ package struct ClusterAdmin: Sendable {
         _ member: ResolvedMember,
         prepare: () async throws -> Void = {}
     ) async throws -> StatusResponse {
+        await self.roster.show("waiting for \(member.name) to catch up")
         var starts = 0
         var target: UInt64?
-        return try await self.retry("get \(member.name) to catch up", within: Self.transferLimit) {
+        return try await self.retry(
+            "get \(member.name) to catch up",
+            within: Self.transferLimit + self.clients.access.cluster.extraTime,
+            receiver: member
+        ) {
             if try await self.host.absence(of: member.name) != nil {
                 starts += 1
                 guard starts <= 5 else { throw try await self.startFailure(of: member.name) }
@@ -187,7 +211,7 @@ package struct ClusterAdmin: Sendable {
         let path = try await self.host.logPath(of: name)
         let exit = try await self.host.snapshot(of: name).lastExit ?? "an error"
         return ControlError(
-            "\(name) exits with \(exit): \(LastWords.of(logAt: path)); its log is \(path)"
+            "\(name) exits with \(exit): \(await self.roster.cluster.quotable(LastWords.of(logAt: path))); its log is \(path)"
         )
     }
 }

@@ -50,6 +50,12 @@ extension OperationDriver {
         ) {
             return obstacle
         }
+        let nested = cluster.members.first {
+            cluster.walDirectory(of: $0)?.hasPrefix($0.dataDirectory + "/") == true
+        }
+        if let nested, [.restore, .oldDisk].contains(kind) {
+            return "the wal-dir of \(nested.name) is inside its data directory"
+        }
         let learner = names.first { cluster[$0]?.isLearner == true }
         switch self.operation {
         case .add:
@@ -72,15 +78,23 @@ extension OperationDriver {
                 ? nil : "there is no directory \(Files.parent(of: path))"
         case .restore(let file, _):
             _ = try Ternctl.path()
-            let nested = cluster.members.first {
-                cluster.walDirectory(of: $0)?.hasPrefix($0.dataDirectory + "/") == true
-            }
-            if let nested { return "the wal-dir of \(nested.name) is inside its data directory" }
             let path = self.admin.path(ofBackup: file)
             if Files.isDirectory(path) { return "\(path) is a directory" }
             guard Files.isFile(path) else { return "there is no such file" }
             return await self.admin.isBackup(file) ? nil : "the file is not a backup, or is corrupt"
-        case .upgrade(_, let kind, let binary):
+        case .forceNewCluster:
+            guard let survivor = cluster[names[0]], survivor.isLearner != true else {
+                return "\(names[0]) is a learner; choose a voter"
+            }
+            if MemberStorage(of: survivor, in: cluster).isDamaged {
+                return "\(names[0]) has damaged files; choose another member"
+            }
+            return Files.isFile("\(survivor.dataDirectory)/member/snap/db")
+                ? nil : "\(names[0]) has no data; choose another member"
+        case .downgrade(nil, nil):
+            self.store = cluster.stores.first { $0.kind == .etcd } ?? cluster.stores.first
+            return nil
+        case .upgrade(_, let kind, let binary), .downgrade(let kind, let binary):
             guard self.store == nil, let member = cluster[names[0]] else { return nil }
             self.store = try await self.admin.findStore(
                 kind: kind.flatMap(StoreKind.init),
@@ -88,7 +102,7 @@ extension OperationDriver {
                 for: member
             )
             return nil
-        case .corrupt, .compact: return nil
+        case .corrupt, .compact, .oldDisk, .rotateCertificates: return nil
         }
     }
 
@@ -98,17 +112,19 @@ extension OperationDriver {
         for kind: FaultKind
     ) async throws -> String? {
         for member in members
-        where [.remove, .replace, .restore, .upgrade, .corrupt].contains(kind) {
+        where [
+            .remove, .replace, .restore, .upgrade, .corrupt, .downgrade, .oldDisk, .forceNewCluster,
+        ].contains(kind) {
             if await self.admin.isOnLostHost(member.name) {
                 if kind == .remove { continue }
                 throw ControlError(
                     "cannot \(kind.rawValue) \(member.name): \(member.host) cannot be reached"
                 )
             }
-            if kind != .upgrade,
+            if kind != .upgrade, kind != .downgrade,
                 let obstacle = try await self.admin.obstacleToDiscarding(
                     member,
-                    isRestore: kind == .restore
+                    isRestore: kind == .restore || kind == .oldDisk
                 )
             {
                 return obstacle
@@ -120,9 +136,22 @@ extension OperationDriver {
     /// The conditions without which the operation cannot succeed.
     private func checkState(for names: [String], in cluster: ResolvedCluster) async throws {
         if case .restore = self.operation { return }
+        if case .forceNewCluster = self.operation { return }
         try await self.admin.requireLeader()
         switch self.operation {
-        case .promote, .moveLeader, .defrag: try await self.admin.requireHealth(of: names)
+        case .oldDisk:
+            try await self.admin.prepareToCorrupt(.any, of: names[0])
+            try await self.admin.requireHealth(of: cluster.voters.map(\.name) + names)
+        case .downgrade:
+            guard let store = self.store else { return }
+            try await self.admin.requireHealth(of: names, ", and a downgrade needs every member")
+            try await self.admin.checkUpgrade(
+                of: cluster.members,
+                to: store,
+                downgradedTo: self.admin.downgradeTarget(on: store)
+            )
+        case .promote, .moveLeader, .defrag, .rotateCertificates:
+            try await self.admin.requireHealth(of: names)
         case .corrupt(_, let file):
             try await self.admin.prepareToCorrupt(file, of: names[0])
             try await self.admin.requireHealth(
@@ -151,9 +180,11 @@ extension OperationDriver {
             try await self.admin.requireHealth(of: others, strictCheck)
         case .promote: try await self.admin.requireQuorum(of: voters + names)
         case .remove: try await self.admin.requireQuorum(of: others)
-        case .upgrade:
+        case .upgrade, .downgrade:
             for name in names { try await self.admin.requireQuorum(without: name) }
-        case .moveLeader, .compact, .defrag, .backup, .restore, .corrupt: break
+        case .moveLeader, .compact, .defrag, .backup, .restore, .corrupt, .rotateCertificates,
+            .oldDisk, .forceNewCluster:
+            break
         }
     }
 }

@@ -1,3 +1,4 @@
+import Platform
 import Chaos
 import ClusterModel
 import Clusters
@@ -22,6 +23,7 @@ actor OperationDriver: FaultDriver {
     func apply(_ fault: ActiveFault) async throws {
         self.admin.faultID = fault.id
         let admin = self.admin
+        defer { Task { await admin.roster.show(nil) } }
         let cluster = await admin.roster.cluster
         let members = fault.action.members.compactMap { cluster[$0] }
         switch self.operation {
@@ -34,7 +36,33 @@ actor OperationDriver: FaultDriver {
             let pending = try await self.begin(fault, on: members)
             let damage = await admin.damage(file, of: members[0], seed: fault.seed)
             self.results = try await [damage] + admin.complete(pending)
-        case .add, .promote, .remove, .replace, .upgrade, .restore:
+        case .rotateCertificates:
+            for member in members {
+                self.results.append(try await admin.rotateCertificate(of: member))
+            }
+        case .oldDisk:
+            defer {
+                for path in cluster.storage(of: members[0]) {
+                    try? Files.remove(ResolvedCluster.staged(path))
+                }
+            }
+            let copy = try await admin.copyDisk(of: members[0])
+            let pending = try await self.begin(fault, on: members)
+            self.results = [copy]
+            do { try await admin.revertDisk(of: members[0]) } catch {
+                // The member must still be started.
+                self.results.append(
+                    .result(members[0].name, "was not reverted: \(error)", passed: false)
+                )
+            }
+            self.results += try await admin.complete(pending)
+        case .downgrade:
+            let pending = try await self.begin(fault, on: members)
+            self.results =
+                try await admin.complete(pending) + [
+                    admin.confirmDowngrade(to: pending.clusterVersion ?? "")
+                ]
+        case .add, .promote, .remove, .replace, .upgrade, .restore, .forceNewCluster:
             self.results = try await admin.complete(self.begin(fault, on: members))
         }
         self.results += self.skippedMembers(of: fault, in: cluster)
@@ -66,8 +94,12 @@ actor OperationDriver: FaultDriver {
         case .add(_, let isLearner):
             added = try await self.admin.roster.newMember(pending.members[0], isLearner: isLearner)
             await self.admin.injector.claim(pending.members[0], for: fault.id)
-        case .replace, .corrupt: pending.formerID = try await self.admin.listedID(of: members[0])
-        case .upgrade:
+        case .replace, .corrupt, .oldDisk:
+            pending.formerID = try await self.admin.listedID(of: members[0])
+        case .upgrade, .downgrade:
+            if case .downgrade = self.operation, let store = self.store {
+                try await self.admin.enableDowngrade(to: self.admin.downgradeTarget(on: store))
+            }
             // The leader goes last, so that there is only one election.
             let leader = self.admin.roster.observer.leader.member
             pending.members =
@@ -81,7 +113,9 @@ actor OperationDriver: FaultDriver {
             try await self.admin.stageRestore(from: file, bump: amount)
             pending.formerID = self.admin.roster.observer.census.clusterID
             pending.backupRevision = revision
-        case .promote, .remove, .moveLeader, .compact, .defrag, .backup: break
+        case .promote, .remove, .moveLeader, .compact, .defrag, .backup, .rotateCertificates,
+            .forceNewCluster:
+            break
         }
         try await self.admin.roster.update { [pending, added] cluster in
             cluster.pendingOperation = pending

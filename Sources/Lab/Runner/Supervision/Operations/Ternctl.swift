@@ -1,3 +1,4 @@
+import ClusterModel
 import Clusters
 import Platform
 
@@ -14,5 +15,23 @@ enum Ternctl {
             )
         }
         return found
+    }
+
+    /// Restores a snapshot into a member's data directory and, if there is a second one, its WAL directory.
+    static func restore(
+        _ arguments: [String],
+        as member: ResolvedMember,
+        of cluster: ResolvedCluster,
+        into directories: [String]
+    ) async throws {
+        var cluster = cluster
+        for index in cluster.members.indices { cluster.members[index].isUnlisted = nil }
+        var words = ["snapshot", "restore"] + arguments
+        words += [
+            "--initial-cluster", cluster.initialCluster, "--name", member.name,
+            "--initial-advertise-peer-urls", "\(member.advertisePeerURL)",
+        ]
+        words += zip(["--data-dir", "--wal-dir"], directories).flatMap { [$0, $1] }
+        _ = try await LocalFiles().run(Self.path(), words)
     }
 }

@@ -154,6 +154,15 @@ package struct ClusterReadiness: Sendable {
         by member: ResolvedMember,
         of cluster: ResolvedCluster
     ) -> ControlError? {
+        if cluster.hasPrivateData,
+            [.authFailed, .userEmpty, .permissionDenied].contains(error.etcdError),
+            cluster.users == nil || error.etcdError == .authFailed
+        {
+            return ControlError(
+                "the snapshot has users, and the lab cannot log in; set \(InitialData.passwordVariable) to the password of its user root",
+                exitCode: 64
+            )
+        }
         if error.etcdError == .authFailed {
             return ControlError(
                 "\(member.name) rejects the root password in"

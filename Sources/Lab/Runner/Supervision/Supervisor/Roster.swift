@@ -14,6 +14,8 @@ actor Roster {
     private(set) var isEnded = false
     /// The store revision just before each backup of a run, by file.
     private(set) var revisionsAtBackup: [String: Int64] = [:]
+    /// The current step of a long operation, for people.
+    private(set) var progress: String?
     private var injector: FaultInjector?
     /// The ports of added members, held until the supervisor ends.
     private var reservations: [PortReservation] = []
@@ -34,6 +36,7 @@ actor Roster {
         self.observer = Observer.etcd(self.clients)
         try await launchers.members.install(access.cluster, from: directory.unitsPath)
         self.fabric = try await LinkFabric.start(members: access.fabricMembers, seed: 0)
+        await self.fabric.followZones(of: access.cluster)
     }
 
     nonisolated var host: any Host { self.launchers.members }
@@ -46,6 +49,8 @@ actor Roster {
         self.injector = injector
         await injector.follow(self.clients.access.fabricMembers, of: self.cluster)
     }
+
+    func show(_ progress: String?) { self.progress = progress }
 
     func noteBackup(_ file: String, after revision: Int64) {
         self.revisionsAtBackup[file] = revision
@@ -84,6 +89,7 @@ actor Roster {
         let access = try ClusterAccess(cluster)
         try await self.host.install(cluster, from: self.directory.unitsPath)
         try await self.fabric.follow(access.fabricMembers)
+        await self.fabric.followZones(of: cluster)
         await self.injector?.follow(access.fabricMembers, of: cluster)
         // The observer's first request needs the new member's TLS settings.
         await self.clients.follow(access)

@@ -35,6 +35,9 @@ enum SupervisedFaults {
             }
             return LinkFaultDriver(fault, injector: injector)
         }
+        var limits = ProbeLimits()
+        limits.starting += await roster.cluster.extraTime
+        limits.leader = max(limits.leader, await roster.cluster.electionTimeout * 5)
         let injector = FaultInjector(
             members: roster.clients.access.fabricMembers,
             fabric: roster.fabric,
@@ -45,8 +48,13 @@ enum SupervisedFaults {
                 { CrashPointDriver($0, injector: $1, provoke: admin($1).provoke) },
                 { DiskFaultDriver($0, injector: $1, propose: admin($1).proposeFiller) },
                 { SnapshotIsolationDriver($0, links: links($0, $1), admin: admin($1)) },
+                { QuotaDriver($0, admin: admin($1)) },
+                {
+                    ExpiredCertificateDriver($0, links: links(.isolate(.all), $1), admin: admin($1))
+                },
                 { links($0, $1) },
             ],
+            limits: limits,
             sabotaged: try FaultInjector.sabotage(parsing: Environment.get("TERN_SABOTAGE"))
         ) { event in
             if event.phase != .fired { roster.announce(.fault(event.record)) }

@@ -102,7 +102,10 @@ extension Supervisor {
                     logPath: (try? await self.host.logPath(of: snapshot.member)) ?? "",
                     store: cluster.store(of: member),
                     isLearner: member.isLearner ?? false,
-                    isRemoved: removed.contains(member.name) ? true : nil
+                    isRemoved: removed.contains(member.name) ? true : nil,
+                    zone: member.zone,
+                    peerURL: "\(member.advertisePeerURL)",
+                    dataDirectory: member.dataDirectory
                 )
             )
         }
@@ -131,7 +134,9 @@ extension Supervisor {
             activeFaults: await self.faults.activeRecords,
             unsupportedDirectives: await self.host.unsupportedDirectives,
             services: services.isEmpty ? nil : services,
-            lacksLeader: cluster.lacks.contains(.leader) ? true : nil
+            lacksLeader: cluster.lacks.contains(.leader) ? true : nil,
+            conditions: cluster.conditionsText,
+            progress: await self.roster.progress
         )
     }
 }

@@ -252,6 +252,8 @@ extension Supervisor {
                 within: limit,
                 advice: advice
             )
+        case .roundTrip(let one, let other):
+            return .roundTrip(await self.roster.fabric.roundTrip(from: one, to: other))
         case .resume:
             try await self.resumption?.value
         case .events, .down:

@@ -1,3 +1,4 @@
+import Platform
 import ArgumentParser
 import Basics
 import ClusterCommands
@@ -59,3 +60,15 @@ struct LauncherOption: ParsableArguments {
 }
 
 extension Launcher: ExpressibleByArgument {}
+
+struct DataOption: ParsableArguments {
+    @Option(
+        help: ArgumentHelp(
+            "Snapshot to start from, or a size such as 2GB of generated objects. Overrides the cluster file.",
+            valueName: "file|size"
+        ),
+        completion: .file(),
+        transform: { InitialData($0, in: try Files.workingDirectory()) }
+    )
+    var data: InitialData?
+}

@@ -41,6 +41,8 @@ struct UpCommand: AsyncParsableCommand {
     @Option(help: "Link mode; with netns, faults drop packets. Overrides the cluster file.")
     var links: LinkMode?
 
+    @OptionGroup var initial: DataOption
+
     @OptionGroup var launcher: LauncherOption
 
     @Flag(
@@ -89,6 +91,7 @@ struct UpCommand: AsyncParsableCommand {
         )
         request.allowsDiskFaults = self.diskFaults
         request.links = self.links
+        if let data = self.initial.data { try request.start(with: data) }
         try request.choose(self.launcher.launcher, in: catalog)
         let up = ClusterUp(
             request,

@@ -13,7 +13,9 @@ extension FaultRequest {
 
     /// Ctrl-C ends only the wait for an operation, because the supervisor runs it.
     func send(to client: ControlClient, of cluster: String) async throws -> FaultRecord {
-        guard self.fault.runsToCompletion else { return try await self.answer(of: client) }
+        guard self.fault.runsToCompletion || self.fault.kind == .fullQuota else {
+            return try await self.answer(of: client)
+        }
         let (events, sink) = AsyncThrowingStream.makeStream(of: Event.self)
         for number in [Signals.interrupt, Signals.terminate] {
             try Signals.handle(number) { _ in sink.yield(.interrupted) }
@@ -29,6 +31,15 @@ extension FaultRequest {
         let acceptance = Task {
             try await self.awaitAcceptance(by: client, since: begun)
             sink.yield(.accepted)
+            var shown: String?
+            while true {
+                try await Task.sleep(for: .seconds(3))
+                guard let progress = try await client.status().progress, progress != shown,
+                    Terminal.isErrorOutput
+                else { continue }
+                shown = progress
+                note("  \(progress)")
+            }
         }
         defer {
             answer.cancel()

@@ -68,6 +68,17 @@ struct RunCommand: AsyncParsableCommand {
     )
     var flags: [ServerFlag] = []
 
+    @OptionGroup var initial: DataOption
+
+    @Option(
+        help: ArgumentHelp(
+            "Timeout of the clients' requests. Overrides the experiment file.",
+            valueName: "time"
+        ),
+        transform: { try SpanText.parse($0) }
+    )
+    var clientTimeout: Int64?
+
     @OptionGroup var launcher: LauncherOption
     @OptionGroup var consent: ConsentOption
 
@@ -112,6 +123,9 @@ struct RunCommand: AsyncParsableCommand {
         if self.dryRun, !self.set.vary.isEmpty {
             throw ValidationError("--dry-run checks one variant; remove --vary")
         }
+        if self.clientTimeout == 0 {
+            throw ValidationError("--client-timeout must be greater than zero")
+        }
         if self.boardPort != nil, !self.board {
             throw ValidationError("--board-port needs --board")
         }
@@ -134,6 +148,8 @@ struct RunCommand: AsyncParsableCommand {
         options.skipsUnsupported = self.skipUnsupported
         options.launcher = self.launcher.launcher
         options.flags = self.flags
+        options.data = self.initial.data
+        options.clientTimeout = self.clientTimeout
         options.program = self.program.command
         options.instances = self.program.instances
         options.wait = self.program.wait

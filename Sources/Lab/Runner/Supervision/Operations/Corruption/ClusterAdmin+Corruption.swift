@@ -67,6 +67,10 @@ extension ClusterAdmin {
             let replaced = try await self.replace(member, formerID: formerID)
             return [.result(member.name, failure.detail), replaced]
         }
+        if await self.roster.cluster.pendingOperation?.fault.kind == .oldDisk {
+            try storage.markIntact()
+            return [.result(member.name, "started on the copy and caught up")]
+        }
         Task { await self.replaceAfterCrash(member.name, storage, events) }
         var result = ProbeResult.result(member.name, "started on the damaged file and caught up")
         result.mark = .keepsDamage
@@ -76,7 +80,8 @@ extension ClusterAdmin {
     private func startOnce(_ member: ResolvedMember) async throws {
         try await self.injector.start(member.name)
         let pid = try await self.host.snapshot(of: member.name).pid
-        let deadline = ContinuousClock.now + .seconds(30)
+        let limit = await self.roster.cluster.extraTime + .seconds(30)
+        let deadline = ContinuousClock.now + limit
         _ = try await self.startAndCatchUp(member) {
             let process = try await self.host.snapshot(of: member.name)
             guard pid != nil, process.pid == pid else {
@@ -84,13 +89,13 @@ extension ClusterAdmin {
                 throw FailedStart(detail: "exited with \(process.lastExit ?? "an error"): \(words)")
             }
             guard ContinuousClock.now < deadline else {
-                throw FailedStart(detail: "did not catch up within 30 s")
+                throw FailedStart(detail: "did not catch up within \(limit.components.seconds) s")
             }
         }
     }
 
     private func reasonForExit(of name: String) async throws -> String {
-        try await LastWords.spoken(logAt: self.host.logPath(of: name))
+        try await self.roster.cluster.quotable(LastWords.spoken(logAt: self.host.logPath(of: name)))
     }
 
     /// Follows a member for as long as it has damaged files, which it may read much later.

@@ -28,6 +28,8 @@ package struct MemberStorage: Sendable {
 
     func markDamaged() throws { try Files.writeAtomically([], to: self.marker) }
 
+    func markIntact() throws { try Files.remove(self.marker) }
+
     func newestSnapshot() throws -> String? {
         try Self.paths(in: "\(self.root)/snap", suffix: ".snap").last
     }

@@ -1,0 +1,33 @@
+extension FaultKind {
+    public static let oldDisk: FaultKind = FaultKind(
+        "old-disk",
+        operands: .member,
+        example: "n2",
+        summary: "Start a member on an older copy of its disk.",
+        details: """
+            The lab copies the member's files, lets it acknowledge more entries, kills it and starts it on the copy, \
+            as after the rollback of a virtual machine. A member that refuses to start or panics is replaced.
+            """
+    ) { words throws(FaultSyntaxError) in
+        Fault(.oldDisk, .oldDisk(try words.target()))
+    } draw: { drawing in
+        Fault(.oldDisk, .oldDisk(drawing.victim))
+    }
+
+    public static let forceNewCluster: FaultKind = FaultKind(
+        "force-new-cluster",
+        operands: .member,
+        example: "n1",
+        summary: "Recover from a lost quorum with the data of one member.",
+        details: """
+            All members stop, and this one is started once with --force-new-cluster. The others lose their data \
+            and join it one at a time. Writes that had not reached this member are lost.
+            """
+    ) { words throws(FaultSyntaxError) in
+        Fault(.forceNewCluster, .forceNewCluster(try words.target()))
+    } draw: { drawing in
+        drawing.members.first { !drawing.roster.learners.contains($0) }.map {
+            Fault(.forceNewCluster, .forceNewCluster(.member($0)))
+        }
+    }
+}

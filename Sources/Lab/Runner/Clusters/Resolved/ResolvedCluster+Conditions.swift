@@ -1,0 +1,91 @@
+package import ClusterModel
+import Faults
+import Platform
+
+extension InitialData {
+    package static let passwordVariable = "TERN_ROOT_PASSWORD"
+
+    /// The password of the user root in a snapshot.
+    static var rootPassword: String? {
+        Environment.get(Self.passwordVariable).flatMap { $0.isEmpty ? nil : $0 }
+    }
+
+    /// A size in any case, or else the path of a snapshot.
+    package init(_ text: String, in directory: String) {
+        let size = text.uppercased().filter { $0 != " " }.replacing("I", with: "i")
+        let path = StoreBinary.absolute(text, in: directory)
+        if let bytes = Quantity.bytes(parsing: size) ?? Quantity.bytes(parsing: size + "B"),
+            Int(size) == nil, !Files.isFile(path)
+        {
+            self = .generated(bytes: bytes)
+        } else {
+            self = .snapshot(path: path)
+        }
+    }
+
+    /// Its form in a file and on the command line.
+    package var argument: String {
+        switch self {
+        case .snapshot(let path): path
+        case .generated(let bytes):
+            bytes.isMultiple(of: 1_000_000) ? "\(bytes / 1_000_000)MB" : "\(bytes)B"
+        }
+    }
+
+    package var bytes: Int {
+        switch self {
+        case .snapshot(let path): Files.size(path) ?? 0
+        case .generated(let bytes): bytes
+        }
+    }
+
+    package var text: String {
+        let size = Quantity.text(ofBytes: self.bytes)
+        return if case .snapshot = self { "a snapshot of \(size)" } else {
+            "\(size) of generated data"
+        }
+    }
+}
+
+extension ResolvedCluster {
+    /// The longest election timeout of its members.
+    package var electionTimeout: Duration {
+        .milliseconds(
+            self.members.map { $0.setting("election-timeout").flatMap { Int32($0) } ?? 1_000 }.max()
+                ?? 1_000
+        )
+    }
+
+    /// The lowest quota of its members, in bytes; a negative setting turns the quota off.
+    package var quota: Int {
+        let settings: [Int] = self.members.map {
+            $0.setting("quota-backend-bytes").flatMap { Int($0) } ?? 0
+        }
+        return settings.map { $0 == 0 ? 2 << 30 : $0 < 0 ? Int.max : $0 }.min() ?? .max
+    }
+
+    /// The time that waits for a member allow beyond those of an empty cluster with default timeouts.
+    package var extraTime: Duration {
+        let rate = min(5_000_000, self.zonePairs.compactMap(\.path.bytesPerSecond).min() ?? .max)
+        return .seconds((self.data?.bytes ?? 0) / rate) + max(
+            .zero,
+            self.electionTimeout - .seconds(1)
+        ) * 5
+    }
+
+    /// Its standing conditions in words; nil if it has none.
+    package var conditionsText: String? {
+        var parts = self.zonePairs.map { _, _, path in
+            let values = [
+                path.roundTrip.map { "round trip \(Quantity.text(of: $0))" },
+                path.bytesPerSecond.map(Rate.print),
+            ]
+            return
+                "\(path.between.joined(separator: " to ")): \(values.compactMap(\.self).joined(separator: ", "))"
+        }
+        if let time = self.syncTime {
+            parts.append("every sync takes \(Quantity.text(of: time)) longer")
+        }
+        return parts.isEmpty ? nil : parts.joined(separator: "; ")
+    }
+}

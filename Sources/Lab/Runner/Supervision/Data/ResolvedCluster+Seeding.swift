@@ -1,0 +1,116 @@
+import Basics
+package import ClusterModel
+import Clusters
+import EtcdAPI
+import EtcdClient
+import Glibc
+import Platform
+
+extension ResolvedCluster {
+    /// Writes the initial data into the directories of a cluster that has never run.
+    package func seed(progress: (String) -> Void) async throws {
+        guard let data = self.data else { return }
+        if let taken = self.localStorage.first(where: { (try? Files.list($0).isEmpty) == false }) {
+            throw ControlError(
+                "cannot start from \(data.text), because \(taken) is not empty",
+                exitCode: 64
+            )
+        }
+        try self.requireSpace(data.bytes * (self.members.count + 1), for: data.text)
+        let scratch = "\(self.stateDirectory)/tern-generated"
+        defer { try? Files.remove(scratch) }
+        var snapshot = data.argument
+        if case .generated(let bytes) = data {
+            progress("generating \(Quantity.text(ofBytes: bytes)) of objects")
+            snapshot = try await self.generate(bytes, in: scratch)
+        }
+        for member in self.members {
+            try Task.checkCancellation()
+            progress("loading \(data.text) into \(member.name)")
+            do {
+                try await Ternctl.restore(
+                    [snapshot, "--initial-cluster-token", self.token],
+                    as: member,
+                    of: self,
+                    into: self.storage(of: member)
+                )
+            } catch let error as ClustersError {
+                throw ControlError(
+                    "cannot start from \(snapshot), which must be a file from etcdctl snapshot save: \(error.reason)",
+                    exitCode: 64
+                )
+            }
+            for path in self.storage(of: member) where chmod(path, 0o700) != 0 {
+                throw PlatformError("restricting", path)
+            }
+        }
+    }
+
+    /// Throws unless the file system of the state directory has so many bytes free.
+    func requireSpace(_ bytes: Int, for purpose: String) throws {
+        var status = statvfs()
+        guard statvfs(self.stateDirectory, &status) == 0,
+            case let free = Int(status.f_bavail * status.f_frsize), free < bytes
+        else { return }
+        throw ControlError(
+            "\(purpose) needs \(Quantity.text(ofBytes: bytes)) in \(self.stateDirectory), but only \(Quantity.text(ofBytes: free)) is free"
+        )
+    }
+
+    /// Fills a store until its backend has this size, and returns the path of its snapshot.
+    private func generate(_ bytes: Int, in directory: String) async throws -> String {
+        try Files.remove(directory)
+        try Files.makeDirectories(directory)
+        defer { try? Files.remove("\(directory)/store") }
+        let store = StandaloneStore(
+            member: self.members[0],
+            cluster: self,
+            arguments: [
+                "--data-dir=\(directory)/store", "--quota-backend-bytes=-1",
+                "--backend-batch-limit=100",
+            ]
+        )
+        return try await store.run { client, _ in
+            var objects = GeneratedObjects()
+            while try await client.status(timeout: .seconds(60)).dbSize < bytes {
+                _ = try await client.txn(
+                    TxnRequest(
+                        success: (0..<100).map { _ in
+                            RequestOp(request: .requestPut(objects.next()))
+                        }
+                    )
+                )
+            }
+            try await client.saveSnapshot(
+                to: "\(directory)/snapshot.db",
+                within: ClusterAdmin.transferLimit + self.extraTime
+            )
+            return "\(directory)/snapshot.db"
+        }
+    }
+}
+
+/// Keys and sizes like those of Kubernetes' objects, under a prefix that no apiserver reads.
+private struct GeneratedObjects {
+    private static let kinds = [
+        ("pods", 6_000), ("events", 700), ("configmaps", 2_500), ("secrets", 3_500),
+        ("replicasets", 3_000), ("leases", 500),
+    ]
+
+    private var random = SeededRandom(seed: 0)
+    private let noise = Entropy.bytes(256).flatMap { _ in Entropy.bytes(256) }
+    private var count = 0
+
+    mutating func next() -> PutRequest {
+        self.count += 1
+        let (kind, usual) = Self.kinds[self.random.below(Self.kinds.count)]
+        let size = usual / 2 + self.random.below(usual)
+        let start = self.random.below(self.noise.count - size)
+        return PutRequest(
+            key: Array(
+                "/generated/\(kind)/namespace-\(self.random.below(100))/object-\(self.count)".utf8
+            ),
+            value: Array(self.noise[start..<start + size])
+        )
+    }
+}

@@ -1,0 +1,72 @@
+import Chaos
+import ClusterModel
+import Clusters
+import EtcdAPI
+import EtcdClient
+import Faults
+
+extension ClusterAdmin {
+    /// The version that a downgrade to this store leads to; throws if it is not possible.
+    func downgradeTarget(on store: MemberStore) async throws -> MinorVersion {
+        // The members' own versions are still the old one if an earlier attempt has enabled the downgrade.
+        let versions = self.roster.observer.observations.compactMap { MinorVersion($0.version) }
+        guard let current = versions.max(), current.minor >= 6,
+            let target = MinorVersion("3.\(current.minor - 1)")
+        else {
+            throw ControlError(
+                "cannot downgrade: etcd's procedure starts from version 3.6; restore a backup on the older release instead",
+                exitCode: 64
+            )
+        }
+        guard store.kind == .tern || MinorVersion(store.version) == target else {
+            throw ControlError(
+                "cannot downgrade to \(store.recordedName): give --binary with the path of etcd \(target)",
+                exitCode: 64
+            )
+        }
+        return target
+    }
+
+    /// Validates and enables a downgrade, and waits until every member is ready for the older release.
+    func enableDowngrade(to target: MinorVersion) async throws {
+        await self.roster.show("enabling the downgrade to \(target)")
+        try await self.retry("enable the downgrade") { () -> Void? in
+            guard try await self.clusterVersion() > target else { return () }
+            let client = try await self.leader().client
+            for action in [DowngradeRequest.DowngradeAction.validate, .enable] {
+                _ = try await client.downgrade(
+                    DowngradeRequest(action: action, version: "\(target)"),
+                    timeout: .seconds(5)
+                )
+            }
+            return nil
+        }
+        for member in await self.roster.cluster.members {
+            try await self.retry("lower the storage version of \(member.name)") { () -> Void? in
+                // A member snapshots away the newer entries only when it applies another one.
+                await self.proposeFiller()
+                return MinorVersion(try await self.clients.status(of: member).storageVersion)
+                    ?? target <= target ? () : nil
+            }
+        }
+    }
+
+    func confirmDowngrade(to target: String) async throws -> ProbeResult {
+        var versions: [MinorVersion?] = [try await self.clusterVersion()]
+        for member in await self.roster.cluster.members {
+            versions.append(
+                MinorVersion(
+                    try await self.retry("ask \(member.name)") {
+                        try await self.clients.status(of: member).version
+                    }
+                )
+            )
+        }
+        let isDone = versions.allSatisfy { $0 == MinorVersion(target) }
+        return .result(
+            "cluster",
+            "is \(isDone ? "" : "not ")at version \(target) on every member",
+            passed: isDone
+        )
+    }
+}
