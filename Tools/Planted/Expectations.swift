@@ -26,7 +26,7 @@ extension PlantedBug {
         case .snapshotWithoutMembership: [.equalReplicas, .electionSafety, .running]
         case .overlappingChanges: [.electionSafety, .leaderCompleteness]
         case .readWithoutQuorum, .staleLeaseRead, .readJoinsRunningRound, .readIDReused,
-            .transactionHalfApplied:
+            .transactionHalfApplied, .proposedWriteRedirected:
             [.linearizability]
         case .revisionFalls: [.linearizability, .watches]
         case .consistentIndexAhead, .appliedTwice: [.equalReplicas, .linearizability]

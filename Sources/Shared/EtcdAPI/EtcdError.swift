@@ -35,15 +35,29 @@ public struct EtcdError: Error, Hashable, Sendable, CustomStringConvertible {
         self.since = since
     }
 
-    /// The error that an answer with this status stands for; nil when the text is none of etcd's.
+    private init(_ code: Code, message: String) {
+        (self.code, self.codeFrom36, self.message, self.since) = (code, code, message, "3.4")
+    }
+
+    /// The refusal of `ternd --redirect-without-leader`; etcd never sends it.
+    ///
+    /// etcd's Go client takes this text to mean that the request was never sent, and resends even a write.
+    public static let redirected = EtcdError(
+        .unavailable,
+        message: "there is no connection available"
+    )
+
+    /// The error that an answer with this status stands for; nil when the text is unknown.
     public init?(code: Int, message: String) {
-        let found = Self.all.first { error in
+        let found = Self.known.first { error in
             error.message == message
                 && (error.code.rawValue == code || error.codeFrom36.rawValue == code)
         }
         guard let found else { return nil }
         self = found
     }
+
+    private static let known = Self.all + [.redirected]
 
     public var description: String { self.message }
 }

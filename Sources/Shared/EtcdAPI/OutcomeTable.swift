@@ -128,6 +128,12 @@ public enum OutcomeTable {
             reason: "the request is read-only",
             covers: Self.onlyReads
         ),
+        OutcomeRule(
+            outcome: .definite,
+            isTransient: true,
+            reason: "the member has no leader and did not propose the request",
+            covers: { $0.etcdError == .redirected }
+        ),
         // Lock and Election make several proposals: a refusal of the second says nothing about the
         // first, which may have put the waiting key or granted a lease.
         OutcomeRule(

@@ -50,4 +50,8 @@ import Testing
     @Test func `a follower behind a slow link catches up under steady writes`() throws {
         try self.play("slow-link")
     }
+
+    @Test func `a client that resends redirected writes has each applied once`() throws {
+        try self.play("deaf-leader")
+    }
 }

@@ -225,6 +225,7 @@ extension World {
 
     /// An answer arrives at the client.
     func answer(_ place: Int32, _ serial: UInt32) {
+        if self.resend(place, serial) { return }
         guard let call = self.calls.remove(place, serial) else { return }
         self.digest.mix(UInt64(CRC32C.update(0, call.answer)) << 32 | UInt64(call.answer.count))
         guard !call.isAbandoned else { return }
@@ -238,6 +239,27 @@ extension World {
             return self.failed(call, ending)
         }
         self.succeeded(call)
+    }
+
+    /// Sends a redirected request to the next member as the same operation, as etcd's Go client does.
+    private func resend(_ place: Int32, _ serial: UInt32) -> Bool {
+        guard let call = self.calls[place, serial], call.error == .redirected, !call.isAbandoned,
+            case .client = call.asker
+        else { return false }
+        let running = self.nodes.filter { $0.isUp && self.clientCuts[$0.place] == 0 }
+        guard let next = running.first(where: { $0.place > call.node }) ?? running.first else {
+            return false
+        }
+        self.calls.update(place) {
+            ($0.node, $0.life, $0.state) = (next.place, next.life, .sent)
+            ($0.error, $0.isForwarded) = (nil, false)
+        }
+        let backoff: Int64 = 25_000_000
+        self.queue.push(
+            .request(place, serial: serial),
+            at: self.now + backoff + self.clientLatency()
+        )
+        return true
     }
 
     /// A connection broke, or was refused.

@@ -28,6 +28,6 @@ package struct Scenario: Sendable {
 
     package static let all = [
         Self.staleRead, .revisionFalls, .appliedTwice, .deposedRevocation, .halfTransaction,
-        .twoChanges, .fullLeader, .sharedStall, .waitingRenewal, .slowLink,
+        .twoChanges, .fullLeader, .sharedStall, .waitingRenewal, .slowLink, .deafLeader,
     ]
 }

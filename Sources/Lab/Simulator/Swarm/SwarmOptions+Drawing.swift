@@ -26,6 +26,7 @@ extension SwarmOptions {
         self.usesTokens = random.chance(0.5)
         self.drawStalls(&random)
         self.drawSlowLink(&random)
+        self.redirects = seed % 3 == 2
     }
 
     private mutating func drawCluster(_ random: inout SeededRandom) {

@@ -57,6 +57,7 @@ extension SwarmOptions {
         if self.workload.kind == .users {
             fields.append(("authentication", self.usesTokens ? "tokens" : "certificates"))
         }
+        if self.redirects { fields.append(("redirects", "true")) }
         if self.bandwidth > 0 {
             let text =
                 "\(self.bandwidth) bytes/s, snapshots padded by \(self.snapshotPadding) bytes"

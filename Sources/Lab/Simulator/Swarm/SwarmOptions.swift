@@ -37,6 +37,8 @@ package struct SwarmOptions: Sendable {
     package var clientTimeout: Int64 = 1_000_000_000
     /// Whether users log in; otherwise their certificates name them.
     package var usesTokens = false
+    /// Whether members without a leader redirect, and clients then resend to the next member.
+    package var redirects = false
 
     /// How many messages of a watch may wait for its client before the member's stream is full.
     package var watchWindow = 100

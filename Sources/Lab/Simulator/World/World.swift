@@ -127,6 +127,7 @@ package final class World {
         options.electionTicks = self.options.electionTicks
         options.heartbeatTicks = self.options.heartbeatTicks
         options.preVote = self.options.preVote
+        options.redirectsWithoutLeader = self.options.redirects
         // It would refuse most of the removals that a wedge waits for.
         options.strictReconfiguration = self.options.wedge == 0
         options.appendBytesMax = self.options.appendBytesMax

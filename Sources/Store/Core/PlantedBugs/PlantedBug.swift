@@ -141,6 +141,12 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     /// replicas.
     case leaseKeysForgotten = "lease-keys-forgotten"
 
+    // Redirects.
+
+    /// A member without a leader also redirects writes that it has proposed, so a client that resends one
+    /// has it applied twice. Caught by linearizability.
+    case proposedWriteRedirected = "proposed-write-redirected"
+
     // Stalled disks.
 
     /// A leader whose WAL is stalled never hands leadership over. Caught by the liveness of handovers.

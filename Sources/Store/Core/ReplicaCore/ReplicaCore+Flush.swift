@@ -18,6 +18,7 @@ extension ReplicaCore {
             self.proposeQueue()
             self.askForReads()
             self.turnRaft()
+            self.redirectWaiting()
             self.serveReads()
             self.doChores()
             self.snapshotStep()
@@ -89,7 +90,10 @@ extension ReplicaCore {
         self.leadership.told = state.leader
         self.out.leaderChanged = true
         self.out.events.append(.leaderChanged(leader: state.leader, term: self.raft.term))
-        guard state.leader != 0 else { return }
+        guard state.leader != 0 else {
+            self.leadership.lostAt = self.now
+            return
+        }
         self.leadership.since = self.now
         guard self.peers.publishTick != nil else { return }
         // What an earlier leader was told may be lost with it.

@@ -19,6 +19,8 @@ public struct ReplicaOptions: Sendable {
     public var electionTicks = 10
     public var heartbeatTicks = 1
     public var preVote = true
+    /// Whether clients are sent elsewhere after an election timeout without a leader.
+    public var redirectsWithoutLeader = false
 
     /// After how many entries a snapshot is made; `--snapshot-count`.
     public var snapshotCount: UInt64 = 10_000

@@ -3,6 +3,8 @@ struct Leadership {
     /// The leader that the shell was told of, and the tick at which one became known last.
     var told: UInt64 = 0
     var since: UInt64?
+    /// The tick at which the last leader was lost.
+    var lostAt: UInt64 = 0
     /// Whether the member alone has stood for election already.
     var hasCampaigned = false
 

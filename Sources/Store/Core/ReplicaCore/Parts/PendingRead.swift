@@ -112,6 +112,14 @@ struct PendingReads {
         return taken
     }
 
+    /// Takes out the requests that no leader has been asked about.
+    mutating func takeUnasked() -> [PendingRead] {
+        var taken: [PendingRead] = []
+        Self.move(from: &self.next, to: &taken) { $0.token != nil }
+        Self.move(from: &self.leaderless, to: &taken) { $0.token != nil }
+        return taken
+    }
+
     mutating func takeExpired(_ now: UInt64) -> [PendingRead] {
         var expired: [PendingRead] = []
         Self.takeExpired(now, &self.next, &expired)

@@ -39,16 +39,26 @@ struct Proposals {
         _ token: UInt64?,
         _ kind: PendingKind,
         term: UInt64,
+        isOwn: Bool,
         at now: UInt64
     ) {
         let proposal = Proposal(
             id: token == nil ? 0 : self.pending.nextID,
             term: term,
+            isOwn: isOwn || token == nil,
             entry: entry
         )
         self.pending.open(token, kind, start: now, bytes: proposal.bytes)
         self.queuedBytes += proposal.bytes
         self.queue.append(proposal)
+    }
+
+    /// Withdraws the clients' proposals that Raft has not taken, and returns their tokens.
+    mutating func withdrawQueued() -> [UInt64] {
+        let ids = self.queue.filter { !$0.isOwn }.map(\.id)
+        self.queue.removeAll { !$0.isOwn }
+        self.queuedBytes = self.queue.reduce(0) { $0 + $1.bytes }
+        return ids.compactMap { self.pending.take($0)?.token }
     }
 
     /// Notes in each new term that what was proposed before went to another leader.
@@ -70,6 +80,8 @@ struct Proposal {
     /// That a lease is over is known to the leader that counted. Its successor has given the lease
     /// new time, and must not be told.
     var term: UInt64
+    /// Whether the member itself asks, so that no client would resend it.
+    var isOwn: Bool
     var entry: Entry
 
     /// What it takes in memory, about: small ones are not free.

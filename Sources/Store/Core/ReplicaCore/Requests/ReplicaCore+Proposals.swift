@@ -28,7 +28,8 @@ extension ReplicaCore {
         guard data.count <= self.options.requestBytesMax else {
             return self.answer(token, .requestTooLarge)
         }
-        self.enqueue(Entry(data: data), token, kind)
+        let isOwn = if case .member = caller { true } else { false }
+        self.enqueue(Entry(data: data), token, kind, isOwn: isOwn)
     }
 
     /// Writes into an entry whose it is; false when that one may not.
@@ -73,9 +74,10 @@ extension ReplicaCore {
         _ entry: Entry,
         _ token: UInt64?,
         _ kind: PendingKind,
-        term: UInt64 = 0
+        term: UInt64 = 0,
+        isOwn: Bool = false
     ) {
-        self.proposals.add(entry, token, kind, term: term, at: self.now)
+        self.proposals.add(entry, token, kind, term: term, isOwn: isOwn, at: self.now)
         self.wantsTurn = true
     }
 

@@ -65,6 +65,9 @@ extension Member {
                 demandsLeader: outlet.context.metadata.demandsLeader,
                 servesLearner: servesLearner
             )
+            if self.core.isRedirecting, method.shape.path == RPC.watch {
+                throw self.status(.redirected)
+            }
             stream.handler = make(self, stream)
             guard self.core.isBehind(self.caller(outlet.context)) else { return stream }
             stream.hold()
@@ -83,7 +86,9 @@ extension Member {
     /// Rights, alarms and limits are the core's to judge, which knows what a request touches and costs.
     func admit(demandsLeader: Bool, servesLearner: Bool) throws(GRPCError) {
         if self.core.isLearner, !servesLearner { throw self.status(.notSupportedForLearner) }
-        if demandsLeader, self.core.leader == 0 { throw self.status(.noLeader) }
+        if demandsLeader, self.core.leader == 0 {
+            throw self.status(self.core.isRedirecting ? .redirected : .noLeader)
+        }
     }
 
     /// Has the core answer a call.

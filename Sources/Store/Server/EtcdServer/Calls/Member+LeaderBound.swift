@@ -9,7 +9,9 @@ extension Member {
         _ metadata: GRPCMetadata,
         _ end: @escaping (GRPCError) -> Void
     ) -> UInt64? {
-        guard metadata.demandsLeader else { return nil }
+        guard metadata.demandsLeader || self.configuration.redirectsWithoutLeader else {
+            return nil
+        }
         self.lastLeaderBoundStream += 1
         self.leaderBoundStreams[self.lastLeaderBoundStream] = end
         return self.lastLeaderBoundStream
@@ -23,14 +25,27 @@ extension Member {
         self.leaderlessSince = self.core.leader == 0 ? self.ticks : nil
     }
 
-    /// Ends the streams that demand a leader after three election timeouts without one.
+    /// Ends the streams that demand a leader after three election timeouts without one, or by a redirect.
     func endLeaderBoundStreams() {
         guard !self.leaderBoundStreams.isEmpty, let since = self.leaderlessSince else { return }
+        if self.core.isRedirecting { return self.endLeaderBoundStreams(with: .redirected) }
         let patience = 3_000_000 * Int64(self.configuration.electionMilliseconds)
         guard Int64(self.ticks - since) * self.tickNanoseconds >= patience else { return }
+        self.endLeaderBoundStreams(with: .noLeader)
+    }
+
+    /// Called when the core starts or stops redirecting.
+    func noteRedirecting() {
+        self.wasRedirecting = self.core.isRedirecting
+        for stream in Array(self.healthStreams.values) { stream.report() }
+        guard self.wasRedirecting else { return self.logger.info("stopped redirecting clients") }
+        self.logger.warn("no leader; redirecting clients to other members")
+    }
+
+    private func endLeaderBoundStreams(with error: EtcdError) {
         let streams = self.leaderBoundStreams
         self.leaderBoundStreams = [:]
-        for (_, end) in streams { end(self.status(.noLeader)) }
+        for (_, end) in streams { end(self.status(error)) }
     }
 }
 

@@ -61,7 +61,7 @@ extension Method.Serving {
             RPC.roleRevokePermission: .core { .accounts(.authRoleRevokePermission($0)) },
 
             RPC.healthCheck: .shell(servesLearner: { _ in true }, { $0.healthCheck($1, $2) }),
-            RPC.healthWatch: .stream(servesLearner: true) { HealthStream($1) },
+            RPC.healthWatch: .stream(servesLearner: true) { HealthStream($0, $1) },
         ]
     }
 }

@@ -53,6 +53,7 @@ package struct ServerConfiguration: Sendable {
     /// Whether a start skips most of its first election timeout.
     package var advancesElectionTicks: Bool
     package var preVotes: Bool
+    package var redirectsWithoutLeader: Bool
     /// Whether a change of members that could lose the quorum is refused.
     package var checksReconfiguration: Bool
     package var learnersMax: Int

@@ -58,6 +58,8 @@ extension Member {
         self.ask(errand.request.asked, by: errand.caller) { outcome in
             switch outcome {
             case .message(let bytes): errand.body(.success(bytes))
+            // The attempt that was forwarded may have taken effect.
+            case .failed(.redirected) where errand.isRepeated: errand.body(.failure(.timeout))
             case .failed(let error): self.finish(errand, .failure(error))
             case .forward(let leader): self.forward(errand, to: leader)
             }

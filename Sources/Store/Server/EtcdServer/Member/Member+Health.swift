@@ -58,6 +58,7 @@ extension Member {
             switch outcome {
             // The alarm is told by itself, and is no reason to restart a member.
             case .message, .failed(.corrupt): body(nil)
+            case .failed(.redirected): body(EtcdError.noLeader.message)
             case .failed(let error): body(error.message)
             case .forward: body(EtcdError.notLeader.message)
             }

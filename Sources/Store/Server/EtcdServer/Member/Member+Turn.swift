@@ -41,6 +41,7 @@ extension Member {
         if self.effects.membershipChanged || self.effects.leaderChanged { self.renewals = nil }
         if !self.effects.events.isEmpty { self.log(self.effects.events) }
         if self.effects.leaderChanged { self.noteLeader() }
+        if self.core.isRedirecting != self.wasRedirecting { self.noteRedirecting() }
         if let reason = self.effects.stop { self.stop(because: reason) }
         if self.effects.hasMore { self.scheduleNextTurn() }
         if self.core.wantsTurn { self.scheduleTurn() }

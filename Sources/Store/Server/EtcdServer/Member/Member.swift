@@ -60,6 +60,9 @@ final class Member {
     var lastLeaderBoundStream: UInt64 = 0
     /// Since which tick there is no leader; nil while there is one.
     var leaderlessSince: UInt64? = 0
+    /// Whether the core was redirecting clients in the last turn.
+    var wasRedirecting = false
+    var healthStreams: [ObjectIdentifier: HealthStream] = [:]
 
     // Time.
     let tickNanoseconds: Int64

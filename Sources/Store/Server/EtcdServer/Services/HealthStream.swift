@@ -4,26 +4,36 @@ import GRPCTransport
 import NIOCore
 import ReplicaCore
 
-/// A stream of gRPC's health protocol: it says once that the member serves.
+/// A stream of gRPC's health protocol: the member serves unless it redirects its clients.
 ///
 /// Only `Check` reports a stall.
 final class HealthStream: StreamHandler {
+    private let member: Member
     private let stream: any StreamOutlet
 
-    init(_ stream: any StreamOutlet) {
+    init(_ member: Member, _ stream: any StreamOutlet) {
+        self.member = member
         self.stream = stream
     }
 
     func received(_ message: ByteBuffer) {
         do throws(GRPCError) {
             let request: HealthCheckRequest = try message.message()
-            let status: HealthCheckResponse.ServingStatus =
-                request.service.isEmpty ? .serving : .serviceUnknown
-            self.stream.send(ByteBuffer(bytes: HealthCheckResponse(status: status).encode()))
+            guard request.service.isEmpty else { return self.send(.serviceUnknown) }
+            self.member.healthStreams[ObjectIdentifier(self)] = self
+            self.report()
         } catch {
             self.stream.fail(error)
         }
     }
+
+    func report() { self.send(self.member.wasRedirecting ? .notServing : .serving) }
+
+    private func send(_ status: HealthCheckResponse.ServingStatus) {
+        self.stream.send(ByteBuffer(bytes: HealthCheckResponse(status: status).encode()))
+    }
+
+    func closed(_ error: GRPCError?) { self.member.healthStreams[ObjectIdentifier(self)] = nil }
 
     /// The protocol's client asks once and then listens.
     func requestsEnded() {}
@@ -34,7 +44,7 @@ extension Member {
         guard request.service.isEmpty else {
             return self.refuse(call, GRPCError(code: .notFound, message: "unknown service"))
         }
-        let response = HealthCheckResponse(status: self.core.isWALStalled ? .notServing : .serving)
-        self.reply(to: call, with: response)
+        let serves = !self.core.isWALStalled && !self.core.isRedirecting
+        self.reply(to: call, with: HealthCheckResponse(status: serves ? .serving : .notServing))
     }
 }

@@ -34,6 +34,7 @@ final class Simulation {
         /// The most steps of its disk that a member does in a turn.
         var workMax = 6
         var retainedBytesMax = 256 << 20
+        var redirects = false
     }
 
     var random: SeededRandom
@@ -110,6 +111,7 @@ final class Simulation {
         options.snapshotCount = self.settings.snapshotCount
         options.snapshotCatchUp = self.settings.snapshotCatchUp
         options.snapshotsKept = 2
+        options.redirectsWithoutLeader = self.settings.redirects
         options.retainedBytesMax = self.settings.retainedBytesMax
         options.quotaBytes = self.settings.quotaBytes
         options.commitTicks = self.settings.commitTicks

@@ -632,6 +632,12 @@ enum FlagTable {
 
     static let program = [
         Flag(
+            "redirect-without-leader",
+            .boolean,
+            "false",
+            "Send clients elsewhere after an election timeout without a leader (ternd only)."
+        ),
+        Flag(
             "compat-version",
             .choice(["3.5", "3.6", "3.7"]),
             "3.6",

@@ -436,6 +436,7 @@ struct MemberStart {
         let pause = configuration.compactionPause
         options.compactionPauseTicks = pause == 0 ? 0 : timing.ticks(nanoseconds: pause)
         options.strictReconfiguration = configuration.checksReconfiguration
+        options.redirectsWithoutLeader = configuration.redirectsWithoutLeader
         options.learnersMax = configuration.learnersMax
         // Three halves of the election timeout in whole heartbeats, in whole seconds, as in etcd.
         let heartbeats = 3 * configuration.electionTicks / 2

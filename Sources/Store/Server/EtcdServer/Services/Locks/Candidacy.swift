@@ -140,7 +140,10 @@ final class Candidacy {
         self.isOver = true
         self.watch?.cancel()
         self.leave()
-        self.member.refuse(self.call, error)
+        // A redirect promises that no step of the call was proposed.
+        let hasWritten = self.ownsLease || self.place.rev != 0
+        let isTooLate = hasWritten && error.message == EtcdError.redirected.message
+        self.member.refuse(self.call, isTooLate ? .unknown(EtcdError.noLeader.message) : error)
     }
 
     private func leave() {

@@ -72,6 +72,7 @@ extension Member {
                     )
                 }
                 body(answer)
+            case .failed(.redirected): failed(self.status(.redirected))
             case .failed(let error): failed(.unknown(error.message))
             case .forward: failed(.unknown(EtcdError.notLeader.message))
             }

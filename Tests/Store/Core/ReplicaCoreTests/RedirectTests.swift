@@ -1,0 +1,45 @@
+import EtcdAPI
+import ReplicaCore
+import Testing
+
+@Suite struct RedirectTests {
+    @Test(arguments: [true, false])
+    func `only a write that Raft never took is redirected`(atLeader: Bool) throws {
+        let simulation = try Simulation(3, seed: 1, .init(redirects: true))
+        let leader = try simulation.waitForQuiet()
+        let member = atLeader ? leader : leader % 3 + 1
+        let core = try #require(simulation[member].core)
+        // What it sends still arrives.
+        for other: UInt64 in 1...3 { simulation.cut(other, member) }
+        var outcomes: [UInt8: Outcome] = [:]
+        func put(_ key: UInt8) {
+            simulation.ask(member, .put(PutRequest(key: [key]))) { outcomes[key] = $0 }
+        }
+        put(1)
+        try #require(try simulation.run { core.leader == 0 })
+        put(2)
+        try simulation.run(turns: 20)
+        #expect(outcomes.isEmpty)
+        try #require(try simulation.run { core.isRedirecting })
+        put(3)
+        var all = RangeRequest(key: [0], rangeEnd: [0])
+        #expect(try simulation.call(member, .range(all)) == .failed(.redirected))
+        #expect(outcomes == [2: .failed(.redirected), 3: .failed(.redirected)])
+        all.serializable = true
+        #expect(try simulation.answer(member, .range(all), as: RangeResponse.self).kvs.isEmpty)
+
+        simulation.heal()
+        #expect(try simulation.waitForAgreement())
+        #expect(!core.isRedirecting)
+        let stored = try simulation.answer(member, .range(all), as: RangeResponse.self)
+        #expect(stored.kvs.map(\.key) == [[1]])
+    }
+
+    @Test func `by default a request waits for a leader until it times out`() throws {
+        let simulation = try Simulation(3, seed: 1)
+        let member = try simulation.waitForQuiet()
+        simulation.isolate(member)
+        try simulation.run(turns: 200)
+        #expect(try simulation.call(member, .put(PutRequest(key: [1]))) == .failed(.timeout))
+    }
+}
