@@ -221,7 +221,7 @@ let package = Package(
             "Lab/Runner/Clusters",
             [
                 "Basics", "CBus", "ClusterModel", "CNamespaces", "Disks", "EtcdAPI", "EtcdClient",
-                "Faults", "GRPCTransport", "LabPlatform", "Platform", "TerminalText", "TLS",
+                "Faults", "GRPCTransport", "HTTP", "LabPlatform", "Platform", "TerminalText", "TLS",
                 "Tracing", "YAMLChecks", yams,
             ] + nio
         ),
@@ -280,7 +280,7 @@ let package = Package(
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "EtcdAPI",
                 "EtcdClient", "Faults", "GRPCTransport", "Histories", "HTTP", "LabPlatform",
                 "Platform", "Reports", "Supervision", "TerminalText", "TLS", "Verdicts",
-                "WorkloadMessages", "Workloads",
+                "WorkloadMessages", "Workloads", nioHTTP,
             ] + nio
         ),
         edge(

@@ -70,8 +70,7 @@ def kubernetes():
     named, cached = os.environ.get("TERN_KUBERNETES"), CACHE / "kubernetes"
     found = look(named) if named else look(None) or look(cached / "bin")
     if not found and not named and shutil.which("micromamba"):
-        print(f"kubeadm: installing kubernetes-server into {cached}", flush=True)
-        run("micromamba", "create", "-y", "-p", cached, "-c", "conda-forge", "kubernetes-server=1.34")
+        run(pathlib.Path(__file__).parents[1] / "fetch-kubernetes", cached)
         found = look(cached / "bin")
     if not found:
         raise AcceptanceError(

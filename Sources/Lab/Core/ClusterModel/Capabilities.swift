@@ -34,11 +34,19 @@ package struct Capabilities: Sendable {
     }
 
     private func isDependency(_ target: Target) -> Bool {
-        self.cluster.dependencyNames.contains("\(target)")
+        self.cluster.serviceNames.contains("\(target)")
     }
 
     /// The reason why a fault cannot work; nil if it can.
     package func obstacle(to fault: Fault) -> String? {
+        for case .node(let name) in fault.targets {
+            guard self.cluster.kubernetes?.topology == .stacked else {
+                return "a node needs kubernetes: {topology: stacked} in the cluster file"
+            }
+            guard name == "leader" || self.cluster[name] != nil else {
+                return "a node is named after its member, or is @node:leader"
+            }
+        }
         for case .zone(let zone) in fault.targets where !self.cluster.zoneNames.contains(zone) {
             let known = self.cluster.zoneNames.joined(separator: ", ")
             return known.isEmpty
@@ -53,7 +61,8 @@ package struct Capabilities: Sendable {
             ).first
         }
         if fault.link != nil, fault.targets.contains(where: self.isDependency) {
-            return "the links of a dependency do not pass through the lab; pause it instead"
+            return
+                "the links of a dependency or a Kubernetes component cannot be cut; pause it instead"
         }
         if fault.link == nil, !fault.targets.allSatisfy(self.isService) {
             return "members and services need a fault each"

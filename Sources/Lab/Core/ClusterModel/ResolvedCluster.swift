@@ -45,6 +45,7 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var dependencies: [Service]?
     package var data: InitialData?
     package var zones: Zones?
+    package var kubernetes: ControlPlane?
     /// The time that the lab adds to every sync of a member.
     package var syncTime: Duration?
 

@@ -6,11 +6,15 @@ package struct Service: Codable, Hashable, Sendable {
         package var output: String?
         /// A command that must exit with status 0.
         package var command: [String] = []
+        /// A loopback port whose `/readyz` must answer with 200, over TLS.
+        package var port: Int?
         package var timeout = Duration.seconds(60)
 
         package init() {}
 
-        package var hasConditions: Bool { self.output != nil || !self.command.isEmpty }
+        package var hasConditions: Bool {
+            self.output != nil || self.port != nil || !self.command.isEmpty
+        }
     }
 
     /// The most `tern:` lines of a run's programs that are recorded.

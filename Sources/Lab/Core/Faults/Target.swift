@@ -20,6 +20,8 @@ public enum Target: Hashable, Sendable {
     case holder
     /// The running members of a zone.
     case zone(String)
+    /// A node of a stacked control plane, by the name of its member or as `leader`.
+    case node(String)
 
     public var needsProgram: Bool { self == .apps || self == .holder }
 }
@@ -38,6 +40,7 @@ extension Target: CustomStringConvertible {
         case .apps: "@apps"
         case .holder: "@holder"
         case .zone(let name): "@zone:\(name)"
+        case .node(let name): "@node:\(name)"
         }
     }
 
@@ -51,10 +54,11 @@ extension Target: CustomStringConvertible {
             self = role
             return
         }
-        if text.hasPrefix("@zone:"), case let name = String(text.dropFirst(6)),
+        if text.hasPrefix("@zone:") || text.hasPrefix("@node:"),
+            case let name = String(text.dropFirst(6)),
             PlannedRoster.isName(name)
         {
-            self = .zone(name)
+            self = text.hasPrefix("@zone:") ? .zone(name) : .node(name)
             return
         }
         guard text.first != "@" else {
@@ -92,7 +96,9 @@ extension [Target] {
     }
 
     /// Whether somebody has to be asked who leads before they mean anything.
-    public var needLeader: Bool { self.contains { $0 == .leader || $0 == .followers } }
+    public var needLeader: Bool {
+        self.contains { $0 == .leader || $0 == .followers || $0 == .node("leader") }
+    }
 
     /// The targets as one word, which is how an end of a link and a group are written.
     var words: String { self.map(\.description).joined(separator: ",") }

@@ -24,6 +24,8 @@ public struct TargetResolver: Sendable {
     package var holder: String?
     /// The zone of each member that has one.
     package var zones: [String: String] = [:]
+    /// The Kubernetes components on the node of each member.
+    package var components: [String: [String]] = [:]
     /// Whether halves and rings are drawn, which simulated members, all alike, do not need.
     public var shuffles = true
 
@@ -47,6 +49,18 @@ public struct TargetResolver: Sendable {
             found += try self.members(of: target).filter { !found.contains($0) }
         }
         return found
+    }
+
+    /// The same, and the Kubernetes components of the nodes and zones among the targets.
+    mutating func processes(of targets: [Target]) throws(UnfitFault) -> [String] {
+        let members = try self.members(of: targets)
+        let places = targets.filter {
+            switch $0 {
+            case .node, .zone: true
+            default: false
+            }
+        }
+        return try members + self.members(of: places).flatMap { self.components[$0] ?? [] }
     }
 
     /// The members a target stands for, in the cluster's order.
@@ -73,6 +87,8 @@ public struct TargetResolver: Sendable {
         case .all: return try self.someone(self.running, as: target)
         case .clients:
             throw UnfitFault("@clients is not valid here: give a member name")
+        case .node(let name):
+            return try self.members(of: name == "leader" ? .leader : .member(name))
         case .zone(let zone):
             let all = self.members.filter { self.zones[$0] == zone }
             guard !all.isEmpty else { throw UnfitFault("no member is in zone \(zone)") }

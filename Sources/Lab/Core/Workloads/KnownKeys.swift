@@ -48,6 +48,8 @@ struct KnownKeys: Sendable {
         }
     }
 
+    mutating func forget(_ symbol: Symbol) { self.sawNothing(symbol, at: .max) }
+
     private mutating func saw(_ keyValue: KeyValue) {
         guard let key = self.numbers[keyValue.key] else { return }
         if let known = self.newest[key], known.modRevision >= keyValue.modRevision { return }

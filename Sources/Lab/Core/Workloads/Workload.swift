@@ -45,8 +45,10 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         case transactions
         /// Locks and elections, with fenced writes.
         case lock
+        /// Objects of the Kubernetes API, through real apiservers.
+        case api
 
-        public var hasWatches: Bool { [.kubernetes, .watch, .lease].contains(self) }
+        public var hasWatches: Bool { [.kubernetes, .watch, .lease, .api].contains(self) }
         public var hasLeases: Bool { [.lease, .lock].contains(self) }
     }
 
@@ -119,6 +121,7 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
             case .users: UsersWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
             case .transactions:
                 TransactionsWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
+            case .api: APIWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
             case .lock: LockWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
             }
         return defaults.map { entry in
@@ -132,6 +135,9 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         if let odd = self.weights.first(where: { !known.contains($0.action) }) {
             return "the \(self.kind.rawValue) workload has no action \"\(odd.action)\": "
                 + "choose from \(known.joined(separator: ", "))"
+        }
+        if self.kind == .api, self.reads == .serializable || self.valueSize > 100_000 {
+            return "the api workload needs linearizable reads, and a valueSize of at most 100000"
         }
         if self.keys < 2 { return "keys must be at least 2, not \(self.keys)" }
         if !(1...1_000_000).contains(self.valueSize) {
@@ -157,6 +163,7 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         case .lease: LeaseWorkload(self, clients: clients, seed: seed)
         case .users: UsersWorkload(self, clients: clients, seed: seed)
         case .transactions: TransactionsWorkload(self, clients: clients, seed: seed)
+        case .api: APIWorkload(self, clients: clients, seed: seed)
         case .lock: LockWorkload(self, clients: clients, seed: seed)
         }
     }

@@ -209,10 +209,10 @@ package struct ClusterDown: Sendable {
         }
         for (member, process) in record.members.sorted(by: { $0.key < $1.key }) {
             let isDependency =
-                (try? self.directory.cluster())?.dependencyNames.contains(member) ?? false
+                (try? self.directory.cluster())?.serviceNames.contains(member) ?? false
             result.add(
                 .stopped,
-                ["\(isDependency ? "dependency" : "member") \(member) (pid \(process.pid))"]
+                ["\(isDependency ? "service" : "member") \(member) (pid \(process.pid))"]
             )
         }
         result.add(.stopped, ["supervisor (pid \(record.supervisor.pid))"])
@@ -263,7 +263,7 @@ package struct ClusterDown: Sendable {
             }
             if hadData { result.add(.deleted, ["data of \(member.name)"]) }
         }
-        for name in cluster.dependencyNames {
+        for name in cluster.serviceNames {
             let directory = StoreDirectory(
                 withOwnDirectory: cluster.dataDirectory(ofNew: name, isLocal: true)
             )
@@ -290,7 +290,7 @@ package struct ClusterDown: Sendable {
         guard Files.exists(directory.path) else { return }
         let cluster = try? directory.cluster()
         let members =
-            cluster.map { ($0.members + $0.original.members).map(\.name) + $0.dependencyNames }
+            cluster.map { ($0.members + $0.original.members).map(\.name) + $0.serviceNames }
             ?? []
         for part in directory.parts where !keepsLogs || !directory.logs.contains(part) {
             if part == directory.secretsPath, !self.catalog.owns(directory), let cluster,

@@ -29,7 +29,7 @@ package struct ClusterLogs: Sendable {
             throw ControlError("cluster \(directory.name) has no logs yet")
         }
         self.directory = directory
-        let known = cluster.launchedMembers.map(\.name) + cluster.dependencyNames
+        let known = cluster.launchedMembers.map(\.name) + cluster.serviceNames
         for member in members where !known.contains(member) {
             throw LaunchError.unknownMember(member, known: known)
         }

@@ -208,6 +208,9 @@ package struct ClusterUp: Sendable {
         self.progress(
             "\(isRunning ? "attaching to" : "starting") \(ClusterText.count(cluster.launchedMembers.count))"
         )
+        if cluster.kubernetes != nil {
+            self.progress("starting \(cluster.componentNames.joined(separator: ", "))")
+        }
         let supervisor = try await SupervisorProcess.start(
             in: directory,
             ownership: .detached,

@@ -56,7 +56,7 @@ public struct ProcessFault: FaultClass, Hashable {
     }
 
     func resolve(by resolver: inout TargetResolver) throws(UnfitFault) -> FaultAction {
-        FaultAction(members: try resolver.members(of: self.targets))
+        FaultAction(members: try resolver.processes(of: self.targets))
     }
 
     func impair(_ cluster: inout Reachability, resolved: [String]) {

@@ -44,7 +44,9 @@ extension FaultInjector {
         self.cluster?.capabilities(.byHand, instances: self.instances.map(\.name))
     }
 
-    private var services: [Service] { (self.cluster?.dependencies ?? []) + self.instances }
+    private var services: [Service] {
+        (self.cluster?.dependencies ?? []) + (self.cluster?.components ?? []) + self.instances
+    }
 
     func service(_ name: String) -> Service? { self.services.first { $0.name == name } }
 
@@ -97,6 +99,7 @@ extension FaultInjector {
             random: SeededRandom(seed: seed)
         )
         resolver.zones = self.cluster?.memberZones ?? [:]
+        resolver.components = self.cluster?.nodeComponents ?? [:]
         resolver.services = self.services.map(\.name)
         resolver.instances = self.instances.map(\.name)
         resolver.learners = Set(self.members.filter(\.isLearner).map(\.name))

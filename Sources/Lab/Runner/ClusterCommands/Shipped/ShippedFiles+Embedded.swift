@@ -3,6 +3,22 @@
 
 extension ShippedFiles {
     static let embedded: KeyValuePairs<String, String> = [
+"control-plane.yaml": ##"""
+# yaml-language-server: $schema=cluster.schema.json
+#
+# Three members under two kube-apiservers and a controller-manager. scripts/prepare kubernetes gets the executables.
+#     tern up control-plane
+#     tern exec -- kubectl get namespaces
+apiVersion: tern/v1
+kind: Cluster
+name: control-plane
+members: 3
+store:
+  terndFlags: {redirect-without-leader: true}
+kubernetes:
+  topology: external
+
+"""##,
 "controllers.yaml": ##"""
 # yaml-language-server: $schema=cluster.schema.json
 #
@@ -143,6 +159,46 @@ expectations:
   watch: true
   lease: true
   lostAcks: 0
+
+"""##,
+"experiments/control-plane-restore.yaml": ##"""
+# yaml-language-server: $schema=../experiment.schema.json
+#
+# A restore under running apiservers leaves their caches stale, so this run is Violated.
+# It holds with: restore backup.db --bump-revision 1000000 --mark-compacted
+#     tern run control-plane-restore
+apiVersion: tern/v1
+kind: Experiment
+cluster: control-plane
+workload: {kind: api}
+description: >-
+  After a restore without a revision bump, the apiservers' caches keep objects that the backup lacks.
+  Restore with --bump-revision and --mark-compacted, or restart every apiserver.
+rate: 30
+clients: 12
+clientTimeout: 5s
+duration: 60s
+schedule:
+  - {at: 3s, fault: "backup backup.db"}
+  - {at: 15s, fault: "restore backup.db"}
+
+"""##,
+"experiments/control-plane.yaml": ##"""
+# yaml-language-server: $schema=../experiment.schema.json
+#
+# The Kubernetes API while the etcd leader is isolated for longer than the controller-manager's lease.
+# There are enough clients for requests to keep coming while others time out.
+#     tern run control-plane --vary store=etcd,tern
+apiVersion: tern/v1
+kind: Experiment
+cluster: control-plane
+workload: {kind: api}
+rate: 16
+clients: 84
+clientTimeout: 5s
+duration: 55s
+schedule:
+  - {at: 8s, fault: "isolate @leader", for: 35s}
 
 """##,
 "experiments/corrupt.yaml": ##"""

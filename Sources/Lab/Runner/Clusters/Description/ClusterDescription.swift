@@ -218,6 +218,13 @@ package enum ClusterDescription {
             write: { $0.syncTime.map { .string(Quantity.text(of: $0)) } }
         )
         keys.add(
+            "kubernetes",
+            ControlPlane.keys.shape,
+            "kube-apiservers and a controller-manager on top of the members.",
+            check: { $0.kubernetes = ControlPlane.keys.read($1, over: ControlPlane(), &$2) },
+            write: { $0.kubernetes.map(ControlPlane.keys.document) }
+        )
+        keys.add(
             "stateDirectory",
             .text(Self.pathForm),
             "The directory for the data, logs and units of the local members, relative"
@@ -270,6 +277,12 @@ package enum ClusterDescription {
             Self.flags,
             "Additional flags for every member, without leading dashes.",
             read: { $0.flags = $1.settings(ServerFlag.init) }
+        )
+        keys.add(
+            "terndFlags",
+            Self.flags,
+            "Flags for the members that run ternd, in a file that serves both stores.",
+            read: { $0.terndFlags = $1.settings(ServerFlag.init) }
         )
         keys.add(
             "environment",

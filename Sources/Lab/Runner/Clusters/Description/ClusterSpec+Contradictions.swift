@@ -50,7 +50,9 @@ extension ClusterSpec {
     }
 
     private func flagProblems() -> [YAMLProblem] {
-        var places = self.store.flags.map { ($0, "store.flags") }
+        var places =
+            self.store.flags.map { ($0, "store.flags") }
+            + self.store.terndFlags.map { ($0, "store.terndFlags") }
         for (index, member) in self.members.enumerated() {
             places += member.flags.map { ($0, "members.\(index).flags") }
         }

@@ -104,6 +104,11 @@ extension MemberSpec {
     mutating func readStore(_ value: YAMLValue, _ problems: inout [YAMLProblem]) {
         let store = ClusterDescription.store.read(value, over: StoreSpec(), &problems)
         (self.flags, self.environment) = (store.flags, store.environment)
+        if let flags = value["terndFlags"] {
+            problems.append(
+                flags.problem("terndFlags belongs to the cluster's store; give this member flags")
+            )
+        }
         if let profile = value["profile"] {
             problems.append(
                 profile.problem("a profile belongs to the cluster's store, not to a member's")

@@ -92,11 +92,12 @@ extension ClusterSpec {
             ? nil : self.dependencies.map { $0.placed(besides: self.file) }
         self.place(&cluster, options)
         self.addConditions(to: &cluster, options)
+        cluster.kubernetes = self.controlPlane(ports: ports.apiserverPorts, options)
         var problems =
             self.contradictions(in: cluster) + self.departures(of: cluster, options.previous)
         problems +=
             self.unwritablePaths(of: cluster) + self.profileProblems(in: cluster)
-            + self.dependencyProblems(in: cluster)
+            + self.dependencyProblems(in: cluster) + self.controlPlaneProblems(in: cluster)
         problems +=
             self.variableProblems(in: cluster)
             + self.conditionProblems(in: cluster, previous: options.previous)
@@ -274,7 +275,7 @@ extension ClusterSpec {
                 member.flags.map { ResolvedMember.variable(for: $0.name) }
                     + member.environment.map(\.name)
             )
-        let inheritedFlags = self.store.flags.filter {
+        let inheritedFlags = self.store.flags(for: (member.store ?? self.store).kind).filter {
             !own.contains(ResolvedMember.variable(for: $0.name))
         }
         let inheritedVariables = self.store.environment.filter { !own.contains($0.name) }

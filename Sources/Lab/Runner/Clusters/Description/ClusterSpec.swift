@@ -35,6 +35,7 @@ package struct ClusterSpec: Sendable {
     package var dependencies: [Service] = []
     package var data: InitialData?
     package var zones: Zones?
+    package var kubernetes: ControlPlane?
     package var syncTime: Duration?
     /// Where things stand in the file, by path, such as `store.flags.cert-file`.
     var positions: [String: SourcePosition] = [:]
@@ -47,6 +48,8 @@ package struct StoreSpec: Sendable, Equatable {
     package var binary: String?
     /// The version that must be found, when told.
     package var version: String?
+    /// The flags of the members that run `ternd`.
+    package var terndFlags: [ServerFlag] = []
     /// Further flags, in the order of the file.
     package var flags: [ServerFlag] = []
     /// Environment variables, in the order of the file.
@@ -170,5 +173,12 @@ extension ClusterSpec {
 
     func problem(_ path: String, _ message: String) -> YAMLProblem {
         YAMLProblem(self.position(of: path), message)
+    }
+}
+
+extension StoreSpec {
+    /// The flags of a member of this kind; of two with one name, the later one counts.
+    package func flags(for kind: StoreKind) -> [ServerFlag] {
+        (kind == .tern ? self.terndFlags : []) + self.flags
     }
 }

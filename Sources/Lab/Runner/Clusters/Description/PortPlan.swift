@@ -14,9 +14,9 @@ struct PortPlan {
         var advertisePeer: MemberURL
     }
 
-    /// The four kinds of port that a block of automatic ports has, in its order.
+    /// The kinds of port that a block of automatic ports has, in its order.
     private enum Role: Int {
-        case client, peer, realClient, realPeer
+        case client, peer, realClient, realPeer, apiserver
     }
 
     private let spec: ClusterSpec
@@ -41,7 +41,7 @@ struct PortPlan {
 
     /// How many consecutive ports a reservation for this cluster must have.
     static func portsNeeded(_ spec: ClusterSpec) -> Int {
-        4 * Self.stride(spec)
+        min(400, (spec.kubernetes == nil ? 4 : 5) * Self.stride(spec))
     }
 
     /// Whether any member of this machine is left without a port.
@@ -50,17 +50,25 @@ struct PortPlan {
         _ options: ResolutionOptions,
         links: LinkMode
     ) -> Bool {
-        spec.members.contains { member in
-            guard spec.isLocal(member, options), options.previous?[member.name] == nil else {
-                return false
+        spec.apiserverCount > options.previous?.kubernetes?.ports.count ?? 0
+            || spec.members.contains { member in
+                guard spec.isLocal(member, options), options.previous?[member.name] == nil else {
+                    return false
+                }
+                let urls = member.urls
+                let knowsClient =
+                    urls.advertiseClient != nil || member.clientPort != nil || spec.basePorts != nil
+                let knowsPeer =
+                    urls.advertisePeer != nil || member.peerPort != nil || spec.basePorts != nil
+                let knowsReal = urls.listenClient != nil && urls.listenPeer != nil
+                return !knowsClient || !knowsPeer || (links == .proxy && !knowsReal)
             }
-            let urls = member.urls
-            let knowsClient =
-                urls.advertiseClient != nil || member.clientPort != nil || spec.basePorts != nil
-            let knowsPeer =
-                urls.advertisePeer != nil || member.peerPort != nil || spec.basePorts != nil
-            let knowsReal = urls.listenClient != nil && urls.listenPeer != nil
-            return !knowsClient || !knowsPeer || (links == .proxy && !knowsReal)
+    }
+
+    var apiserverPorts: [Int] {
+        let known = self.options.previous?.kubernetes?.ports ?? []
+        return (0..<self.spec.apiserverCount).compactMap {
+            known.dropFirst($0).first ?? self.reserved(.apiserver, $0)
         }
     }
 

@@ -1,3 +1,8 @@
+import HTTP
+import TLS
+import NIOCore
+import NIOPosix
+import Basics
 package import ClusterModel
 import Glibc
 import LabPlatform
@@ -41,6 +46,12 @@ extension ProcessLauncher {
         self.members[service.name]?.forwardsLines = forwardsLines
     }
 
+    /// Adds a service that has a rendered unit.
+    package func install(_ service: Service, unit: UnitRenderer.Unit) throws {
+        try self.install(MemberService(member: service.name, unitName: unit.name, text: unit.text))
+        self.members[service.name]?.readiness = service.readiness
+    }
+
     package func wasReady(_ name: String) -> Bool { self.members[name]?.wasReady ?? false }
 
     /// The pipe for both streams of a service, which keeps their lines in order; nil for a member.
@@ -70,6 +81,7 @@ extension ProcessLauncher {
             while self.members[name]?.child === child {
                 if readiness.output == nil || output.hasAwaitedText,
                     await Self.succeeds(readiness.command, like: plan),
+                    await Self.isReady(port: readiness.port),
                     self.members[name]?.child === child
                 {
                     return self.becomeReady(name)
@@ -77,6 +89,20 @@ extension ProcessLauncher {
                 try? await Task.sleep(for: .milliseconds(100))
             }
         }
+    }
+
+    private static func isReady(port: Int?) async -> Bool {
+        guard let port else { return true }
+        var settings = TLSSettings()
+        settings.verifiesServers = false
+        let response = try? await HTTPClient.get(
+            MemberURL(.https, "127.0.0.1", port),
+            path: "/readyz",
+            tls: TLSContext(settings),
+            timeout: .seconds(5),
+            on: MultiThreadedEventLoopGroup.singleton.any()
+        ).get()
+        return response?.status == 200
     }
 
     private static func succeeds(_ command: [String], like service: ProcessPlan) async -> Bool {

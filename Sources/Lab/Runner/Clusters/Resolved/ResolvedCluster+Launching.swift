@@ -6,6 +6,7 @@ extension ResolvedCluster {
     package func checkIsLaunchable() throws(ClustersError) {
         let operation = "starting cluster \(self.name)"
         for service in self.dependencies ?? [] { _ = try service.located() }
+        try self.checkComponentsAreInstalled()
         if self.links == .netns { try NetworkHub.check() }
         if self.usesSystemd { try self.checkIsNoExample() }
         guard !self.launchedMembers.isEmpty else {

@@ -36,6 +36,7 @@ package struct ClusterSecrets: Sendable {
 
     /// Makes everything for a start; members' certificates anew, since their URLs may have changed.
     package func prepare() throws {
+        try KubernetesSecrets(self.cluster)?.prepare()
         if self.cluster.tls != nil {
             for member in self.cluster.members {
                 try Files.remove(self.pair(of: member).certificate)

@@ -21,7 +21,12 @@ package struct UnitRenderer: Sendable {
     /// Every unit: the services in the order of the members, then the target, then the slice.
     package func all() -> [Unit] {
         let rendered = self.cluster.members.filter { $0.unit == nil }
-        return rendered.isEmpty ? [] : rendered.map(self.service) + [self.target(), self.slice()]
+        return rendered.isEmpty
+            ? []
+            : rendered.map(self.service(for:))
+                + self.cluster.components.map(self.service(forComponent:)) + [
+                    self.target(), self.slice(),
+                ]
     }
 
     package func service(for member: ResolvedMember) -> Unit {

@@ -25,6 +25,11 @@ extension Experiment {
                     "a program runs only on a cluster that the run starts; use tern exec beside this run"
             )
         }
+        guard self.workload.kind != .api else {
+            throw UnfitExperiment(
+                description: "the workload \"api\" needs a cluster that the run starts"
+            )
+        }
         guard self.data == nil else {
             throw UnfitExperiment(description: "initial data needs a cluster that the run starts")
         }
@@ -43,7 +48,8 @@ extension Experiment {
     }
 
     /// The source of the keys that the lab itself puts beside those of the workload; nil if there are none.
-    func otherKeys(data: InitialData?) -> String? {
+    func otherKeys(data: InitialData?, kubernetes: ControlPlane?) -> String? {
+        if kubernetes != nil { return "Kubernetes" }
         let kinds =
             self.steps.map(\.fault.kind)
             + (self.nemesis?.choices ?? []).filter { $0.weight > 0 }.map(\.kind)
@@ -77,7 +83,7 @@ extension WorkloadOptions {
         case .users: "it adds users and changes roles"
         case .transactions:
             "it needs compactions, and its failing transactions can make etcd's members diverge"
-        case .register, .kubernetes, .watch, .lease, .lock:
+        case .register, .kubernetes, .api, .watch, .lease, .lock:
             self.problem == nil ? nil : "its only action is compaction"
         }
     }

@@ -21,7 +21,7 @@ extension Experiment {
         let unknown = self.unknownMembers(
             cluster.name,
             cluster.members.map(\.name),
-            cluster.dependencyNames
+            cluster.serviceNames
         )
         guard unknown.isEmpty else { throw YAMLError(unknown) }
         if let far = cluster.members.first(where: { !$0.isLocal }), !cluster.usesSystemd {
@@ -30,7 +30,7 @@ extension Experiment {
                     + " reaches other hosts only with --launcher systemd"
             )
         }
-        var taken = Set(script.members + cluster.dependencyNames)
+        var taken = Set(script.members + cluster.serviceNames)
         if let name = self.instances.first(where: {
             !taken.insert($0).inserted || $0.wholeMatch(of: /c\d+/) != nil
         }) {
@@ -90,6 +90,12 @@ extension Experiment {
             throw UnfitExperiment(
                 description:
                     "a restore repeats the revisions by which \"exclusive\" may order claims; add --bump-revision N --mark-compacted"
+            )
+        }
+        if self.workload.kind == .api, cluster.kubernetes == nil {
+            throw UnfitExperiment(
+                description:
+                    "the workload \"api\" needs apiservers: add \"kubernetes: {}\" to \(self.clusterFile)"
             )
         }
         if !self.workload.users.isEmpty, cluster.users == nil {
@@ -157,7 +163,7 @@ extension WorkloadOptions {
     /// The features of the store that its requests and their checks need.
     package var features: [StoreFeature] {
         switch self.kind {
-        case .kubernetes: []
+        case .kubernetes, .api: []
         case .register: [.put, .version]
         case .watch:
             [.put]
@@ -177,7 +183,7 @@ extension Experiment {
         self.unknownMembers(
             cluster.name,
             cluster.members.map(\.name),
-            cluster.dependencies.map(\.name)
+            cluster.serviceNames
         )
     }
 

@@ -219,7 +219,7 @@ package enum ExperimentDescription {
                 + " attached keys; users: reads and writes by users while their roles are"
                 + " granted and revoked; transactions: multi-key and nested transactions, and"
                 + " reads at past and compacted revisions; lock: locks and elections with fenced"
-                + " writes. Default: register.",
+                + " writes; api: objects of the Kubernetes API, through the cluster's apiservers. Default: register.",
             read: { $0.kind = $1.word() ?? $0.kind },
             write: { .word($0.kind) }
         )

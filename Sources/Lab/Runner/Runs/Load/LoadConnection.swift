@@ -22,23 +22,21 @@ package struct LoadConnection: Sendable {
 
     /// An open watch.
     struct Watch: Sendable {
-        fileprivate let stream: WatchStream
-        fileprivate let namespace: Namespace?
-
-        var created: WatchResponse { self.stream.created }
+        let created: WatchResponse
+        let receive: @Sendable () async throws -> WatchResponse?
+        /// A failure shows in the stream itself.
+        let requestProgress: @Sendable () async -> Void
 
         func next() async throws(Failure) -> WatchResponse? {
-            let response = try await LoadConnection.sending { try await self.stream.next() }
-            return response.map { self.namespace?.stripped($0) ?? $0 }
+            try await LoadConnection.sending(self.receive)
         }
-
-        /// A failure shows in the stream itself.
-        func requestProgress() async { try? await self.stream.requestProgress() }
     }
 
     private let client: EtcdClient
     private let namespace: Namespace?
     private let space: SpaceGuard?
+    /// The apiserver that takes the key-value requests and watches in place of the member.
+    var api: APIClient?
 
     init(_ client: EtcdClient, namespace: Namespace?, space: SpaceGuard? = nil) {
         self.space = space
@@ -47,6 +45,7 @@ package struct LoadConnection: Sendable {
     }
 
     package func perform(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
+        if let api = self.api { return try await api.perform(request) }
         let response = try await self.storing(request.storedBytes) {
             try await self.client.perform(self.namespace?.confined(request) ?? request)
         }
@@ -77,15 +76,22 @@ package struct LoadConnection: Sendable {
     }
 
     func watch(_ request: WatchCreateRequest) async throws(Failure) -> Watch {
+        if let api = self.api { return try await api.watch(request) }
         let request = self.namespace?.confined(request) ?? request
         let stream = try await Self.sending {
             try await self.client.watch(request, fragments: .passed)
         }
-        return Watch(stream: stream, namespace: self.namespace)
+        return Watch(created: stream.created) {
+            try await stream.next().map { self.namespace?.stripped($0) ?? $0 }
+        } requestProgress: {
+            try? await stream.requestProgress()
+        }
     }
 
     /// Connects and logs in; the first request repeats whatever has failed.
-    func open() async { _ = try? await self.client.status(timeout: .seconds(5)) }
+    func open() async {
+        if self.api == nil { _ = try? await self.client.status(timeout: .seconds(5)) }
+    }
 
     func status() async throws(EtcdClientError) -> StatusResponse { try await self.client.status() }
 
@@ -124,6 +130,8 @@ package struct LoadConnection: Sendable {
     ) async throws(Failure) -> Reply {
         do {
             return try await body()
+        } catch let failure as Failure {
+            throw failure
         } catch let refusal as Namespace.Refusal {
             throw Failure(outcome: .fail, label: History.notSent + refusal.reason)
         } catch let error as EtcdClientError {

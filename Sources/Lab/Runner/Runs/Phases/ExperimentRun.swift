@@ -20,7 +20,10 @@ package struct ExperimentRun: Sendable {
     /// Prepares a run: its directory says what will happen, but nothing is started.
     package init(_ plan: RunPlan) throws {
         self.plan = plan
-        let otherKeys = plan.experiment.otherKeys(data: plan.cluster.data)
+        let otherKeys = plan.experiment.otherKeys(
+            data: plan.cluster.data,
+            kubernetes: plan.cluster.kubernetes
+        )
         let sharesStore =
             otherKeys != nil || !plan.experiment.programs.isEmpty
             || plan.cluster.lacks.contains(.emptyStart)
@@ -35,6 +38,7 @@ package struct ExperimentRun: Sendable {
                 : plan.cluster.profile == nil && otherKeys == nil ? "/tern-workload/" : ownPrefix
         )
         facts.settings += plan.settings + .present(["otherKeys": otherKeys])
+        if plan.experiment.workload.kind == .api { facts.apiservers = plan.cluster.apiserverNames }
         self.session = try RunSession(
             plan.experiment,
             plan.script,
@@ -123,7 +127,9 @@ package struct ExperimentRun: Sendable {
         try? catalog.announce(run: directory)
         defer { catalog.withdraw(run: directory) }
         try await RunSupervision.owning(supervisor, of: self.plan.cluster, self.session) {
-            try await RunPhases(self.session, on: $0.roster, under: $0).run()
+            let target: any LoadTarget =
+                self.plan.experiment.workload.kind == .api ? try await APITarget($0) : $0.roster
+            try await RunPhases(self.session, on: target, under: $0).run()
         }
     }
 }

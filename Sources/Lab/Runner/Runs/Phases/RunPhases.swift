@@ -68,9 +68,19 @@ struct RunPhases: Sendable {
         }
         let isHealed = await self.nemesis?.healAll()
         let finale = RunFinale(target: self.target, session: session)
-        defer { Task { await finale.shutdown() } }
+        // The members behind apiservers must recover and agree too.
+        let members =
+            self.target is APITarget
+            ? self.supervision.map { RunFinale(target: $0.roster, session: session) } : nil
+        defer {
+            Task {
+                await finale.shutdown()
+                await members?.shutdown()
+            }
+        }
         // The store is not held to a recovery that the lab prevents.
         if let nemesis = self.nemesis, isHealed == true {
+            if let members { try await self.awaitRecovery(members, nemesis) }
             try await self.awaitRecovery(finale, nemesis)
         }
         // The owner of a cluster may leave members down.
@@ -90,7 +100,7 @@ struct RunPhases: Sendable {
             session.note("no final read succeeded through \(names)")
         }
         if session.experiment.expectations.agreement, !session.lacks.contains(.hashes) {
-            await finale.compareMembers()
+            await (members ?? finale).compareMembers()
         }
         try Task.checkCancellation()
     }

@@ -35,6 +35,8 @@ package struct RunSession: Sendable {
         var dependencies: [String] = []
         var hasPrivateData = false
         var extraTime = Duration.zero
+        /// The apiservers, if the load goes to them.
+        var apiservers: [String] = []
     }
 
     package let experiment: Experiment
@@ -102,6 +104,9 @@ package struct RunSession: Sendable {
         if !facts.dependencies.isEmpty {
             header.append(.init("dependencies", facts.dependencies.joined(separator: " ")))
         }
+        if !facts.apiservers.isEmpty {
+            header.append(.init("apiservers", facts.apiservers.joined(separator: " ")))
+        }
         if !facts.lacks.isEmpty {
             header.append(
                 .init(History.lacksField, facts.lacks.map(\.rawValue).joined(separator: " "))
@@ -112,7 +117,7 @@ package struct RunSession: Sendable {
             clock: clock,
             header: header + (facts.prefix.map { [.init("prefix", $0)] } ?? [])
                 + (facts.links.map { [LabEvent.Field("links", $0)] } ?? []),
-            members: script.members,
+            members: script.members + facts.apiservers,
             workload: experiment.workload.workload(
                 clients: experiment.clients,
                 seed: script.workloadSeed

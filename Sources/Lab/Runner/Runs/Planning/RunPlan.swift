@@ -217,12 +217,12 @@ extension RunPlan.Options {
         if spec.store.profile?.lacks.contains(.emptyStart) == true {
             _ = try experiment.shareStore("on a store with keys of its own")
         }
-        if let keys = experiment.otherKeys(data: spec.data) {
+        if let keys = experiment.otherKeys(data: spec.data, kubernetes: spec.kubernetes) {
             _ = try experiment.shareStore("with \(keys)")
         }
         if var nemesis = experiment.nemesis {
             nemesis.avoidsLeader = spec.store.profile?.lacks.contains(.leader)
-            nemesis.dependencies = spec.dependencies.map(\.name)
+            nemesis.dependencies = spec.serviceNames
             experiment.disturbance = .nemesis(nemesis)
         }
         return (experiment, spec)

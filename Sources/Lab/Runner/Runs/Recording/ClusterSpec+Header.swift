@@ -18,7 +18,7 @@ extension ClusterSpec {
             flags[variable.name.dropFirst(5).lowercased().replacing("_", with: "-")] =
                 variable.value
         }
-        for flag in self.store.flags { flags[flag.name] = flag.value }
+        for flag in self.store.flags(for: self.store.kind) { flags[flag.name] = flag.value }
         for member in self.members {
             for flag in member.flags { flags["\(member.name):\(flag.name)"] = flag.value }
         }
@@ -52,6 +52,10 @@ extension ResolvedCluster {
         return .present([
             "zones": zones.isEmpty ? nil : zones.joined(separator: " "),
             "conditions": self.conditionsText, "data": self.data?.text,
+            "kubernetes": self.kubernetes.map {
+                "\($0.topology.rawValue) etcd, \(Figures.quantity($0.ports.count, "apiserver"))"
+            },
+            "components": self.kubernetes == nil ? nil : self.componentNames.joined(separator: " "),
         ])
     }
 }

@@ -11,6 +11,8 @@ actor RunEvents {
     private let board: RunBoard
     private let roster: RunRoster
     nonisolated let services: ServiceJournal
+    nonisolated let apiRevisions = APIRevisions()
+    private var components: ComponentJournal
     /// When each backup file was last completed, on the run's clock.
     private var backupTimes: [String: Int64] = [:]
     /// The lost connections to hosts, which several members may share.
@@ -23,6 +25,10 @@ actor RunEvents {
         self.recorder = session.recorder
         self.board = session.board
         self.services = ServiceJournal(session)
+        self.components = ComponentJournal(
+            session: session,
+            logs: ClusterDirectory(path: roster.access.cluster.stateDirectory).logsPath
+        )
     }
 
     /// Follows the supervisor's events until it ends or the task is cancelled.
@@ -43,6 +49,9 @@ actor RunEvents {
     private func take(_ event: SupervisorEvent) {
         switch event {
         case .member(let event): self.take(event)
+        case .service(let event)
+        where self.roster.access.cluster.componentNames.contains(event.member):
+            self.components.take(event)
         case .service(let event): self.services.take(event)
         case .leader(let change):
             self.board.leads(change.member, term: Int64(clamping: change.term))
@@ -60,6 +69,7 @@ actor RunEvents {
                 self.recorder.doubt("The clients could not follow a change of members: \(error).")
             }
         case .restore(let restore):
+            self.apiRevisions.restore(at: restore.revision + restore.bump)
             let event = RestoreEvent(
                 revision: restore.revision,
                 bump: restore.bump,

@@ -9,6 +9,9 @@ package struct ClientSettings {
     private let cluster: String
     private var flags: [(name: String, value: String)]
     private var passwordFile: String?
+    private var kubeconfig: String?
+    /// The `kubectl` beside the cluster's apiserver, if there is one.
+    package private(set) var kubectl: String?
     /// The words that run a client in the members' network; none if this process reaches them.
     package let entry: [String]
 
@@ -31,6 +34,10 @@ package struct ClientSettings {
             flags = (files?.named ?? []).map { ($0.name, $0.path) }
             if let files, files.cacert == nil, first.signsItself(.client) {
                 flags += [("insecure-transport", "false"), ("insecure-skip-tls-verify", "true")]
+            }
+            self.kubeconfig = KubernetesSecrets(cluster)?.kubeconfig
+            self.kubectl = cluster.kubernetes?.binaries.flatMap {
+                Executables.find("\($0)/kubectl")
             }
             if cluster.users != nil { self.passwordFile = ClusterSecrets(cluster).passwordFile }
         }
@@ -65,6 +72,8 @@ package struct ClientSettings {
             .joined(separator: "\n")
     }
 
+    package var hasKubernetes: Bool { self.kubeconfig != nil }
+
     /// A sentence for clients that cannot reach the members from here; nil if they can.
     package var networkNote: String? {
         self.entry.isEmpty
@@ -77,6 +86,7 @@ package struct ClientSettings {
     ///
     /// It has no options if the cluster needs no credentials and `ternctl` finds it.
     package var greeting: String {
+        guard self.kubeconfig == nil else { return "\(self.exec) kubectl get namespaces" }
         let beside = (try? Executables.current()).map { Files.parent(of: $0) + "/ternctl" }
         let client =
             Executables.find("ternctl") == nil
@@ -105,8 +115,10 @@ package struct ClientSettings {
     }
 
     private var shown: [(name: String, value: String?)] {
-        Self.names.map { name in
+        var own: [(name: String, value: String?)] = [(LabState.clusterVariable, self.cluster)]
+        if let kubeconfig = self.kubeconfig { own.append(("KUBECONFIG", kubeconfig)) }
+        return Self.names.map { name in
             (LabState.variable(for: name), self.flags.first { $0.name == name }?.value)
-        } + [(LabState.clusterVariable, self.cluster)]
+        } + own
     }
 }

@@ -95,6 +95,36 @@ package struct ClusterReadiness: Sendable {
             of: members.map(\.process.member),
             hasLeaders: !cluster.lacks.contains(.leader)
         )
+        for service in cluster.components where members.count == cluster.members.count {
+            try await self.awaitComponent(service, since: status)
+        }
+    }
+
+    private func awaitComponent(_ service: Service, since before: ClusterStatus) async throws {
+        let log = "\(ClusterDirectory(path: before.directory).logsPath)/\(service.name).log"
+        let restarts = before.services?.first { $0.member == service.name }?.restarts ?? 0
+        let isReady = try await pollUntil(
+            within: service.readiness.timeout,
+            every: .milliseconds(200)
+        ) {
+            guard
+                let process = try await self.client.status().services?.first(where: {
+                    $0.member == service.name
+                })
+            else { return false }
+            guard process.restarts < restarts + Self.exitsMax else {
+                throw ControlError(
+                    "\(service.name) terminates before it is ready: \(LastWords.of(logAt: log)); its log is \(log)"
+                )
+            }
+            return ![.starting, .waiting].contains(process.state)
+        }
+        try Task.checkCancellation()
+        guard isReady else {
+            throw ControlError(
+                "\(service.name) was not ready within \(Quantity.text(of: service.readiness.timeout)); its log is \(log)"
+            )
+        }
     }
 
     /// Gives the supervisor, which asks the members several times a second, a moment to notice that they

@@ -105,6 +105,10 @@ actor Roster {
     func end(isOrderly: Bool) async {
         self.isEnded = true
         let leader = self.observer.leader.member
+        // They have no state, and their watches would delay the members' shutdown.
+        for name in self.cluster.componentNames.reversed() {
+            try? await self.launchers.services.kill(name, signal: 9, hold: true)
+        }
         await self.observer.stop()
         await self.clients.shutdown()
         await self.host.end(isOrderly: isOrderly, leader: leader)

@@ -18,6 +18,15 @@ extension Supervisor {
         }
     }
 
+    /// Starts the Kubernetes components, which wait for the members by themselves.
+    func startComponents(of cluster: ResolvedCluster) async throws {
+        let renderer = UnitRenderer(cluster, source: ResolvedCluster.recordName)
+        for service in cluster.components {
+            try await self.services.install(service, unit: renderer.service(forComponent: service))
+            try await self.services.start(service.name)
+        }
+    }
+
     /// Starts the instances of one program, and returns when they are ready.
     func launch(
         _ instances: [Service],

@@ -79,6 +79,7 @@ actor Supervisor {
                 try await self.host.start(member.name)
             }
         }
+        try await self.startComponents(of: cluster)
         guard let pending = cluster.pendingOperation else {
             // The copies of a restore that was interrupted before it stopped any member.
             for path in cluster.localStorage where !cluster.hasForeignUnits {

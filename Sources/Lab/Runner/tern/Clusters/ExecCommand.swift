@@ -58,12 +58,21 @@ struct ExecCommand: AsyncParsableCommand {
         let flags = words.filter { isClient && $0.hasPrefix("--") }.map {
             LabState.variable(for: String($0.dropFirst(2).prefix { $0 != "=" }))
         }
+        var arguments = Array(OwnArguments.all.suffix(words.count))
         // Otherwise nsenter would report it, in its own words.
-        let isMissing = Executables.find(words[words.startIndex]) == nil
+        var isMissing = Executables.find(words[words.startIndex]) == nil
+        if words.first == "kubectl", isMissing, let kubectl = settings.kubectl {
+            (arguments[0], isMissing) = (Array(kubectl.utf8), false)
+        }
+        if words.first == "kubectl", !settings.hasKubernetes {
+            note(
+                "warning: cluster \(status.name) has no kubernetes section, so kubectl uses your own kubeconfig"
+            )
+        }
         // As they were given: the parser has made text of them, and a key need not be.
         let failure = OwnArguments.become(
             (isMissing ? [] : settings.entry).map { Array($0.utf8) }
-                + OwnArguments.all.suffix(words.count),
+                + arguments,
             variables: try settings.variables().map { ($0, flags.contains($0) ? nil : $1) }
         )
         note(

@@ -1,0 +1,68 @@
+import Basics
+package import ClusterModel
+import Platform
+package import TLS
+
+/// The certificates and the kubeconfig of a control plane, with a CA of their own as in kubeadm.
+package struct KubernetesSecrets {
+    let path: String
+    private let ports: [Int]
+
+    package init?(_ cluster: ResolvedCluster) {
+        guard let plane = cluster.kubernetes else { return nil }
+        self.path = "\(ClusterSecrets(cluster).path)/kubernetes"
+        self.ports = plane.ports
+    }
+
+    /// It has a context for each apiserver, and selects the first.
+    package var kubeconfig: String { "\(self.path)/kubeconfig" }
+
+    /// The TLS settings of the administrator.
+    package var client: TLSSettings {
+        var settings = TLSSettings(authorities: self.pair("ca").certificate)
+        settings.pair = self.pair("admin")
+        return settings
+    }
+
+    func pair(_ name: String) -> TLSSettings.Pair {
+        .init(certificate: "\(self.path)/\(name).crt", key: "\(self.path)/\(name).key")
+    }
+
+    /// Makes the files that are missing, and writes the kubeconfig.
+    func prepare() throws {
+        try Files.makeDirectories(self.path)
+        let wanted: [(String, Issuance.Usage?)] = [
+            ("ca", nil), ("apiserver", .server), ("service-account", .server), ("admin", .client),
+        ]
+        for (name, usage) in wanted where !Files.exists(self.pair(name).certificate) {
+            var issuance = Issuance(
+                commonName: "tern-\(name)",
+                hosts: usage == .server ? PKIDirectory.loopback : [],
+                usage: usage,
+                days: 3_650
+            )
+            if usage == .client { issuance.organization = "system:masters" }
+            let made = try issuance.issue(by: usage == nil ? nil : Authority(self.pair("ca")))
+            try Files.writeAtomically(made.key, to: self.pair(name).key, mode: 0o600)
+            try Files.writeAtomically(made.certificate, to: self.pair(name).certificate)
+        }
+        var lines = [
+            "apiVersion: v1", "kind: Config", "current-context: api1",
+            "users: [{name: admin, user: {client-certificate: admin.crt, client-key: admin.key}}]",
+            "clusters:",
+        ]
+        lines += self.ports.enumerated().map {
+            "- {name: api\($0 + 1), cluster: {server: 'https://127.0.0.1:\($1)', certificate-authority: ca.crt}}"
+        }
+        lines +=
+            ["contexts:"]
+            + self.ports.indices.map {
+                "- {name: api\($0 + 1), context: {cluster: api\($0 + 1), user: admin}}"
+            }
+        try Files.writeAtomically(
+            (lines.joined(separator: "\n") + "\n").utf8,
+            to: self.kubeconfig,
+            mode: 0o600
+        )
+    }
+}

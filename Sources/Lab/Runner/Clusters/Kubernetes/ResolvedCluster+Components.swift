@@ -1,0 +1,108 @@
+import Basics
+package import ClusterModel
+import Platform
+import TLS
+
+extension ResolvedCluster {
+    /// The apiservers, and then the controller-manager.
+    package var components: [Service] {
+        guard let plane = self.kubernetes, let secrets = KubernetesSecrets(self) else { return [] }
+        func component(
+            _ name: String,
+            _ program: String,
+            _ own: [ServerFlag],
+            _ extra: [ServerFlag]
+        ) -> Service {
+            var service = Service(name: name)
+            let flags = own.filter { flag in !extra.contains { $0.name == flag.name } } + extra
+            service.command = ["\(plane.binaries ?? "/usr/bin")/\(program)"] + flags.map(\.argument)
+            (service.directory, service.restart, service.readiness.timeout) = (
+                secrets.path, .always, .seconds(180)
+            )
+            return service
+        }
+        let apiservers = zip(self.apiserverNames, plane.ports).enumerated().map { index, server in
+            let members = plane.topology == .stacked ? [self.original.members[index]] : self.voters
+            var service = component(
+                server.0,
+                "kube-apiserver",
+                self.apiserverFlags(port: server.1, members, secrets),
+                plane.apiserverFlags
+            )
+            service.readiness.port = server.1
+            return service
+        }
+        let flags: KeyValuePairs = [
+            "kubeconfig": secrets.kubeconfig, "secure-port": "0",
+            "root-ca-file": secrets.pair("ca").certificate,
+            "service-account-private-key-file": secrets.pair("service-account").key,
+            "flex-volume-plugin-dir": "\(secrets.path)/plugins",
+        ]
+        var manager = component(
+            ControlPlane.controllerManager,
+            "kube-controller-manager",
+            flags.map { ServerFlag($0, $1) },
+            plane.controllerManagerFlags
+        )
+        manager.readiness.output = "acquired lease"
+        return apiservers + [manager]
+    }
+
+    private func apiserverFlags(
+        port: Int,
+        _ members: [ResolvedMember],
+        _ secrets: KubernetesSecrets
+    ) -> [ServerFlag] {
+        let client = self.clientFiles(for: members[0])
+        let flags: KeyValuePairs<String, String?> = [
+            "etcd-servers": members.map { "\($0.advertiseClientURL)" }.joined(separator: ","),
+            "etcd-cafile": client?.cacert, "etcd-certfile": client?.cert,
+            "etcd-keyfile": client?.key,
+            // An apiserver would call the webhooks and extension servers that a production snapshot names.
+            "etcd-prefix": self.hasPrivateData ? "/tern-registry" : nil,
+            "bind-address": "127.0.0.1", "advertise-address": "127.0.0.1", "secure-port": "\(port)",
+            "endpoint-reconciler-type": "none",
+            "tls-cert-file": secrets.pair("apiserver").certificate,
+            "tls-private-key-file": secrets.pair("apiserver").key,
+            "client-ca-file": secrets.pair("ca").certificate, "authorization-mode": "RBAC",
+            "service-account-issuer": "https://kubernetes.default.svc",
+            "service-account-key-file": secrets.pair("service-account").certificate,
+            "service-account-signing-key-file": secrets.pair("service-account").key,
+            "service-cluster-ip-range": "10.96.0.0/16",
+        ]
+        return flags.compactMap { name, value in value.map { ServerFlag(name, $0) } }
+    }
+
+    func checkComponentsAreInstalled() throws(ClustersError) {
+        guard let missing = self.components.first(where: { Executables.find($0.command[0]) == nil })
+        else { return }
+        throw ClustersError(
+            "starting cluster \(self.name)",
+            (self.kubernetes?.binaries == nil
+                ? "kube-apiserver is not in PATH" : "there is no \(missing.command[0])")
+                + "; run scripts/prepare kubernetes, or install kubernetes-server from conda-forge and set kubernetes.binaries to its directory"
+        )
+    }
+}
+
+extension UnitRenderer {
+    /// The unit of a Kubernetes component; its `HOME` keeps it away from the user's kubeconfig.
+    package func service(forComponent service: Service) -> Unit {
+        let words =
+            [UnitText.listItem(service.command[0])]
+            + service.command.dropFirst().map(UnitText.commandWord)
+        let lines = [
+            "# Rendered by Tern from \(self.source).", "", "[Unit]",
+            "Description=\(service.name) of cluster \(self.cluster.name)",
+            "PartOf=\(self.cluster.targetName)", "StartLimitBurst=0", "", "[Service]", "Type=exec",
+            "Environment=\(UnitText.listItem("HOME=\(service.directory)"))",
+            "ExecStart=\(words.joined(separator: " \\\n    "))",
+            "Restart=\(service.restart.rawValue)", "RestartSec=1", "TimeoutStartSec=0",
+            "TimeoutStopSec=10", "",
+        ]
+        return Unit(
+            name: "\(self.cluster.unitPrefix)-\(service.name).service",
+            text: lines.joined(separator: "\n")
+        )
+    }
+}

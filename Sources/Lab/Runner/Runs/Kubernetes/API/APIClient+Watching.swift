@@ -1,0 +1,122 @@
+import Basics
+import EtcdAPI
+import Foundation
+import HTTP
+import Histories
+import NIOCore
+import NIOHTTP1
+import NIOPosix
+
+extension APIClient {
+    private struct Change: Decodable {
+        var type: String
+        var object: APIObject
+    }
+
+    /// Opens a watch; one without a start revision begins after a list.
+    func watch(_ request: WatchCreateRequest) async throws(Failure) -> LoadConnection.Watch {
+        let (epoch, start) = self.revisions.with { ($0.epoch, $0.start) }
+        let version =
+            request.startRevision > 0
+            ? request.startRevision - 1 : try await self.list("", epoch).header?.revision ?? 0
+        // Until a cache has relisted, it replays events that the restore has undone.
+        guard version >= start else {
+            throw Failure(outcome: .fail, label: "its list is older than a restore")
+        }
+        let selector =
+            request.rangeEnd.isEmpty
+            ? "&fieldSelector=metadata.name%3D\(APIObject.name(of: request.key))" : ""
+        let lines = ResponseLines.stream(
+            "\(Self.collection)?watch=true&resourceVersion=\(version)\(selector)",
+            through: self
+        )
+        let status = await lines.first { _ in true }.map { String(decoding: $0, as: UTF8.self) }
+        guard status == "200" else {
+            throw Failure(outcome: .fail, label: status.map { "HTTP \($0)" } ?? "no connection")
+        }
+        return LoadConnection.Watch(
+            created: WatchResponse(header: ResponseHeader(revision: version), created: true)
+        ) {
+            let change = await lines.first { _ in true }.flatMap {
+                try? JSONDecoder().decode(Change.self, from: Data($0))
+            }
+            guard let change, change.type != "ERROR" else {
+                throw Failure(outcome: .fail, label: change?.object.reason ?? "the watch ended")
+            }
+            self.revisions.learn(change.object, epoch: epoch)
+            let object = change.object.keyValue
+            let event =
+                change.type == "DELETED"
+                ? Event(
+                    type: .delete,
+                    kv: EtcdAPI.KeyValue(key: object.key, modRevision: object.modRevision)
+                ) : Event(kv: object)
+            return WatchResponse(
+                header: ResponseHeader(revision: object.modRevision),
+                events: [event]
+            )
+        } requestProgress: {
+        }
+    }
+}
+
+/// Yields the status code of a response, and then each line of its body.
+private final class ResponseLines: ChannelInboundHandler {
+    typealias InboundIn = HTTPClientResponsePart
+
+    private let sink: AsyncStream<[UInt8]>.Continuation
+    private var rest: [UInt8] = []
+
+    private init(_ sink: AsyncStream<[UInt8]>.Continuation) { self.sink = sink }
+
+    static func stream(_ path: String, through client: APIClient) -> AsyncStream<[UInt8]> {
+        let (lines, sink) = AsyncStream.makeStream(of: [UInt8].self)
+        let loop = MultiThreadedEventLoopGroup.singleton.any()
+        let connection = loop.flatSubmit {
+            HTTPDialer.connect(
+                client.url,
+                tls: client.tls,
+                timeout: TimeAmount(client.timeout),
+                on: loop,
+                handler: ResponseLines(sink)
+            )
+        }
+        connection.whenFailure { _ in sink.finish() }
+        connection.whenSuccess { channel in
+            let head = HTTPRequestHead(
+                version: .http1_1,
+                method: .GET,
+                uri: path,
+                headers: ["Host": client.url.authority]
+            )
+            channel.pipeline.syncOperations.write(
+                NIOAny(HTTPClientRequestPart.head(head)),
+                promise: nil
+            )
+            channel.pipeline.syncOperations.writeAndFlush(
+                NIOAny(HTTPClientRequestPart.end(nil)),
+                promise: nil
+            )
+        }
+        sink.onTermination = { _ in connection.whenSuccess { $0.close(promise: nil) } }
+        return lines
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        switch Self.unwrapInboundIn(data) {
+        case .head(let head): self.sink.yield(Array("\(head.status.code)".utf8))
+        case .body(let bytes):
+            let lines = (self.rest + bytes.readableBytesView).split(
+                separator: 10,
+                omittingEmptySubsequences: false
+            )
+            for line in lines.dropLast() { self.sink.yield(Array(line)) }
+            self.rest = Array(lines.last ?? [])
+        case .end: self.sink.finish()
+        }
+    }
+
+    func channelInactive(context: ChannelHandlerContext) { self.sink.finish() }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) { self.sink.finish() }
+}

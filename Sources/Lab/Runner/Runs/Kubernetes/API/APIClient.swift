@@ -1,0 +1,201 @@
+import Verdicts
+import Basics
+import EtcdAPI
+import Foundation
+import HTTP
+import Histories
+import NIOCore
+import NIOPosix
+import TLS
+import WorkloadMessages
+
+/// Performs the requests of the workload `api` through one apiserver, and returns the responses in etcd's form.
+struct APIClient: Sendable {
+    typealias Failure = LoadConnection.Failure
+
+    static let namespace = "tern-workload"
+    static let collection = "/api/v1/namespaces/\(Self.namespace)/podtemplates"
+
+    let url: MemberURL
+    let tls: TLSContext
+    let timeout: Duration
+    let revisions: APIRevisions
+
+    func perform(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
+        let epoch = self.revisions.with(\.epoch)
+        switch request {
+        case .range(let range) where range.countOnly:
+            // The lab's test of recovery also waits for the watch cache to be filled after a restore.
+            _ = try await self.list(
+                "?resourceVersionMatch=NotOlderThan&resourceVersion=\(self.revisions.with(\.start))",
+                epoch
+            )
+            return .range(try await self.list("", epoch))
+        case .range(let range):
+            return .range(
+                try await range.rangeEnd.isEmpty ? self.get(range.key, epoch) : self.list("", epoch)
+            )
+        case .txn(let transaction): return .txn(try await self.write(transaction, epoch))
+        default: throw Self.unsupported
+        }
+    }
+
+    private static let unsupported = Failure(
+        outcome: .fail,
+        label: History.notSent + "the API has no such request"
+    )
+
+    func list(_ query: String, _ epoch: Int) async throws(Failure) -> RangeResponse {
+        let list = try await self.send("GET", Self.collection + query, epoch: epoch)
+        return Self.response(
+            (list?.items ?? []).map(\.keyValue).sorted { $0.key.lexicographicallyPrecedes($1.key) },
+            at: list?.revision ?? 0
+        )
+    }
+
+    private func get(_ key: [UInt8], _ epoch: Int) async throws(Failure) -> RangeResponse {
+        let (name, floor) = (APIObject.name(of: key), self.revisions.with(\.newest))
+        if let object = try await self.send(
+            "GET",
+            "\(Self.collection)/\(name)",
+            nilFor: [404],
+            epoch: epoch
+        ) {
+            return Self.response([object.keyValue], at: max(floor, object.revision))
+        }
+        let deletions = self.revisions.with { $0.deletions[key, default: (0, 0)] }
+        guard deletions.open > 0 || deletions.revision > floor else {
+            return Self.response([], at: floor)
+        }
+        return try await self.list("?fieldSelector=metadata.name%3D\(name)", epoch)
+    }
+
+    /// After a conflict it reads the object, as the transaction's other branch does.
+    private func write(_ transaction: TxnRequest, _ epoch: Int) async throws(Failure) -> TxnResponse
+    {
+        guard let compare = transaction.compare.first,
+            case .modRevision(let version)? = compare.targetUnion
+        else { throw Self.unsupported }
+        var response = TxnResponse()
+        for _ in 0..<3 {
+            if let (revision, result) = try await self.attempt(
+                transaction.success[0],
+                on: version,
+                epoch
+            ) {
+                (response.header, response.succeeded, response.responses) = (
+                    ResponseHeader(revision: revision), true, [result]
+                )
+                return response
+            }
+            let current: RangeResponse
+            do { current = try await self.get(compare.key, epoch) } catch {
+                throw Failure(outcome: .fail, label: error.label)
+            }
+            // The object that prevented a creation may have been deleted since.
+            if version == 0, current.kvs.isEmpty { continue }
+            (response.header, response.responses) = (
+                current.header, [ResponseOp(response: .responseRange(current))]
+            )
+            return response
+        }
+        throw Failure(outcome: .fail, label: "409 AlreadyExists, for an object that is not found")
+    }
+
+    /// Nil after a conflict.
+    private func attempt(
+        _ step: RequestOp,
+        on version: Int64,
+        _ epoch: Int
+    ) async throws(Failure) -> (Int64, ResponseOp)? {
+        switch step.request {
+        case .requestPut(let put)?:
+            let previous = version == 0 ? nil : self.revisions.with { $0.objects[version] }
+            guard version == 0 || previous != nil else { throw Self.unsupported }
+            let (method, path) =
+                version == 0 ? ("POST", "") : ("PUT", "/\(APIObject.name(of: put.key))")
+            return try await self.send(
+                method,
+                Self.collection + path,
+                APIObject.body(of: put, replacing: previous),
+                nilFor: version == 0 ? [409] : [404, 409],
+                epoch: epoch
+            )
+            .map { ($0.revision, ResponseOp(response: .responsePut(PutResponse()))) }
+        case .requestDeleteRange(let delete)? where version != 0:
+            self.revisions.with { $0.deletions[delete.key, default: (0, 0)].open += 1 }
+            let deleted = try await self.send(
+                "DELETE",
+                "\(Self.collection)/\(APIObject.name(of: delete.key))",
+                ["preconditions": ["resourceVersion": "\(version)"]],
+                nilFor: [404, 409],
+                epoch: epoch
+            )
+            self.revisions.with { state in
+                state.deletions[delete.key] = state.deletions[delete.key].map {
+                    ($0.open - 1, max($0.revision, deleted?.revision ?? 0))
+                }
+            }
+            return deleted.map {
+                (
+                    $0.revision,
+                    ResponseOp(response: .responseDeleteRange(DeleteRangeResponse(deleted: 1)))
+                )
+            }
+        default: throw Self.unsupported
+        }
+    }
+
+    /// Sends a request once; a 5xx, like a lost connection, leaves its outcome unknown.
+    func send(
+        _ method: String,
+        _ path: String,
+        _ body: [String: Any]? = nil,
+        nilFor answers: [Int] = [],
+        epoch: Int
+    ) async throws(Failure) -> APIObject? {
+        let response: HTTPResponse
+        do {
+            response = try await HTTPClient.send(
+                method,
+                self.url,
+                path: path,
+                headers: [("Content-Type", "application/json")],
+                body: body.map { Array(try JSONSerialization.data(withJSONObject: $0)) } ?? [],
+                tls: self.tls,
+                timeout: TimeAmount(self.timeout),
+                on: MultiThreadedEventLoopGroup.singleton.any()
+            ).get()
+        } catch {
+            let cause = error as? HTTPError
+            throw cause?.isUnsent == true
+                ? Failure(outcome: .fail, label: "no connection")
+                : Failure(
+                    outcome: .info,
+                    label: cause?.isSilence == true ? "timed out" : "connection lost"
+                )
+        }
+        let object = try? JSONDecoder().decode(APIObject.self, from: Data(response.body))
+        guard let object,
+            response.status < 300 && object.revision > 0 || answers.contains(response.status)
+        else {
+            throw Failure(
+                outcome: response.status / 100 == 4 ? .fail : .info,
+                label: "HTTP \(response.status)\(object?.reason.map { " \($0)" } ?? "")"
+            )
+        }
+        guard self.revisions.learn(object, epoch: epoch) else {
+            throw Failure(outcome: .info, label: "answered across a restore")
+        }
+        return response.status < 300 ? object : nil
+    }
+
+    private static func response(_ objects: [EtcdAPI.KeyValue], at revision: Int64) -> RangeResponse
+    {
+        RangeResponse(
+            header: ResponseHeader(revision: revision),
+            kvs: objects,
+            count: Int64(objects.count)
+        )
+    }
+}

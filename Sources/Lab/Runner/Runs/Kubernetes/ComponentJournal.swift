@@ -1,0 +1,36 @@
+import ClusterModel
+import Clusters
+import Verdicts
+
+/// Records the exits and restarts of Kubernetes components, and the controller-manager's lease.
+struct ComponentJournal {
+    let session: RunSession
+    let logs: String
+    var signalled: Set<String> = []
+    var exited: Set<String> = []
+
+    mutating func take(_ event: MemberEvent) {
+        let name = event.member
+        let change: ComponentEvent.Change
+        switch event.kind {
+        case .killed, .stopping:
+            self.signalled.insert(name)
+            return
+        case .started where self.exited.contains(name): change = .restarted
+        case .ready where name == ControlPlane.controllerManager: change = .acquiredLease
+        case .exited:
+            self.exited.insert(name)
+            let lines = (try? MemberLog.lastLines(500, of: "\(self.logs)/\(name).log")) ?? []
+            let hasLost =
+                lines.last {
+                    $0.contains("leaderelection lost") || $0.contains("to acquire leader lease")
+                }?.contains("lost") == true
+            change = self.signalled.remove(name) != nil ? .stopped : hasLost ? .lostLease : .exited
+        default: return
+        }
+        self.session.recorder.record(
+            ComponentEvent(change, of: name),
+            at: event.time - self.session.recorder.clock.origin
+        )
+    }
+}
