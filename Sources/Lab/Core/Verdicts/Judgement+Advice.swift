@@ -2,6 +2,9 @@ import Faults
 import Histories
 
 extension Judgement {
+    package static let reportAdvice =
+        "Next: open the report, which shows the violation beside the run's timeline."
+
     /// The likely causes of a verdict other than Holds, and the next step.
     var advice: [String] {
         guard self.status != .holds else { return [] }
@@ -14,7 +17,7 @@ extension Judgement {
         if self.status == .violated {
             let canShrink = self.course.faults.count > 1 && !history.isOfExistingCluster
             return causes + [
-                "Next: open the report, which shows the violation beside the run's timeline."
+                Self.reportAdvice
                     + (canShrink ? " tern shrink finds the faults that it needs." : "")
             ]
         }

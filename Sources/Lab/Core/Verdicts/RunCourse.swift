@@ -4,6 +4,7 @@ package import Histories
 /// What happened in a run, worked out once from its history: by it a run is judged, and told.
 package struct RunCourse: Sendable {
     package let history: History
+    package let setup: RecordedSetup
     /// What became of each fault, by the time it was asked for.
     package let faults: [FaultRecord]
     /// When the last thing happened: nanoseconds since the run's start.
@@ -62,7 +63,14 @@ package struct RunCourse: Sendable {
             end: duration
         )
         let losses = leaderships.elections(under: majority)
-        let causes = Attribution(to: faults, timeline, instances: program.instances, end: duration)
+        self.setup = RecordedSetup(of: history)
+        let causes = Attribution(
+            to: faults,
+            timeline,
+            self.setup,
+            instances: program.instances,
+            end: duration
+        )
         let index = RequestIndex(requests, in: history)
         self.history = history
         self.faults = faults
@@ -91,6 +99,11 @@ package struct RunCourse: Sendable {
         case .read: self.reads
         case .serializableRead, .other: self.search.acknowledgements(of: operations)
         }
+    }
+
+    /// Whether the load's requests went to apiservers instead of members.
+    package var isLoadOnAPI: Bool {
+        self.setup.apiservers.contains { self.failedRequests.members[$0] != nil }
     }
 
     /// The longest time for which the lab itself held somebody up; nil when it was never late.

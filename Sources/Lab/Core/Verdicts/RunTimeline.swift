@@ -62,6 +62,7 @@ package struct RunTimeline: Sendable {
             by: \.event.member
         )
         let names = Set(history.members).union(states.keys).union((self.roster ?? [:]).keys)
+            .subtracting(RecordedSetup(of: history).components)
         for name in names.sorted() where !name.isEmpty {
             let spans = Self.spans(of: states[name] ?? [], until: end)
             self.members.append((name, self.whilePresent(name, spans)))

@@ -10,11 +10,12 @@ extension BoardTile {
 
     /// Whether the workload's writes are acknowledged; nil if it has sent none lately.
     package static func writes(in history: History, now: Int64) -> BoardTile? {
+        let timeout = RecordedSetup(of: history).clientTimeout
         var acknowledged: Int64?
         var unanswered: [Int64] = []
         for operation in history.operations.reversed().prefix(20_000) {
             // Older requests had timed out by then.
-            if let acknowledged, operation.call < acknowledged - 2_000_000_000 { break }
+            if let acknowledged, operation.call < acknowledged - 2 * timeout { break }
             guard history.operationClass(operation) == .write else { continue }
             if history.acknowledges(operation, as: .write) {
                 acknowledged = max(acknowledged ?? 0, operation.ret)

@@ -24,9 +24,10 @@ extension ClusterStatus {
     /// The words are those of `tern status`.
     private func json(of member: MemberStatus) -> JSONText {
         let names = ["name", "state", "role", "version", "term", "revision", "lag"]
-        let cells = zip(names, ClusterText.cells(member, of: self)).map {
-            ($0, JSONText.string($1))
-        }
+        var words = ClusterText.cells(member, of: self)
+        // A member's status does not tell a candidate from a follower that has lost its leader.
+        if words[2] == "follower", member.observation?.leaderID == 0 { words[2] = "no leader" }
+        let cells = zip(names, words).map { ($0, JSONText.string($1)) }
         return .object(
             cells + [
                 ("id", .string(String(member.observation?.memberID ?? 0, radix: 16))),

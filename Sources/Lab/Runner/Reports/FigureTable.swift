@@ -20,8 +20,11 @@ extension RunReport {
     /// The tables that follow the table of faults, without the empty ones.
     package var figureTables: [FigureTable] {
         let elections = self.judgement.course.elections.filter { $0.fault == nil }
-        return [self.table(of: elections), self.otherOutages(beside: elections), self.failures]
-            .filter { !$0.rows.isEmpty }
+        return [
+            self.takeovers, self.table(of: elections), self.otherOutages(beside: elections),
+            self.failures, self.components,
+        ]
+        .filter { !$0.rows.isEmpty }
     }
 
     private func table(of elections: [Election]) -> FigureTable {
@@ -75,18 +78,54 @@ extension RunReport {
     private var failures: FigureTable {
         let whole = self.judgement.course.failedRequests
         let members = whole.members.keys.filter { !$0.isEmpty }.sorted()
-        let periods =
-            [("in the whole load", whole)]
-            + self.outages.map { ("during \(self.faults[$0.fault].shortTitle)", $0.failedRequests) }
+        let isAPI = self.judgement.course.isLoadOnAPI
+        var periods = [("in the whole load", whole)]
+        for row in self.clusterOutages {
+            periods.append(("during \(self.faults[row.fault].shortTitle)", row.failedRequests))
+            if isAPI, let late = row.lateFailedRequests {
+                periods.append(("… after its first 5 s", late))
+            }
+        }
         return FigureTable(
             id: "failed-requests",
             title: "Failed requests",
             lead:
-                "The share of requests that failed or timed out, in all and at each member. A request that times out also stands for those that its client could not send meanwhile.",
+                "The share of requests that failed or timed out, in all and at each \(isAPI ? "apiserver" : "member"). A request that times out also stands for those that its client could not send meanwhile.",
             heads: ["Failed requests", "All"],
             members: members,
-            rows: periods.filter { $1.total.failed > 0 }.map { title, counts in
+            rows: periods.filter { isAPI || $1.total.failed > 0 }.map { title, counts in
                 [title, counts.total.text] + members.map { counts.members[$0]?.text ?? "-" }
+            }
+        )
+    }
+
+    private var takeovers: FigureTable {
+        FigureTable(
+            id: "takeovers",
+            title: "Faults on the program",
+            lead:
+                "A takeover lasts from the fault on the holder of a resource to the first action of another instance.",
+            heads: ["Fault on the program", "Takeover"],
+            rows: zip(self.faults, self.assessment.events).compactMap { fault, event in
+                event.takeover.map { [OutageWords.title(fault), $0.text] }
+            }
+        )
+    }
+
+    private var components: FigureTable {
+        FigureTable(
+            id: "components",
+            title: "Kubernetes components",
+            lead:
+                "A controller-manager exits when it cannot renew its lease. That is no violation.",
+            heads: ["Component", "Lease", "Leases lost", "Other exits", "Restarts"],
+            rows: self.assessment.components.map { component in
+                let lease = component.holdsLease.map {
+                    [$0 ? "held" : "not held", "\(component.count(.lostLease))"]
+                }
+                return [component.name] + (lease ?? ["-", "-"]) + [
+                    "\(component.count(.exited))", "\(component.count(.restarted))",
+                ]
             }
         )
     }

@@ -78,7 +78,7 @@ package struct OutageWords {
 
     func recovery(_ outage: FaultOutage) -> String { Self.time(outage.recovery) }
 
-    private static func time(_ length: Int64?) -> String {
+    package static func time(_ length: Int64?) -> String {
         length.map { $0 == 0 ? "immediate" : Figures.duration($0) } ?? "not observed"
     }
 
@@ -121,7 +121,7 @@ extension RunReport {
     /// Explains the figures of the outage table that a restore or a program affects.
     package var outageNotes: [String] {
         var notes: [String] = []
-        if self.history.program != nil, !self.faults.isEmpty {
+        if self.history.program != nil, !self.clusterOutages.isEmpty {
             notes.append(
                 "These figures describe the cluster and the built-in workload, not your program."
             )

@@ -1,3 +1,5 @@
+import Faults
+import Histories
 import TerminalText
 import Verdicts
 
@@ -9,7 +11,94 @@ enum ReportFacts {
         var note = ""
     }
 
-    /// The facts, most asked for first; those that are not known are left out.
+    /// The main results.
+    static func figures(of report: RunReport) -> [Fact] {
+        let course = report.judgement.course
+        var facts: [Fact] = []
+        let elections = course.elections.filter { !$0.isCutShort }
+        if let slowest = elections.max(by: { $0.length < $1.length }) {
+            facts.append(
+                Fact(
+                    name: "longest failover",
+                    value: (slowest.newLeader == nil ? "over " : "")
+                        + Figures.duration(slowest.length),
+                    note: "of \(Figures.quantity(elections.count, "election"))"
+                )
+            )
+        }
+        let widest = course.writes.outages.max { $0.gap < $1.gap }
+        let outage = OutageWords.parts(
+            of: widest ?? course.writes.longestOutage(during: 0..<course.duration)
+        )
+        let isRestore = widest?.fault.map { course.faults[$0].isRestore } ?? false
+        facts.append(
+            Fact(
+                name: "longest write outage",
+                value: outage[0],
+                note: isRestore ? "in a restore" : outage.dropFirst().joined()
+            )
+        )
+        facts.append(
+            Fact(
+                name: "failed requests",
+                value: course.failedRequests.total.text,
+                note: "of the whole load, by time"
+            )
+        )
+        guard report.counts.ok > 0 else { return facts }
+        let latency = report.latency
+        return facts + [
+            Fact(
+                name: "median latency",
+                value: Figures.duration(latency.median),
+                note: "p99 \(Figures.duration(latency.p99)), max \(Figures.duration(latency.max))"
+            )
+        ]
+    }
+
+    /// The tested system; unknown settings are left out.
+    static func configuration(of report: RunReport) -> [Fact] {
+        let (details, setup) = (report.details, report.judgement.course.setup)
+        let size =
+            report.assessment.databaseSize.map {
+                [$0.first, $0.max].map(Figures.decimalBytes).distinct
+            } ?? []
+        let trips = report.assessment.roundTrips.map {
+            "\($0.zones.joined(separator: "–")) \(Figures.duration($0.measured))"
+        }
+        let hasTimeout = report.history.header.contains { $0.name == "clientTimeout" }
+        return [
+            Fact(name: "store", value: StoreName.text(details.store)),
+            Fact(
+                name: "cluster",
+                value: details.cluster,
+                note: report.timeline.members.map(\.name).joined(separator: ", ")
+            ),
+            Fact(name: "security", value: details.security),
+            Fact(name: "flags", value: RunDetails.words(of: details.flags).joined(separator: ", ")),
+            Fact(
+                name: "zones",
+                value: setup.zones.map { "\($0.name) (\($0.members.joined(separator: ", ")))" }
+                    .joined(separator: ", ")
+            ),
+            Fact(name: "conditions", value: details.conditions),
+            Fact(name: "measured round trips", value: trips.joined(separator: ", ")),
+            Fact(name: "data", value: details.data),
+            Fact(
+                name: "database",
+                value: size.first ?? "",
+                note: size.dropFirst().map { "grew to \($0)" }.joined()
+            ),
+            Fact(name: "Kubernetes", value: details.kubernetes),
+            Fact(name: "workload", value: details.workload),
+            Fact(
+                name: "client timeout",
+                value: hasTimeout ? SpanText.print(setup.clientTimeout) : ""
+            ),
+        ].filter { !$0.value.isEmpty }
+    }
+
+    /// The remaining facts of the run.
     static func facts(of report: RunReport) -> [Fact] {
         let details = report.details
         let counts = report.counts
@@ -18,12 +107,6 @@ enum ReportFacts {
         let rate = Double(counts.ok) * 1e9 / Double(duration)
         let facts = [
             Fact(name: "seed", value: String(details.seed)),
-            Fact(
-                name: "store",
-                value: StoreName.text(details.store),
-                note: RunDetails.words(of: details.flags).joined(separator: "; ")
-            ),
-            Fact(name: "security", value: details.security),
             Fact(
                 name: "duration",
                 value: Figures.duration(duration),
@@ -39,19 +122,7 @@ enum ReportFacts {
                     + "\(Figures.count(counts.info)) unknown; \(Self.kinds(counts))"
             ),
             Fact(name: "throughput", value: "\(Figures.count(Int(rate.rounded()))) ok/s"),
-            Fact(
-                name: "latency",
-                value: Figures.duration(report.latency.median),
-                note: "median; p99 \(Figures.duration(report.latency.p99)), "
-                    + "max \(Figures.duration(report.latency.max))"
-            ),
-            Fact(
-                name: "cluster",
-                value: details.cluster,
-                note: report.timeline.members.map(\.name).joined(separator: ", ")
-            ),
             Fact(name: "links", value: details.links, note: LinkWords.note(on: details.links)),
-            Fact(name: "workload", value: details.workload),
             Fact(
                 name: "members agree",
                 value: report.agreement.map(Self.answer) ?? "",

@@ -30,6 +30,13 @@ package struct RunDetails: Sendable, Hashable {
     /// That of a single member is named `MEMBER:NAME`.
     package var flags: [String: String] = [:]
     package var electionBound: ElectionBound?
+    /// The user's name and description of the experiment.
+    package var title = ""
+    package var description = ""
+    /// The standing conditions of links and disks, the initial data and the control plane, as text.
+    package var conditions = ""
+    package var data = ""
+    package var kubernetes = ""
 
     /// The start of the name of a flag's field in a history's header.
     package static let flagPrefix = "flag."

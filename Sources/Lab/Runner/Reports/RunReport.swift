@@ -33,7 +33,10 @@ package struct RunReport: Sendable {
 
     package let judgement: Judgement
     package private(set) var details: RunDetails
+    package let assessment: Assessment
     let clock: LoadClock
+    /// The number that is shown for each fault's ID, because IDs need not be in order of time.
+    var faultNumbers: [Int: Int]
     package let counts: Counts
     package let latency: Latency
     /// All errors, most frequent first.
@@ -43,6 +46,10 @@ package struct RunReport: Sendable {
         let history = judgement.course.history
         self.judgement = judgement
         self.details = details
+        self.assessment = Assessment(of: judgement)
+        self.faultNumbers = Dictionary(zip(judgement.course.faults.map(\.id), 1...)) { first, _ in
+            first
+        }
         self.clock = LoadClock(judgement.course)
         self.counts = Self.counts(history)
         self.latency = Self.latency(history)
@@ -114,7 +121,16 @@ extension RunReport {
     package var reason: String { self.judgement.reason }
     package var doubts: [String] { self.judgement.doubts }
     /// The sentences that follow the verdict, with times since the start of the load.
-    var remarks: [String] { self.judgement.remarks.map(self.clock.rebased) }
+    var remarks: [String] { self.assessment.remarks.map(self.clock.rebased) }
+    package var findings: [String] {
+        self.assessment.findings.map { self.clock.rebased($0.sentence) }
+    }
+    /// The rows of `outages` without the faults on the user's program.
+    package var clusterOutages: [FaultOutage] {
+        self.outages.filter { self.assessment.events[$0.fault].takeover == nil }
+    }
+
+    func number(of fault: FaultRecord) -> Int { self.faultNumbers[fault.id] ?? fault.id }
 }
 
 extension ExpectationResult {

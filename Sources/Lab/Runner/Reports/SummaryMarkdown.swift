@@ -21,6 +21,7 @@ struct SummaryMarkdown {
         let parts = [
             summary.verdict(), summary.remarks(), summary.violation(), summary.furtherViolations(),
             summary.doubts(),
+            summary.configuration(), summary.findings(), summary.events(),
             summary.expectations(),
             summary.outages(), summary.figureTables(), summary.restores(), summary.probes(),
             summary.errors(),
@@ -48,6 +49,35 @@ struct SummaryMarkdown {
 
     private func remarks() -> String {
         self.report.remarks.map(Self.paragraph).joined(separator: "\n\n")
+    }
+
+    private func configuration() -> String {
+        let details = self.report.details
+        let rows = ReportFacts.configuration(of: self.report).map { [$0.name, $0.value, $0.note] }
+        let parts =
+            [details.title, details.description].filter { !$0.isEmpty }.map(Self.paragraph)
+            + (rows.isEmpty ? [] : [Self.table(["", "", ""], rows)])
+        return parts.isEmpty ? "" : (["### Configuration"] + parts).joined(separator: "\n\n")
+    }
+
+    private func findings() -> String {
+        let items = self.report.findings.map { "\n- \(Self.paragraph($0))" }
+        return items.isEmpty ? "" : "### Findings\n" + items.joined()
+    }
+
+    private func events() -> String {
+        let table = EventTable(report: self.report)
+        if table.isEmpty { return "" }
+        let rows =
+            self.report.outages.map(table.cells)
+            + self.report.assessment.notRun.map {
+                [$0.step, "not run: \($0.reason)", "-", "-", "-"]
+            }
+        return [
+            "### Events", Self.table(EventTable.heads.map { $0.lowercased() }, rows),
+            self.report.timesNote,
+        ]
+        .compactMap(\.self).joined(separator: "\n\n")
     }
 
     private func violation() -> String {
@@ -98,10 +128,10 @@ struct SummaryMarkdown {
 
     private func outages() -> String {
         let hasCatchUps = self.words.hasCatchUps
-        let rows = self.report.outages.map { outage in
+        let rows = self.report.clusterOutages.map { outage in
             let fault = self.report.faults[outage.fault]
             var row = [
-                "\(fault.id)", OutageWords.title(fault),
+                "\(self.report.number(of: fault))", OutageWords.title(fault),
                 self.report.clock.window(fault.requestedStart, fault.requestedEnd),
                 self.words.effective(fault),
                 self.words.newLeader(outage),
@@ -145,7 +175,10 @@ struct SummaryMarkdown {
     private func probes() -> String {
         let rows = self.report.faults.flatMap { fault in
             fault.probes.filter { !$0.passed }.map { probe in
-                ["\(fault.id)", fault.title, probe.phase.rawValue, probe.name, probe.detail]
+                [
+                    "\(self.report.number(of: fault))", fault.title, probe.phase.rawValue,
+                    probe.name, probe.detail,
+                ]
             }
         }
         if rows.isEmpty { return "" }
@@ -165,7 +198,9 @@ struct SummaryMarkdown {
     }
 
     private func facts() -> String {
-        let rows = ReportFacts.facts(of: self.report).map { [$0.name, $0.value, $0.note] }
+        let rows = (ReportFacts.figures(of: self.report) + ReportFacts.facts(of: self.report)).map {
+            [$0.name, $0.value, $0.note]
+        }
         return "### Run\n\n" + Self.table(["", "", ""], rows)
     }
 

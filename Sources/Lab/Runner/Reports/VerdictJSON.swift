@@ -43,6 +43,7 @@ enum VerdictJSON {
         ]
         return JSONText.object(
             fields + Self.figures(of: report.judgement.course) + Self.program(report)
+                + Self.assessment(report.assessment)
         ).indented()
     }
 
@@ -70,27 +71,29 @@ enum VerdictJSON {
 
     private static func run(_ report: RunReport) -> JSONText {
         let details = report.details
-        return .object([
-            ("id", .string(details.id)),
-            ("experiment", .string(details.experiment)),
-            ("workload", .string(details.workload)),
-            ("cluster", .string(details.cluster)),
-            ("members", .strings(report.timeline.members.map(\.name))),
-            ("store", .string(details.store)),
-            (
-                "flags",
-                .object(
-                    details.flags.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) }
-                )
-            ),
-            ("electionBound", details.electionBound.map { Self.span($0.from, $0.to) } ?? .null),
-            ("security", details.security.isEmpty ? .null : .string(details.security)),
-            ("lab", .string(details.lab)),
-            // A string: programs that read numbers as doubles would lose a seed's low bits.
-            ("seed", .string(String(details.seed))),
-            ("startedAt", .string(details.startedAt)),
-            ("duration", .integer(report.duration)),
-        ])
+        return .object(
+            [
+                ("id", .string(details.id)),
+                ("experiment", .string(details.experiment)),
+                ("workload", .string(details.workload)),
+                ("cluster", .string(details.cluster)),
+                ("members", .strings(report.timeline.members.map(\.name))),
+                ("store", .string(details.store)),
+                (
+                    "flags",
+                    .object(
+                        details.flags.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) }
+                    )
+                ),
+                ("electionBound", details.electionBound.map { Self.span($0.from, $0.to) } ?? .null),
+                ("security", details.security.isEmpty ? .null : .string(details.security)),
+                ("lab", .string(details.lab)),
+                // A string: programs that read numbers as doubles would lose a seed's low bits.
+                ("seed", .string(String(details.seed))),
+                ("startedAt", .string(details.startedAt)),
+                ("duration", .integer(report.duration)),
+            ] + Self.settings(report)
+        )
     }
 
     private static func operations(_ counts: RunReport.Counts) -> JSONText {
@@ -176,8 +179,10 @@ enum VerdictJSON {
             ("termsBurnt", .integer(outage.termsBurnt)),
             ("errors", .array(outage.errors.map(Self.error))),
             ("failedRequests", Self.failures(outage.failedRequests)),
+            ("failedRequestsAfter5s", outage.lateFailedRequests.map(Self.failures) ?? .null),
             ("probes", .array(fault.probes.map(Self.probe))),
         ]
+        fields += Self.event(report.assessment.events[outage.fault])
         let times = [
             (FaultMeasure.newLeader, outage.isElectionCutShort ? nil : outage.vacancy),
             (.writeOutage, isCutShort ? nil : outage.writeOutage?.time),

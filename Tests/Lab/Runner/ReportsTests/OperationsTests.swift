@@ -49,8 +49,8 @@ import Verdicts
     @Test func `the figures of a fault that a restore overlaps are not measurable`() throws {
         let report = OperationsRun.report(pausesDuringRestore: true)
         for form in [ReportForm.html, .markdown] {
-            // The election, both outages, and the note.
-            #expect(report.text(as: form).ranges(of: "not measurable").count == 4)
+            // The election in two tables, both outages, and the note.
+            #expect(report.text(as: form).ranges(of: "not measurable").count == 5)
             #expect(!self.report.text(as: form).contains("not measurable"))
         }
         let data = Data(report.text(as: .json).utf8)

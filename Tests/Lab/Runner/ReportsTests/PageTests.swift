@@ -80,6 +80,10 @@ import Verdicts
         ]
         for section in sections { #expect(ids.contains(section), "no \(section)") }
         #expect(Set(ids).count == ids.count)
+        let first = page.elements.filter { $0.name == "section" }.prefix(3).map {
+            $0.attributes["id"]
+        }
+        #expect(first == ["findings", "events", "timeline"])
         #expect(page.elements.filter { $0.name == "h1" }.count == 1)
         for table in page.elements where table.name == "th" {
             #expect(table.attributes["scope"] != nil)

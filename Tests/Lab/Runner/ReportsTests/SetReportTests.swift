@@ -1,6 +1,7 @@
 import Basics
 import Foundation
 import Reports
+import TestSupport
 import Testing
 import Verdicts
 
@@ -95,6 +96,75 @@ import Verdicts
         var set = self.set([1, 2, 3, 4, 5, 6], [901, 902, 903, 904, 905])
         set.runs[0].faults[0].times = [:]
         #expect(SetReport(set).comparisons.isEmpty)
+        #expect(SetReport(set).sentence.contains("cannot tell"))
+    }
+
+    @Test func `a set opens with the better variant and its drawbacks`() {
+        var set = self.set([901, 902, 903, 904, 905], [101, 102, 103, 104, 105])
+        for index in set.runs.indices {
+            set.runs[index].needlessElections = index / 5 * 2
+            // Significant, but under a tenth.
+            set.runs[index].latency = ["p50": 1_000_000 + Int64(index)]
+            set.runs[index].store = "etcd 3.5.16"
+            set.runs[index].configuration = ["members": index < 5 ? "3" : "5", "links": "proxy"]
+        }
+        let report = SetReport(set)
+        #expect(
+            report.sentence
+                == "Holds: <b>=1 is better than <b>=0 in failover time (103 ms against 903 ms), but worse in"
+                + " needless elections (10 in 5 runs against 0 in 5 runs). 10 of 10 runs held."
+        )
+        #expect(
+            report.remarks.contains("  members: 3 | 5")
+                && !report.remarks.joined().contains("proxy")
+        )
+        #expect(
+            SetReport(self.set([1, 2, 3], [901, 902, 903])).sentence.hasPrefix(
+                "Holds: The samples cannot tell"
+            )
+        )
+    }
+
+    @Test func `a set takes needless elections and the figures of Kubernetes from its runs`() throws
+    {
+        var run = AssessedRun(["apiservers": "api1 api2", "components": "manager"])
+        try run.fault("pause n1", on: ["n1"], 1_000..<9_700)
+        // The fault's own election, one at its heal, and one without a fault.
+        for (term, time) in [(3, Int64(2_000)), (4, 10_000), (5, 18_000)] {
+            run.add(LeaderEvent(member: "n2", term: term), at: time)
+        }
+        run.add(ComponentEvent(.lostLease, of: "manager"), at: 8_000)
+        var details = RunDetails()
+        (details.store, details.kubernetes) = ("etcd 3.5.16", "v1.31")
+        let report = RunReport(
+            run.report(through: ["api1", "api2"], hang: 7_000..<9_000).judgement,
+            details: details
+        )
+        let directory = try TemporaryDirectory()
+        try report.text(as: .json).write(
+            toFile: "\(directory.path)/verdict.json",
+            atomically: true,
+            encoding: .utf8
+        )
+        var set = self.set()
+        set.runs = [try RunSample(RunFiles(path: directory.path))]
+        #expect(set.runs[0].needlessElections == 2)
+        #expect(
+            SetReport(set).remarks.first
+                == "With etcd 3.5.16, 25.0% of requests failed after the first 5 s of pause n1; the controller-manager lost its lease in 1 of 1 run."
+        )
+    }
+
+    @Test func `a replay has a table only for a time limit, and a shrink is no replay`() {
+        var set = self.set([1, 2])
+        set.sought = "newLeaderWithin"
+        #expect(!SetReport(set).table.isEmpty)
+        set.sought = "exclusive"
+        #expect(
+            SetReport(set).table.isEmpty && SetReport(set).sentence.contains("returned in 0 of 2")
+        )
+        set.planned = 0
+        #expect(SetReport(set).sentence.contains("Shrinking tried smaller experiments in 2 runs"))
     }
 
     @Test func `names stay text, and an unfinished set does not hold`() throws {

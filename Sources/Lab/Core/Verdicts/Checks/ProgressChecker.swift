@@ -48,7 +48,9 @@ struct ProgressChecker: Checker {
         guard missing.isEmpty else {
             return .undecided("At the end of the run, \(missing.joined(separator: "; ")).")
         }
-        var evidence = [Evidence(progress.writers.count, plan.needsOnlyOne ? "endpoint" : "voter")]
+        let server =
+            progress.writers.allSatisfy(course.setup.apiservers.contains) ? "apiserver" : "voter"
+        var evidence = [Evidence(progress.writers.count, plan.needsOnlyOne ? "endpoint" : server)]
         if !history.watches.isEmpty {
             evidence.append(
                 Evidence(

@@ -27,11 +27,24 @@ struct Attribution {
     /// In order of their requests.
     private let candidates: [Candidate]
     private let timeline: RunTimeline
+    private let components: [String]
 
     /// Faults on `instances`, the processes of the user's program, cause nothing in the cluster.
-    init(to faults: [FaultRecord], _ timeline: RunTimeline, instances: [String], end: Int64) {
+    ///
+    /// Faults on Kubernetes components cause no election, and only those on apiservers cause outages.
+    init(
+        to faults: [FaultRecord],
+        _ timeline: RunTimeline,
+        _ setup: RecordedSetup,
+        instances: [String],
+        end: Int64
+    ) {
+        let controllers = setup.components.filter { !setup.apiservers.contains($0) }
         self.timeline = timeline
-        self.candidates = faults.enumerated().filter { !$1.touches(instances) }.map {
+        self.components = setup.components
+        self.candidates = faults.enumerated().filter {
+            !$1.touches(instances) && !$1.touchesOnly(controllers)
+        }.map {
             let stop = max($1.requestedStart, $1.window(until: end).upperBound)
             return Candidate(position: $0, record: $1, time: $1.requestedStart...stop)
         }
@@ -51,7 +64,8 @@ struct Attribution {
             var election = election
             let loss = election.time.lowerBound
             let faults = near.1.filter {
-                !$0.record.isRestore && $0.time.lowerBound <= election.time.upperBound
+                !$0.record.isRestore && !$0.record.touchesOnly(self.components)
+                    && $0.time.lowerBound <= election.time.upperBound
             }
             let cause = self.cause(among: faults, near.0, leader: election.oldLeader)
             election.fault = cause?.position
@@ -149,6 +163,10 @@ extension FaultRecord {
     var ends: [String] { self.resolved.flatMap { $0.split(separator: ">").map(String.init) } }
 
     func touches(_ names: [String]) -> Bool { self.ends.contains(where: names.contains) }
+
+    func touchesOnly(_ names: [String]) -> Bool {
+        !self.resolved.isEmpty && self.resolved.allSatisfy(names.contains)
+    }
 }
 
 extension RunTimeline {

@@ -65,21 +65,20 @@ struct RequestIndex {
         }
     }
 
-    /// Twice the request timeout: a member that gets no request for longer has no waiting client.
-    private static let weightMax: Int64 = 2_000_000_000
-
     private var calls: [String: (all: Calls, failed: Calls)] = [:]
 
     init(_ requests: LoadRequests, in history: History) {
+        // A member that gets no request for longer has no waiting client.
+        let weightMax = 2 * requests.timeout
         for (member, own) in Dictionary(grouping: requests.operations, by: \.member) {
             var (all, failed) = (Calls(), Calls())
             var weight: Int64 = 1
             for (index, operation) in own.enumerated() {
                 // The last request has the weight of the one before.
                 if index + 1 < own.count {
-                    weight = max(1, min(Self.weightMax, own[index + 1].call - operation.call))
+                    weight = max(1, min(weightMax, own[index + 1].call - operation.call))
                 }
-                if operation.isOpen && operation.call > requests.end - Self.weightMax
+                if operation.isOpen && operation.call > requests.end - weightMax
                     || operation.outcome == .info && history.mayBlock(operation)
                 {
                     continue

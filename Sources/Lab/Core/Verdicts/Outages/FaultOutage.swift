@@ -76,9 +76,11 @@ package struct FaultOutage: Sendable, Hashable {
     package var needsCatchUp: Bool
     /// How many terms were begun between the fault's start and the end of its reach.
     package var termsBurnt: Int64
-    /// The errors of operations called from one second, the lab's request timeout, before the window
+    /// The errors of operations called from one client timeout before the window
     /// to its end, most frequent first.
     package var errors: [ErrorCount]
     /// The requests that were sent between its request and its end.
     package var failedRequests: FailedRequests
+    /// Those sent more than 5 s after it took effect; nil if it ended earlier.
+    package var lateFailedRequests: FailedRequests?
 }

@@ -42,6 +42,7 @@ struct Leaderships {
     private(set) var all: [Leadership] = []
 
     private let history: History
+    private let setup: RecordedSetup
     private let timeline: RunTimeline
     private let end: Int64
     /// The times of the faults on the links of clients.
@@ -55,6 +56,7 @@ struct Leaderships {
 
     init(history: History, timeline: RunTimeline, faults: [FaultRecord], end: Int64) {
         self.history = history
+        self.setup = RecordedSetup(of: history)
         self.timeline = timeline
         self.end = end
         let members = timeline.members.map(\.name)
@@ -214,14 +216,15 @@ struct Leaderships {
         let start = self.clientFaults.lazy.filter { $0.lowerBound < last }.map(\.upperBound)
             .reduce(max(served, leader.seen.lowerBound), max)
         let operations = self.history.operations
+        let timeout = self.setup.clientTimeout
         let waits = operations[operations.countInFront { $0.call <= start }...]
             .prefix { $0.call < last - LoadRequests.waitMin }
             .filter {
-                LoadRequests.time(of: $0).count >= LoadRequests.waitMin && self.reachesQuorum($0)
+                $0.wait(timeout: timeout).count >= LoadRequests.waitMin && self.reachesQuorum($0)
             }
         // Without requests near its end, the leader may have recovered meanwhile.
         guard
-            waits.contains(where: { last - LoadRequests.time(of: $0).upperBound < Self.survivalMin }
+            waits.contains(where: { last - $0.wait(timeout: timeout).upperBound < Self.survivalMin }
             )
         else { return nil }
         return waits.first?.call
@@ -233,7 +236,10 @@ struct Leaderships {
             operation.kind == .lease
                 || [.write, .read].contains(self.history.operationClass(operation))
         else { return false }
-        let times = self.disabled[self.history.members[Int(operation.member)]] ?? []
+        let member = self.history.members[Int(operation.member)]
+        // The member behind an apiserver is unknown.
+        if self.setup.apiservers.contains(member) { return false }
+        let times = self.disabled[member] ?? []
         return times[times.countInFront { $0.upperBound <= operation.call }...].first?.contains(
             operation.call
         ) != true

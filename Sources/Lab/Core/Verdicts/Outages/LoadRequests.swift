@@ -5,19 +5,20 @@ import Histories
 struct LoadRequests: Sendable {
     /// The shortest wait that is not ordinary latency, in nanoseconds.
     static let waitMin: Int64 = 100_000_000
-    /// The lab's request timeout.
-    private static let timeout: Int64 = 1_000_000_000
 
     /// In order of their calls.
     let operations: [Operation]
     /// The last call, or the time until which every member had a request to answer.
     let end: Int64
+    /// The clients' request timeout.
+    let timeout: Int64
     private let history: History
     private let expectedErrors: ExpectedErrors
 
     init(of history: History, _ timeline: RunTimeline, until duration: Int64) {
         let limit = timeline.loadEnd
         self.history = history
+        self.timeout = RecordedSetup(of: history).clientTimeout
         self.operations = history.operations.prefix { $0.call < limit }.filter {
             !history.wasWithheld($0)
         }
@@ -26,19 +27,13 @@ struct LoadRequests: Sendable {
         for operation in self.operations {
             ends[operation.member] = max(
                 ends[operation.member] ?? .min,
-                Self.time(of: operation).upperBound
+                operation.wait(timeout: self.timeout).upperBound
             )
         }
         self.end = max(
             self.operations.last?.call ?? 0,
             min(ends.values.min() ?? 0, limit, duration)
         )
-    }
-
-    /// The time for which a client waited; a request without a response is taken to have timed out.
-    static func time(of operation: Operation) -> Range<Int64> {
-        let end = operation.ret == .max ? operation.call + Self.timeout : operation.ret
-        return operation.call..<max(operation.call, end)
     }
 
     /// Whether a request failed only after a wait; the history has no time for the end of an unknown outcome.
@@ -54,6 +49,13 @@ struct LoadRequests: Sendable {
     func hasFailed(_ operation: Operation) -> Bool {
         operation.outcome != .ok && !self.expectedErrors.answers(operation)
             && !self.history.isDenied(operation)
+    }
+}
+
+extension Operation {
+    /// The time for which its client waited; a request without a response is taken to have timed out.
+    func wait(timeout: Int64) -> Range<Int64> {
+        self.call..<max(self.call, self.ret == .max ? self.call + timeout : self.ret)
     }
 }
 

@@ -125,7 +125,7 @@ struct OutageSearch: Sendable {
     private func waits(for wanted: OperationClass) -> [Wait] {
         let operations = self.requests.operations
         return operations.enumerated().compactMap { index, operation in
-            var time = LoadRequests.time(of: operation)
+            var time = operation.wait(timeout: self.requests.timeout)
             guard operation.outcome != .ok || time.count >= self.waitMin,
                 operation.outcome == .fail && self.requests.hasFailed(operation)
                     || !self.history.mayBlock(operation)

@@ -85,6 +85,7 @@ struct OutageTable {
         let reach = window.lowerBound..<self.reachEnd(of: window)
         let worst =
             elections.first { $0.newLeader == nil } ?? elections.max { $0.length < $1.length }
+        let late = window.lowerBound + 5_000_000_000
         return FaultOutage(
             fault: index,
             window: window,
@@ -98,7 +99,9 @@ struct OutageTable {
             errors: self.errors(within: window),
             failedRequests: self.requests.failures(
                 calledIn: min(fault.requestedStart, window.lowerBound)..<window.upperBound
-            )
+            ),
+            lateFailedRequests: late < window.upperBound
+                ? self.requests.failures(calledIn: late..<window.upperBound) : nil
         )
     }
 
@@ -146,9 +149,11 @@ struct OutageTable {
             recovered = moment
         }
         // A learner or a removed member gets no requests.
-        let voters = self.timeline.voters(at: healed)
+        let servers =
+            self.course.isLoadOnAPI
+            ? self.course.setup.apiservers : self.timeline.voters(at: healed)
         // A fault on a service has no member whose first answer would show the recovery.
-        if !fault.hit.contains(where: voters.contains),
+        if !fault.hit.contains(where: servers.contains),
             let outage = self.course.writes.outages.first(where: {
                 $0.time.contains(healed) || !$0.isClosed && $0.time.lowerBound <= healed
             })
@@ -156,7 +161,7 @@ struct OutageTable {
             guard outage.isClosed else { return nil }
             recovered = max(recovered, outage.time.upperBound)
         }
-        for member in fault.hit where voters.contains(member) {
+        for member in fault.hit where servers.contains(member) {
             guard let index = self.history.members.firstIndex(of: member) else { continue }
             guard
                 let moment = self.firstAnswer(through: Int16(index), from: healed, reach.upperBound)
@@ -205,7 +210,9 @@ struct OutageTable {
     }
 
     private func errors(within window: Range<Int64>) -> [FaultOutage.ErrorCount] {
-        let first = self.unacknowledged.countInFront { $0.call < window.lowerBound - 1_000_000_000 }
+        let first = self.unacknowledged.countInFront {
+            $0.call < window.lowerBound - self.course.setup.clientTimeout
+        }
         return ErrorTally.count(
             self.unacknowledged[first...].prefix { $0.call <= window.upperBound },
             labels: self.history.labels

@@ -11,8 +11,7 @@ extension RunCourse {
             let loss = outage.vacancy?.lowerBound
         else { return nil }
         let (operations, loadEnd) = (self.history.operations, self.timeline.loadEnd)
-        // The lab's requests time out after a second.
-        let oldest = operations.countInFront { $0.call < loss - 1_000_000_000 }
+        let oldest = operations.countInFront { $0.call < loss - self.setup.clientTimeout }
         var first = Int64.max
         for operation in operations[oldest...] {
             guard operation.call < min(first, loadEnd) else { break }

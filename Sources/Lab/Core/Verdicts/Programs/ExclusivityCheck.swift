@@ -21,9 +21,11 @@ package struct ExclusivityCheck: Checker, Sendable {
     /// The action of the later holder, and then that of the earlier one; empty without a violation.
     package private(set) var witness: [Action] = []
     private var doubts: [String] = []
+    private let faults: [FaultRecord]
     private var counts = (claims: 0, actions: 0)
 
     package init(_ events: [ProgramEvent], faults: [FaultRecord]) {
+        self.faults = faults
         if let line = events.first(where: { $0.kind == .malformed }) {
             self.doubts.append(
                 "\(line.instance) printed \"\(line.text)\", but the line takes a name and an optional integer."
@@ -45,21 +47,45 @@ package struct ExclusivityCheck: Checker, Sendable {
 
     package var finding: Finding? {
         guard let later = self.witness.first, let earlier = self.witness.last else { return nil }
-        func text(_ action: Action) -> String {
-            let token = action.claim.number.map { " (token \($0))" } ?? ""
-            let number = action.act.number.map { " (sequence number \($0))" } ?? ""
-            return
-                "\(action.act.instance) claimed it at \(Figures.moment(action.claim.time))\(token)"
-                + " and acted at \(Figures.moment(action.act.time))\(number)."
-        }
         return Finding(
             kind: "exclusive",
             sentence:
                 "\(earlier.act.instance) acted on \"\(earlier.act.text)\" after the later holder"
                 + " \(later.act.instance) had acted.",
-            detail: "\(text(later)) \(text(earlier))",
+            detail: self.account(earlier, later),
             witness: []
         )
+    }
+
+    /// The claims and the earlier holder's last fault in order of time, and then both actions.
+    private func account(_ earlier: Action, _ later: Action) -> String {
+        var steps = [earlier.claim, later.claim].map { claim in
+            let token = claim.number.map { " (token \($0))" } ?? ""
+            return (
+                time: claim.time,
+                text: "\(claim.instance) claimed it at \(Figures.moment(claim.time))\(token)."
+            )
+        }
+        let holder = earlier.act.instance
+        let fault = self.faults.last {
+            $0.outcome != .ineffective && $0.touches([holder]) && $0.start <= earlier.act.time
+                && $0.end ?? .max >= earlier.claim.time
+        }
+        if let fault {
+            let state =
+                fault.fault.kind == .pause
+                ? "paused" : "under the fault \(fault.fault.kind.rawValue)"
+            let end = fault.requestedEnd.map { " to \(Figures.moment($0))" } ?? ""
+            steps.append(
+                (fault.start, "\(holder) was \(state) from \(Figures.moment(fault.start))\(end).")
+            )
+        }
+        let acts = [later.act, earlier.act].map { act in
+            "\(act.instance) acted at \(Figures.moment(act.time))"
+                + (act.number.map { " (sequence number \($0))" } ?? "")
+        }
+        return steps.sorted { $0.time < $1.time }.map { "\($0.text) " }.joined()
+            + "\(acts[0]), and then \(acts[1])."
     }
 
     var name: String { "exclusive" }

@@ -17,16 +17,29 @@ struct StripPlot {
         let groups = faults.map { fault in
             variants.map { $0.faults.first { $0.fault == fault }?.measures[measure.rawValue] }
         }
-        guard let longest = groups.joined().compactMap({ $0?.max }).max() else { return nil }
+        guard groups.joined().contains(where: { $0 != nil }) else { return nil }
+        // The plots of all measures share one scale.
+        let longest = variants.flatMap(\.faults).filter { faults.contains($0.fault) }.flatMap {
+            row in
+            FaultMeasure.tabulated.compactMap { row.measures[$0.rawValue]?.max }
+        }
         let bounds = variants.map { measure == .newLeader ? $0.electionBound : nil }
         self.measure = measure
-        self.end = Double(max(longest, bounds.compactMap { $0?.to }.max() ?? 0, 100_000_000))
+        self.end = Double(
+            (longest + variants.compactMap(\.electionBound?.to)).reduce(100_000_000, max)
+        )
         for (fault, rows) in zip(faults, groups) where rows.contains(where: { $0 != nil }) {
             self.shapes +=
                 "<text class=\"fault-name\" x=\"0\" y=\"\(self.y + 16)\">\(HTMLReport.text(fault, limit: 60))</text>"
             self.y += 22
             for (index, times) in rows.enumerated() {
-                if let times { self.row(index, times, bounds[index]) }
+                guard let times else { continue }
+                if variants.count > 1 {
+                    self.shapes +=
+                        "<text x=\"\(self.x(0))\" y=\"\(self.y + 11)\">\(HTMLReport.text(variants[index].name, limit: 80))</text>"
+                    self.y += 14
+                }
+                self.row(index, times, bounds[index])
             }
         }
     }
@@ -57,7 +70,6 @@ struct StripPlot {
                 "<rect class=\"fault pale\" x=\"\(self.x(Double(bound.from)))\" y=\"\(self.y + 1)\""
             self.shapes += " width=\"\(width)\" height=\"14\"/>"
         }
-        self.shapes += "<text x=\"0\" y=\"\(self.y + 12)\">\(variant + 1)</text>"
         self.shapes += "<g class=\"m\(variant % SVGCanvas.memberColours)\">"
         let count = min(times.count, Self.dotsMax)
         for dot in 0..<count {

@@ -162,7 +162,7 @@ extension TimelineDrawing {
                     )
             )
             let span = self.span(fault.window(until: self.report.duration))
-            let extent = SVGCanvas.extent(span, beside: Self.labels(of: fault).short)
+            let extent = SVGCanvas.extent(span, beside: self.labels(of: fault).short)
             let end = max(extent.to, asked.to)
             let row = rowEnds.firstIndex { $0 + 6 <= min(asked.from, extent.from) } ?? rowEnds.count
             if row == rowEnds.count { rowEnds.append(end) } else { rowEnds[row] = end }
@@ -179,7 +179,7 @@ extension TimelineDrawing {
         y: Double
     ) {
         let clock = self.report.clock
-        let (label, short) = Self.labels(of: fault)
+        let (label, short) = self.labels(of: fault)
         let title =
             "\(label); requested \(clock.window(fault.requestedStart, fault.requestedEnd)), "
             + "effective \(OutageWords(report: self.report).effective(fault))"
@@ -208,14 +208,15 @@ extension TimelineDrawing {
     }
 
     /// `#1 kill @leader → n2`, and `#1 kill n2` for a narrow bar.
-    private static func labels(of fault: FaultRecord) -> (long: String, short: String) {
+    private func labels(of fault: FaultRecord) -> (long: String, short: String) {
         let problem =
             OutageWords.problem(fault)
             ?? (fault.effectiveStart == nil ? "did not take effect" : nil)
         let suffix = problem.map { " (\($0))" } ?? ""
         let target = fault.hit.count == 1 && !fault.isOperation ? " \(fault.hit[0])" : ""
+        let number = self.report.number(of: fault)
         let brief = fault.fault.kind.rawValue + target
-        return ("#\(fault.id) \(fault.title)\(suffix)", "#\(fault.id) \(brief)\(suffix)")
+        return ("#\(number) \(fault.title)\(suffix)", "#\(number) \(brief)\(suffix)")
     }
 
     /// When links between clients and a member were touched, a lane for each such member.
@@ -289,7 +290,7 @@ extension TimelineDrawing {
                     self.span(outage.time),
                     y: top + 4,
                     height: 8,
-                    style: "starting",
+                    style: "paused",
                     title: title
                 )
             }

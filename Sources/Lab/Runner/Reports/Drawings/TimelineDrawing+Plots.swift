@@ -147,7 +147,7 @@ extension TimelineDrawing {
                         let window = $0.window(until: report.duration)
                         return .array([
                             .integer(window.lowerBound), .integer(window.upperBound),
-                            .string("#\($0.id) \($0.title)"),
+                            .string("#\(report.number(of: $0)) \($0.title)"),
                         ])
                     }
                 )

@@ -41,6 +41,8 @@ struct TimelineDrawing {
         drawing.phases()
         drawing.leaders()
         drawing.members()
+        drawing.alarms()
+        drawing.components()
         drawing.instances()
         drawing.faults("faults", drawing.shownFaults.filter { !$0.isOperation })
         drawing.faults("operations", drawing.shownFaults.filter(\.isOperation))
@@ -48,7 +50,9 @@ struct TimelineDrawing {
         drawing.availability()
         drawing.latencies()
         drawing.rates()
-        return (drawing.assembled(), drawing.notes)
+        let fold = drawing.canvas.y + 6
+        drawing.resources()
+        return (drawing.assembled(fold: fold), drawing.notes)
     }
 
     var length: Int64 { self.report.duration - self.start }
@@ -86,7 +90,8 @@ struct TimelineDrawing {
         return "m\(index % SVGCanvas.memberColours)"
     }
 
-    private func assembled() -> String {
+    /// The script hides the lanes below `fold` until the reader asks for them.
+    private func assembled(fold: Double) -> String {
         let height = self.canvas.y + 6
         let plot = Figures.coordinate(SVGCanvas.plot)
         let left = Figures.coordinate(SVGCanvas.left)
@@ -94,7 +99,7 @@ struct TimelineDrawing {
         let size = "x=\"\(left)\" y=\"0\" width=\"\(plot)\" height=\"\(tall)\""
         return """
             <svg viewBox="0 0 \(Figures.coordinate(SVGCanvas.width)) \(tall)" role="img" \
-            aria-labelledby="timeline-title timeline-desc">
+            data-fold="\(Figures.coordinate(fold))" aria-labelledby="timeline-title timeline-desc">
             <title id="timeline-title">Timeline of the run</title>
             <desc id="timeline-desc">\(Markup.escape(self.description))</desc>
             \(self.canvas.frame)

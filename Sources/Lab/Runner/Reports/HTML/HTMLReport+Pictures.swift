@@ -14,6 +14,7 @@ extension HTMLReport {
             <button type="button" data-act="left" aria-label="Earlier">←</button>
             <button type="button" data-act="right" aria-label="Later">→</button>
             <button type="button" data-act="reset">Whole run</button>
+            <button type="button" data-act="resources" aria-pressed="false" hidden>Resources</button>
             <span id="span" aria-live="polite"></span>
             <span class="hint right">Drag to zoom, double-click for the whole run</span></div>
             \(Self.chart("Timeline chart", id: "timeline-chart", drawing.svg + "<div id=\"tip\"></div>"))
@@ -57,11 +58,12 @@ extension HTMLReport {
         return Self.section("messages", "Messages", lead: lead, content)
     }
 
-    func violation() -> String {
+    /// The sentence of the violation is the headline of a report, so only the board shows it here.
+    func violation(isLive: Bool = false) -> String {
         let findings = self.report.outcome.findings
         guard let first = findings.first else { return "" }
         var content =
-            "<div class=\"panel\"><div class=\"story\"><p>\(self.sentence(first.sentence))</p>"
+            "<div class=\"panel\"><div class=\"story\"><p>\(self.sentence(isLive ? first.sentence : first.kind))</p>"
         if !first.detail.isEmpty {
             content += "<p class=\"soft\">\(self.sentence(first.detail))</p>"
         }
@@ -135,7 +137,7 @@ extension HTMLReport {
         let active = self.report.faults
             .filter { $0.effectiveStart != nil }
             .filter { $0.window(until: self.report.duration).overlaps(early.call..<(late.ret + 1)) }
-            .prefix(4).map { "#\($0.id) \($0.title)" }
+            .prefix(4).map { "#\(self.report.number(of: $0)) \($0.title)" }
         var parts: [String] = []
         if early.member >= 0, late.member >= 0 {
             let members = self.report.history.members
@@ -161,7 +163,7 @@ extension HTMLReport {
         guard let last = ended.max(by: { ($0.effectiveEnd ?? 0) < ($1.effectiveEnd ?? 0) }),
             let end = last.effectiveEnd
         else { return nil }
-        return "The previous fault, #\(last.id) \(last.title), ended "
+        return "The previous fault, #\(self.report.number(of: last)) \(last.title), ended "
             + "\(Figures.duration(time - end)) earlier."
     }
 

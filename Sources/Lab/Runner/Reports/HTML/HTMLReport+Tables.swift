@@ -3,10 +3,16 @@ import Histories
 import Verdicts
 
 extension HTMLReport {
-    func expectations() -> String {
+    func expectations(isLive: Bool = false) -> String {
         let rows = self.report.expectations.map { expectation in
-            let sentence =
+            var sentence =
                 expectation.status == .holds ? expectation.sentence : expectation.explanation
+            if self.report.reason.hasPrefix(expectation.statement), !isLive {
+                sentence =
+                    "See the verdict. "
+                    + (expectation.detail == self.report.judgement.evidence
+                        ? "" : expectation.detail)
+            }
             return """
                 <tr><td>\(Self.badge(of: expectation))</td>\
                 <th scope="row" class="nw">\(Self.text(expectation.name))</th>\
@@ -32,7 +38,8 @@ extension HTMLReport {
     func remarks() -> String {
         // Without faults, there is no outage table for its notes.
         let remarks =
-            self.report.remarks + (self.report.faults.isEmpty ? self.report.outageNotes : [])
+            self.report.judgement.remarks.map(self.report.clock.rebased)
+            + (self.report.faults.isEmpty ? self.report.outageNotes : [])
         if remarks.isEmpty { return "" }
         return Self.section("remarks", "Remarks", lead: "", Self.paragraphs(remarks))
     }
@@ -42,8 +49,11 @@ extension HTMLReport {
         return "<div class=\"panel story\" style=\"padding-bottom:14px\">\(items)</div>"
     }
 
+    /// The doubts that the headline does not state.
+    var furtherDoubts: [String] { self.report.doubts.filter { !self.report.reason.hasPrefix($0) } }
+
     func doubts() -> String {
-        let doubts = self.report.doubts
+        let doubts = self.furtherDoubts
         if doubts.isEmpty { return "" }
 
         return Self.section(
@@ -55,9 +65,9 @@ extension HTMLReport {
     }
 
     func outages() -> String {
-        if self.report.outages.isEmpty { return "" }
+        if self.report.clusterOutages.isEmpty { return "" }
         let longest =
-            self.report.outages
+            self.report.clusterOutages
             .flatMap {
                 [$0.writeOutage, $0.readOutage, $0.writeDowntime, $0.readDowntime].map {
                     $0?.gap
@@ -65,7 +75,7 @@ extension HTMLReport {
                     + [$0.recovery]
             }
             .compactMap { $0 }.max() ?? 1
-        let rows = self.report.outages.prefix(Self.rowLimit).map { outage in
+        let rows = self.report.clusterOutages.prefix(Self.rowLimit).map { outage in
             self.outage(outage, longest: max(1, longest))
         }
         var heads = [
@@ -90,7 +100,7 @@ extension HTMLReport {
                 + "Time without a quorum counts against no limit. Recovery is the time from the end of the fault "
                 + "until throughput is at least half of normal and every targeted member responds."
                 + catchUp + notes,
-            Self.table("Outage table", heads, rows, of: self.report.outages.count)
+            Self.table("Outage table", heads, rows, of: self.report.clusterOutages.count)
         )
     }
 
@@ -111,8 +121,6 @@ extension HTMLReport {
 
     private func outage(_ outage: FaultOutage, longest: Int64) -> String {
         let fault = self.report.faults[outage.fault]
-        let margin = max(500_000_000, (outage.window.upperBound - outage.window.lowerBound) / 2)
-        let zoom = "\(outage.window.lowerBound - margin),\(outage.window.upperBound + margin)"
         let bad =
             OutageWords.problem(fault).map {
                 "<small class=\"inconclusive\"><span class=\"tag\">\($0)</span></small>"
@@ -126,8 +134,8 @@ extension HTMLReport {
             + self.gap(in: .read, of: outage, longest)
         let errors = self.words.errors(outage).map { "<div class=\"error\">\(Self.text($0))</div>" }
         return """
-            <tr><td class="num">\(fault.id)</td>\
-            <th scope="row"><a href="#timeline" data-zoom="\(zoom)">\(Self.text(fault.rowTitle))</a>\
+            <tr><td class="num">\(self.report.number(of: fault))</td>\
+            <th scope="row">\(Self.zoomLink(Self.text(fault.rowTitle), to: outage))\
             \(bad)</th>\
             <td class="nw">\(effective)\
             \(requested == effective ? "" : "<small>requested \(requested)</small>")\
@@ -178,10 +186,11 @@ extension HTMLReport {
                 let text = probes.isEmpty && fault.isOperation ? "-" : Self.probes(probes)
                 return "<td class=\"long\">\(text)</td>"
             }
-            return "<tr><td class=\"num\">\(fault.id)</td>"
+            return "<tr><td class=\"num\">\(self.report.number(of: fault))</td>"
                 + "<th scope=\"row\">\(Self.text(fault.title))</th>\(cells.joined())</tr>"
         }
         if rows.isEmpty { return "" }
+        let failed = probed.flatMap(\.probes).count { !$0.passed }
         let phases = hasFaults ? ["Before", "During", "After"] : ["Result"]
         let heads = (["#", self.report.outageSubject] + phases).map { ($0, "") }
         return Self.section(
@@ -190,7 +199,9 @@ extension HTMLReport {
             lead: hasFaults
                 ? "Probes before, during and after each fault verify that it took effect and was healed."
                 : "Probes verify the result of each operation.",
-            Self.table("Probes", heads, rows, of: probed.count)
+            "<div class=\"panel\"><details\(failed > 0 ? " open" : "")><summary>Results"
+                + "<span>\(failed > 0 ? Figures.count(failed) : "none") failed</span></summary>"
+                + Self.table("Probes", heads, rows, of: probed.count) + "</details></div>"
         )
     }
 

@@ -38,10 +38,10 @@ struct HTMLReport {
 
     private func document() -> String {
         let sections = [
-            self.header(), self.remarks(), self.expectations(), self.violation(), self.doubts(),
-            self.outages(),
-            self.figureTables(), self.restores(),
-            self.timeline(), self.program(), self.messages(), self.coverage(), self.probes(),
+            self.header(), self.findings(), self.events(), self.timeline(), self.navigation(),
+            self.violation(), self.doubts(), self.expectations(), self.outages(),
+            self.figureTables(), self.restores(), self.run(),
+            self.program(), self.messages(), self.coverage(), self.probes(),
             self.errors(),
             self.members(),
             self.experiment(),
@@ -91,29 +91,25 @@ struct HTMLReport {
         """
     }
 
-    private var name: String {
+    var name: String {
         let details = self.report.details
-        let names = [details.experiment, details.id].filter { !$0.isEmpty }
+        let names = [details.title, details.experiment, details.id].filter { !$0.isEmpty }.distinct
         return names.isEmpty ? "run" : names.joined(separator: " · ")
     }
 
-    private func header() -> String {
-        Self.header(
-            self.report.status,
-            name: "tern run · \(self.name)",
-            headline: self.sentence(self.headline),
-            command: self.report.details.rerunCommand,
-            facts: ReportFacts.facts(of: self.report)
-        ) + "\n" + self.navigation()
+    private func run() -> String {
+        let content =
+            Self.rerun(self.report.details.rerunCommand)
+            + Self.facts(ReportFacts.facts(of: self.report))
+        return Self.section("run", "Run", lead: "", "<div class=\"panel\">\(content)</div>")
     }
 
-    /// The panel with the verdict; `headline` is markup.
+    /// The panel with the verdict; `headline` and `content` are markup.
     static func header(
         _ status: RunStatus,
         name: String,
         headline: String,
-        command: String,
-        facts: [ReportFacts.Fact]
+        _ content: String
     ) -> String {
         """
         <header class="panel verdict \(status.rawValue)">
@@ -121,23 +117,12 @@ struct HTMLReport {
         <button id="theme" type="button" aria-label="Switch between light and dark">Dark\
         </button></div>
         <h1>\(Self.badge(status, Self.word(status))) \(headline)</h1>
-        \(Self.rerun(command))
-        \(Self.facts(facts))
-        </header>
+        \(content)
+        </header><div id="content"></div>
         """
     }
 
-    /// The reason: the badge before it already says the word.
-    ///
-    /// What holds goes on after the word and gets a capital here; what does not is a sentence, which may
-    /// begin with a member's name.
-    private var headline: String {
-        let reason = self.report.reason
-        guard self.report.status == .holds else { return reason }
-        return reason.prefix(1).uppercased() + reason.dropFirst()
-    }
-
-    private static func rerun(_ command: String) -> String {
+    static func rerun(_ command: String) -> String {
         if command.isEmpty { return "" }
         return """
             <div class="rerun"><code id="rerun" tabindex="0" aria-label="Command to reproduce the run">\
@@ -165,15 +150,13 @@ struct HTMLReport {
 
     private func navigation() -> String {
         var links: [(String, String)] = []
-        if !self.report.expectations.isEmpty {
-            links.append(("expectations", "Expectations"))
-        }
         if !self.report.outcome.findings.isEmpty { links.append(("violation", "Violation")) }
-        if !self.report.doubts.isEmpty { links.append(("doubts", "Inconclusive results")) }
-        if !self.report.faults.isEmpty { links.append(("outages", "Outages")) }
+        if !self.furtherDoubts.isEmpty { links.append(("doubts", "Inconclusive results")) }
+        if !self.report.expectations.isEmpty { links.append(("expectations", "Expectations")) }
+        if !self.report.clusterOutages.isEmpty { links.append(("outages", "Outages")) }
         links += self.report.figureTables.map { ($0.id, $0.title) }
         if !self.report.restores.isEmpty { links.append(("restore-1", "Restores")) }
-        links.append(("timeline", "Timeline"))
+        links.append(("run", "Run"))
         if self.report.history.program != nil { links.append(("program", "Program")) }
         if self.report.history.events.contains(where: { $0.name == "message" }) {
             links.append(("messages", "Messages"))
@@ -189,7 +172,7 @@ struct HTMLReport {
         }
         if !self.report.details.artefacts.isEmpty { links.append(("artefacts", "Files")) }
         let items = links.map { "<a href=\"#\($0.0)\">\($0.1)</a>" }.joined(separator: "\n")
-        return "<nav id=\"content\" aria-label=\"Sections\">\(items)</nav>"
+        return "<nav aria-label=\"Sections\">\(items)</nav>"
     }
 
     private func footer() -> String {

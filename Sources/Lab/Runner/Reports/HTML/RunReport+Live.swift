@@ -24,9 +24,12 @@ extension RunReport {
     ///
     /// `timeline`, `witness` and `results` are markup, in which all outside text is escaped. The rest is text.
     package var boardJSON: String {
-        let page = HTMLReport(self)
+        // The board shows the IDs, which `tern heal` takes.
+        var live = self
+        live.faultNumbers = [:]
+        let page = HTMLReport(live)
         let isLoading = self.timeline.phases.last?.name == "load"
-        let faults = self.outages.suffix(HTMLReport.rowLimit).map { outage -> JSONText in
+        let faults = self.clusterOutages.suffix(HTMLReport.rowLimit).map { outage -> JSONText in
             let fault = self.faults[outage.fault]
             // The history lacks the start of an older fault, and so its figures.
             let isWhole = fault.requestedStart >= 0
@@ -47,11 +50,14 @@ extension RunReport {
         }
         return JSONText.object([
             ("timeline", .string(page.timeline(isLive: true))),
-            ("data", .string(TimelineDrawing(self, isLive: true).data)),
-            ("witness", .string(page.violation())),
+            ("data", .string(TimelineDrawing(live, isLive: true).data)),
+            ("witness", .string(page.violation(isLive: true))),
             ("members", .strings(self.timeline.members.map(\.name))),
             ("faults", .array(faults)),
-            ("results", .string(page.remarks() + page.expectations() + page.figureTables())),
+            (
+                "results",
+                .string(page.remarks() + page.expectations(isLive: true) + page.figureTables())
+            ),
         ]).compact(.plain)
     }
 }

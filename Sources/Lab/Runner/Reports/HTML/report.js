@@ -29,11 +29,6 @@ if (copy) copy.addEventListener("click", async () => {
   copy.textContent = done ? "Copied" : "Press Ctrl-C";
   setTimeout(() => { copy.textContent = "Copy"; }, 1600);
 });
-let opened = [];
-addEventListener("beforeprint", () => {
-  opened = all("details:not([open])"); opened.forEach((d) => { d.open = true; });
-});
-addEventListener("afterprint", () => opened.forEach((d) => { d.open = false; }));
 
 const chart = one("#timeline-chart");
 if (chart) showTimeline(chart, JSON.parse(one("#timeline-data").textContent));

@@ -14,12 +14,15 @@ let svg, plot, over, brush, cross, grid, ticks, left, height, margins;
 let drawn, width;
 // Each text with its span, by row. The modes are those of SVGCanvas.Placement.
 let rows;
+const resources = one("[data-act=resources]", chart.parentElement);
+let showsResources = false, isPrinting = false;
 const read = () => {
   svg = one("svg", chart); plot = one(".zoom", svg); over = one(".labels", svg);
   brush = one(".brush", svg); cross = one(".cross", svg);
   grid = one(".gridlines", plot); ticks = one(".ticks", over);
   [drawn, height, left] = ["width", "height", "x"].map((name) => +plot.getAttribute(name));
   margins = svg.viewBox.baseVal.width - drawn;
+  resources.hidden = +svg.dataset.fold >= height;
   rows = new Map();
   for (const e of all("[data-m]", over)) {
     const y = e.getAttribute("y");
@@ -102,9 +105,9 @@ const draw = () => {
 };
 // Below 860 pixels the plot becomes narrower, so that the texts keep their size.
 const fit = () => {
-  const room = svg.getBoundingClientRect().width;
+  const room = isPrinting ? 859 : svg.getBoundingClientRect().width;
   width = room < 860 ? Math.max(100, room - margins) : drawn;
-  svg.setAttribute("viewBox", `0 0 ${width + margins} ${height}`);
+  svg.setAttribute("viewBox", `0 0 ${width + margins} ${showsResources ? height : svg.dataset.fold}`);
   [plot, over].forEach((e) => e.setAttribute("width", width));
   draw();
 };
@@ -119,7 +122,8 @@ const zoom = (a, b) => {
 const scale = (k) => { const m = (from + to) / 2, h = (to - from) / 2 * k; zoom(m - h, m + h); };
 const shift = (k) => { const h = (to - from) * k; zoom(from + h, to + h); };
 const acts = { in: () => scale(.5), out: () => scale(2), left: () => shift(-.4),
-  right: () => shift(.4), reset: () => zoom(data.a, data.d) };
+  right: () => shift(.4), reset: () => zoom(data.a, data.d),
+  resources: () => { resources.ariaPressed = showsResources = !showsResources; fit(); } };
 all("[data-act]", chart.parentElement).forEach((b) =>
   b.addEventListener("click", () => acts[b.dataset.act]()));
 all("[data-zoom]").forEach((a) => a.addEventListener("click", () => {
@@ -188,6 +192,9 @@ chart.addEventListener("keydown", (event) => {
 chart.classList.add("fitted");
 one(".swipe", chart.parentElement).remove();
 addEventListener("resize", fit);
+for (const name of ["beforeprint", "afterprint"]) {
+  addEventListener(name, () => { isPrinting = name === "beforeprint"; fit(); });
+}
 read();
 fit();
 return (picture, later) => {

@@ -67,6 +67,11 @@ extension RunDetails {
         self.lab = value("lab")
         self.workload = value("workload")
         self.startedAt = value("startedAt")
+        self.title = value("title")
+        self.description = value("description")
+        self.conditions = value("conditions")
+        self.data = value("data")
+        self.kubernetes = value("kubernetes")
         for field in history.header where field.name.hasPrefix(Self.flagPrefix) {
             self.flags[String(field.name.dropFirst(Self.flagPrefix.count))] = field.value
         }

@@ -1,3 +1,4 @@
+import Faults
 import Foundation
 import TerminalText
 package import Verdicts
@@ -34,6 +35,7 @@ package struct FaultSample: Sendable, Codable {
     var harnessDelays: [String: Int64]?
     /// Whether it hit the leader, and was healed before another was elected.
     var healedFirst = false
+    var failedRequestsAfter5s: RequestCount?
     var failedRequests: RequestCount?
 
     package init(fault: String, times: [String: Int64]) {
@@ -73,8 +75,15 @@ package struct RunSample: Sendable, Codable {
     package var faults: [FaultSample] = []
     /// Nil in the files of older versions, which have times only by fault.
     package var samples: TimeSamples?
-    var failedRequests: RequestCount?
+    package var failedRequests: RequestCount?
     var remarks: [String]?
+    /// The percentiles `p50` and `p99` of the latency, in nanoseconds.
+    package var latency: [String: Int64]?
+    package var needlessElections: Int?
+    /// Whether the controller-manager lost its lease; nil if it never had one.
+    var hasLostLease: Bool?
+    /// The cluster's settings other than its store and flags, as text by name.
+    package var configuration: [String: String]?
 
     /// The samples for the limits on percentiles.
     var timeSamples: TimeSamples {
@@ -121,6 +130,14 @@ package struct RunSample: Sendable, Codable {
         self.faults = file.faults.filter { $0.outcome == "effective" }.map(\.sample)
         self.failedRequests = file.failedRequests
         self.remarks = file.remarks
+        self.hasLostLease = file.components?.first { $0.holdsLease != nil }.map {
+            $0.lostLeases > 0
+        }
+        self.latency = file.latency?.filter { ["p50", "p99"].contains($0.key) && $0.value > 0 }
+        // The faults of a cluster that the lab only observes are unknown.
+        self.needlessElections =
+            file.availability == nil ? file.needlessElections : nil
+        self.configuration = file.run.configuration
         self.samples = file.writeOutages.map {
             TimeSamples(
                 elections: file.elections?.compactMap(\.wait) ?? [],
@@ -140,9 +157,38 @@ private struct VerdictFile: Decodable {
         var lab: String
         var flags: [String: String]
         var electionBound: ElectionBound?
+        var members: [String]?
+        var security: String?
+        var links: String?
+        var zones: [String: [String]]?
+        var conditions: String?
+        var data: String?
+        var kubernetes: String?
+        var clientTimeout: Int64?
+
+        /// Nil for the file of an older version, which lacks most settings.
+        var configuration: [String: String]? {
+            guard let timeout = self.clientTimeout else { return nil }
+            let zones = self.zones?.map { "\($0) (\($1.joined(separator: ", ")))" }.sorted()
+            let all: [String: String?] = [
+                "members": self.members.map { "\($0.count)" }, "security": self.security,
+                "links": self.links,
+                "zones": zones?.joined(separator: ", "), "conditions": self.conditions,
+                "data": self.data,
+                "Kubernetes": self.kubernetes, "client timeout": Figures.duration(timeout),
+            ]
+            return all.compactMapValues { $0 == "" ? nil : $0 }
+        }
     }
 
     struct Violation: Decodable { var kind: String }
+
+    struct Availability: Decodable {}
+
+    struct Component: Decodable {
+        var holdsLease: Bool?
+        var lostLeases: Int
+    }
 
     struct Expectation: Decodable {
         var name: String
@@ -170,6 +216,7 @@ private struct VerdictFile: Decodable {
         var lengthMin: Int64?
         var ended: Bool?
         var harnessDelay: Int64?
+        var fault: Int?
 
         var wait: PercentileLimit.Wait? {
             (self.length ?? self.lengthMin).map {
@@ -184,6 +231,8 @@ private struct VerdictFile: Decodable {
     }
 
     struct Fault: Decodable {
+        var id: Int?
+        var failedRequestsAfter5s: RequestCount?
         var fault: String
         var outcome: String
         var effective: Span
@@ -197,6 +246,7 @@ private struct VerdictFile: Decodable {
             var sample = FaultSample(fault: self.fault, times: [:])
             sample.harnessDelays = self.harnessDelays
             sample.failedRequests = self.failedRequests
+            sample.failedRequestsAfter5s = self.failedRequestsAfter5s
             let leadership = self.leadership
             sample.times[FaultMeasure.newLeader.rawValue] = leadership.timeToNewLeader
             sample.unfinished[FaultMeasure.newLeader.rawValue] = leadership.timeWithoutLeader
@@ -230,7 +280,18 @@ private struct VerdictFile: Decodable {
     var elections: [Span]?
     var writeOutages: [Span]?
     var acknowledgedWrites: Int?
+    var latency: [String: Int64]?
+    var availability: Availability?
     var failedRequests: RequestCount?
+    var components: [Component]?
+
+    /// The elections without a fault, and all but one of each fault; a rolling operation may need several.
+    var needlessElections: Int? {
+        guard let elections = self.elections else { return nil }
+        let counts = Dictionary(grouping: elections, by: \.fault).mapValues(\.count)
+        return self.faults.filter { (try? Faults.Fault(parsing: $0.fault))?.isInstant == false }
+            .reduce(counts[nil] ?? 0) { $0 + counts[$1.id, default: 1] - 1 }
+    }
 }
 
 extension Array where Element: Hashable {

@@ -44,6 +44,9 @@ package struct RunSet: Sendable, Codable {
         return nil
     }
 
+    /// Whether its runs are the attempts of `tern shrink`, whose number is not planned.
+    var isShrink: Bool { self.sought != nil && self.planned == 0 }
+
     private var isValid: Bool {
         self.version == Self.currentVersion
             && self.limits.allSatisfy { (1...99).contains($0.percent) }

@@ -10,26 +10,29 @@ struct SetPage {
         let header = HTMLReport.header(
             status,
             name: "set of runs · \(set.experiment)",
-            headline: HTMLReport.text(self.report.reason),
-            command: set.reproduce,
-            facts: [
-                .init(
-                    name: "store",
-                    value: self.report.variants.map(\.store).distinct.joined(separator: "; ")
-                ),
-                .init(
-                    name: "cluster",
-                    value: set.runs.map(\.cluster).filter { !$0.isEmpty }.distinct.joined(
-                        separator: ", "
-                    )
-                ),
-                .init(name: "variants", value: "\(self.report.variants.count)"),
-            ]
+            headline: HTMLReport.text(self.report.reasons[0]),
+            (Array(self.report.reasons.dropFirst()) + self.report.answers.dropFirst()
+                + self.report.kubernetesResults).map {
+                    "<p>\(HTMLReport.text($0))</p>"
+                }.joined()
+                + HTMLReport.rerun(set.reproduce)
+                + HTMLReport.settings([
+                    .init(
+                        name: "store",
+                        value: self.report.variants.map(\.store).distinct.joined(separator: "; ")
+                    ),
+                    .init(
+                        name: "cluster",
+                        value: set.runs.map(\.cluster).filter { !$0.isEmpty }.distinct.joined(
+                            separator: ", "
+                        )
+                    ),
+                ])
         )
         return HTMLReport.page(
             title: "\(status.rawValue) · \(set.experiment)",
             sections: [
-                header, "<div id=\"content\"></div>", self.expectations(), self.times(),
+                header, self.overview(), self.settings(), self.expectations(), self.times(),
                 self.notes(),
                 self.differences(), self.plots(), self.runs(),
             ],
@@ -43,6 +46,54 @@ struct SetPage {
 
     private static func badge(_ status: RunStatus) -> String {
         "<td>\(HTMLReport.badge(status, HTMLReport.word(status)))</td>"
+    }
+
+    /// A section with a table of text; empty without rows.
+    private static func section(
+        _ id: String,
+        _ title: String,
+        heads: [String],
+        _ rows: [[String]],
+        caption: String = ""
+    ) -> String {
+        guard !rows.isEmpty else { return "" }
+        let lines = rows.map {
+            "<tr><th scope=\"row\">\(HTMLReport.text($0[0]))</th>\(Self.cells(Array($0.dropFirst())))</tr>"
+        }
+        return HTMLReport.section(
+            id,
+            title,
+            lead: "",
+            HTMLReport.table(title, heads.map { ($0, "") }, lines, source: RunSet.fileName)
+                + (caption.isEmpty ? "" : "<p class=\"caption\">\(HTMLReport.text(caption))</p>")
+        )
+    }
+
+    private func overview() -> String {
+        let heads = ["Variant"] + SetOverview.Measure.allCases.map { Self.capitalized($0.title) }
+        return Self.section(
+            "variants",
+            "Variants",
+            heads: heads,
+            self.report.overviewRows,
+            caption: self.report.overviewCaption
+        )
+    }
+
+    private func settings() -> String {
+        Self.section(
+            "settings",
+            "Settings that differ",
+            heads: ["Setting"] + self.report.variants.map(\.name),
+            self.report.differingSettings
+        )
+    }
+
+    private static func time(_ measure: FaultMeasure, of row: SetReport.Row) -> String {
+        guard let times = row.measures[measure.rawValue] else { return "<td>-</td>" }
+        func text(_ time: Int64) -> String { "\(Figures.seconds(time)) s" }
+        return "<td>\(text(times.median))\(times.count == row.count ? "" : " (\(times.count))")"
+            + "<small>p90 \(text(times.p90))<br>max \(text(times.max))</small></td>"
     }
 
     private func expectations() -> String {
@@ -63,7 +114,9 @@ struct SetPage {
         )
     }
 
-    private var faults: [String] { self.report.variants.flatMap(\.shownRows).map(\.fault).distinct }
+    private var faults: [String] {
+        self.report.timedVariants.flatMap(\.shownRows).map(\.fault).distinct
+    }
 
     private func times() -> String {
         let rows = self.faults.flatMap { fault in
@@ -72,12 +125,12 @@ struct SetPage {
                     return nil
                 }
                 let figures =
-                    ["\(row.count)", variant.electionBound?.text ?? "-"] + row.cells(" / ") + [
-                        row.failedRequests.text
-                    ]
+                    Self.cells(["\(row.count)", variant.electionBound?.text ?? "-"], style: "nw")
+                    + FaultMeasure.tabulated.map { Self.time($0, of: row) }.joined()
+                    + Self.cells([row.failedRequests.text])
                 return
                     "<tr><th scope=\"row\">\(HTMLReport.text(fault))</th>\(Self.cells([variant.name]))"
-                    + "\(Self.cells(figures, style: "nw"))</tr>"
+                    + "\(figures)</tr>"
             }
         }
         guard !rows.isEmpty else { return "" }
@@ -85,7 +138,7 @@ struct SetPage {
             ["Fault", "Variant", "Samples", "Bound"]
             + FaultMeasure.tabulated.map { Self.capitalized($0.title) } + ["Failed requests"]
         let lead =
-            "\(SetReport.caption) Catch-up counts from the heal, and the other times from the loss of the leader."
+            "The first figure is the median. \(SetReport.caption) Catch-up counts from the heal, and the other times from the loss of the leader."
             + " The bound is the time in which the heartbeat and election settings let an election start."
             + " A graceful stop is faster, and a split vote slower."
         return HTMLReport.section(
@@ -128,17 +181,14 @@ struct SetPage {
             }
         }
         guard !plots.isEmpty else { return "" }
-        let key = variants.enumerated().map {
-            "<span><i style=\"--c:var(--m\($0 % SVGCanvas.memberColours))\"></i>\($0 + 1): \(HTMLReport.text($1.name))</span>"
-        }
         let lead =
             "A dot is a sample, a line the median, and a grey band the election bound."
-            + " A row shows at most \(StripPlot.dotsMax) evenly ranked samples."
+            + " All plots have the same scale. A row shows at most \(StripPlot.dotsMax) evenly ranked samples."
         return HTMLReport.section(
             "distributions",
             "Distributions",
             lead: lead,
-            "<div class=\"key\">\(key.joined())</div><div class=\"cards\">\(plots.joined())</div>"
+            "<div class=\"cards\">\(plots.joined())</div>"
         )
     }
 

@@ -4,7 +4,7 @@ import Verdicts
 
 extension SetReport {
     static let caption =
-        "Seconds, as median / p90 / maximum. (n): only n samples were observed, and the others may be slower."
+        "(n): only n samples were observed, and the others may be slower."
     /// The most faults of a variant, and the most failed runs, in a summary.
     static let linesMax = 12
 
@@ -21,21 +21,41 @@ extension SetReport {
         }
     }
 
-    /// The lines of the table for a terminal; empty if nothing was measured.
+    /// The lines of the tables for a terminal; empty if nothing was measured.
     package var table: [String] {
-        let groups = self.variants.filter { !$0.shownRows.isEmpty }
+        Array([self.overviewTable, self.faultTable].filter { !$0.isEmpty }.joined(separator: [""]))
+    }
+
+    /// The variants that have figures by fault.
+    var timedVariants: [Variant] {
+        self.variants.filter { self.showsTimes && !$0.shownRows.isEmpty }
+    }
+
+    private var overviewTable: [String] {
+        let rows = self.overviewRows
+        guard !rows.isEmpty else { return [] }
+        let words = SetOverview.Measure.allCases.map {
+            $0.title.uppercased().split(separator: " ").map(String.init)
+        }
+        let heads = [[""] + words.map { $0[0] }, ["VARIANT"] + words.map { $0[1] }]
+        return TextTable.lines(heads + rows, wrapping: 0, to: TextWrap.standardWidth)
+    }
+
+    private var faultTable: [String] {
+        let groups = self.timedVariants
         guard !groups.isEmpty else { return [] }
         let head = ["FAULT", "N"] + FaultMeasure.tabulated.map { $0.title.uppercased() }
+        let units = ["", ""] + FaultMeasure.tabulated.map { _ in "p50/p90/max, s" }
         func laidOut(withFaults: Bool) -> [String] {
             let rows = groups.flatMap(\.shownRows).map {
-                [withFaults ? "  \($0.fault)" : "", "\($0.count)"] + $0.cells("/")
+                [withFaults ? "  \($0.fault)" : "", "\($0.count)"] + $0.cells
             }
-            return TextTable.lines([head] + rows)
+            return TextTable.lines([head, units] + rows)
         }
         // If the table is too wide, each fault gets a line of its own above its figures.
         let fits = laidOut(withFaults: true).allSatisfy { $0.count <= TextWrap.standardWidth }
         var rest = laidOut(withFaults: fits)[...]
-        var lines = [rest.removeFirst()]
+        var lines = [rest.removeFirst(), rest.removeFirst()]
         for variant in groups {
             lines.append(
                 variant.name + (variant.electionBound.map { " (election bound \($0.text))" } ?? "")
@@ -49,9 +69,21 @@ extension SetReport {
 
     /// The text below the table: notes, differences, expectations and failed runs.
     package var remarks: [String] {
-        var blocks = [(self.table.isEmpty ? [] : [Self.caption]) + self.tableNotes]
+        let captions =
+            (self.overviewRows.isEmpty ? [] : [self.overviewCaption])
+            + (self.timedVariants.isEmpty ? [] : [Self.caption])
+        let settings = self.differingSettings.map {
+            "  \($0[0]): \($0.dropFirst().joined(separator: " | "))"
+        }
+        var blocks = [
+            Array(self.answers.dropFirst()) + self.kubernetesResults,
+            settings.isEmpty
+                ? []
+                : ["Settings of \(self.variants.map(\.name).joined(separator: " | ")):"] + settings,
+            captions + self.tableNotes,
+        ]
         blocks.append(
-            self.variants.flatMap { variant in
+            self.timedVariants.flatMap { variant in
                 let lines = variant.shownRows.filter { $0.failedRequests.failed > 0 }.map {
                     "  \($0.failedRequests.text) during \($0.fault)"
                 }
@@ -79,7 +111,8 @@ extension SetReport {
 
     var tableNotes: [String] {
         let isCut =
-            !self.table.isEmpty && self.variants.contains { $0.shownRows.count < $0.faults.count }
+            !self.timedVariants.isEmpty
+            && self.variants.contains { $0.shownRows.count < $0.faults.count }
         return self.notes
             + (isCut
                 ? ["Rare faults and faults without these times are only in \(RunSet.fileName)."]
@@ -120,7 +153,8 @@ extension SetReport {
             count == 0
             ? "Three runs of each variant can never show one, and ten are often needed."
             : "More runs can reveal others."
-        return "The samples support a difference in \(count == 0 ? "none" : "\(count)") of "
+        return
+            "For single faults, the samples support a difference in \(count == 0 ? "none" : "\(count)") of "
             + "\(Figures.quantity(self.comparisons.count, "comparison")). \(advice)"
     }
 
@@ -157,7 +191,9 @@ extension SetReport {
 
     /// `set.json`: the set's own fields, and the results that follow from them.
     private struct Document: Encodable {
-        enum Key: CodingKey { case verdict, exitCode, sentence, variants, comparisons, returned }
+        enum Key: CodingKey {
+            case verdict, exitCode, sentence, variants, comparisons, advantages, returned
+        }
 
         let report: SetReport
 
@@ -170,6 +206,7 @@ extension SetReport {
             try container.encode(self.report.sentence, forKey: .sentence)
             try container.encode(self.report.variants, forKey: .variants)
             try container.encode(self.report.comparisons, forKey: .comparisons)
+            try container.encode(self.report.overview.advantages, forKey: .advantages)
             let returned = set.sought.map { kind in set.runs.count { $0.violations.contains(kind) }
             }
             try container.encodeIfPresent(returned, forKey: .returned)
@@ -189,12 +226,10 @@ extension SetReport.Variant {
 }
 
 extension SetReport.Row {
-    func cells(_ separator: String) -> [String] {
+    fileprivate var cells: [String] {
         FaultMeasure.tabulated.map { measure in
             guard let times = self.measures[measure.rawValue] else { return "-" }
-            return [times.median, times.p90, times.max].map(Figures.seconds).joined(
-                separator: separator
-            )
+            return [times.median, times.p90, times.max].map(Figures.seconds).joined(separator: "/")
                 + (times.count == self.count ? "" : " (\(times.count))")
         }
     }

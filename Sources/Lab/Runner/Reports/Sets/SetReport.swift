@@ -56,6 +56,7 @@ package struct SetReport: Sendable {
     package let set: RunSet
     package private(set) var variants: [Variant] = []
     package private(set) var comparisons: [Comparison] = []
+    private(set) var overview = SetOverview([], pairs: [])
     /// For each variant and fault, the samples of each run.
     private var samples: [[String: [[FaultSample]]]] = []
 
@@ -64,6 +65,10 @@ package struct SetReport: Sendable {
         for settings in set.runs.map(\.variant).distinct {
             self.add(settings, set.runs.filter { $0.variant == settings })
         }
+        self.overview = SetOverview(
+            self.variants.map { variant in set.runs.filter { $0.variant == variant.settings } },
+            pairs: self.pairs
+        )
         let all = self.pairs.flatMap { self.compare($0.0, $0.1) }
         let threshold = RankTest.threshold(of: all.map(\.pValue)) ?? -1
         self.comparisons = all.map { comparison in
@@ -176,7 +181,15 @@ package struct SetReport: Sendable {
 
     package var sentence: String { "\(HTMLReport.word(self.status)): \(self.reason)" }
 
-    var reason: String {
+    /// The comparison comes first, unless a run or a limit did not hold.
+    var reasons: [String] {
+        let answer = Array(self.answers.prefix(1))
+        return self.status == .holds ? answer + [self.outcome] : [self.outcome] + answer
+    }
+
+    var reason: String { self.reasons.joined(separator: " ") }
+
+    private var outcome: String {
         let runs = self.set.runs
         let total = Figures.quantity(runs.count, "run")
         var sentences = self.variants.flatMap { variant in
@@ -186,6 +199,10 @@ package struct SetReport: Sendable {
         }.prefix(1).map(\.self)
         if let kind = self.set.sought {
             let count = runs.count { $0.violations.contains(kind) }
+            if self.set.isShrink {
+                return
+                    "Shrinking tried smaller experiments in \(total), of which \(count) still had the violation \(kind)."
+            }
             sentences.append("The violation \(kind) returned in \(count) of \(total).")
         }
         let others = [RunStatus.violated, .inconclusive].map { status in
@@ -207,6 +224,7 @@ package struct SetReport: Sendable {
 
     /// The limits of the table's figures.
     var notes: [String] {
+        guard self.showsTimes else { return self.set.notes }
         let faults = self.set.runs.filter { $0.verdict != .inconclusive }.flatMap(\.faults)
         let counts: KeyValuePairs = [
             "Inconclusive runs, whose times are left out": self.set.runs.count {

@@ -8,7 +8,7 @@ package enum RunOutcomeText {
     /// The verdict, what each fault cost, where the report is and how to do it again.
     package static func text(_ report: RunReport, directory: RunDirectory) -> String {
         var lines = report.judgement.lines
-        let rows = report.outages.flatMap { Self.rows($0, report) }
+        let rows = report.clusterOutages.flatMap { Self.rows($0, report) }
         if !rows.isEmpty {
             let subject = report.outageSubject.uppercased()
             let head = [subject, "NEW LEADER", "WRITE OUTAGE", "READ OUTAGE", "RECOVERY"]
@@ -21,6 +21,10 @@ package enum RunOutcomeText {
             let head = table.heads.map { $0.uppercased() } + table.members
             lines += [""] + TextTable.lines([head] + table.rows).map { "  " + $0 }
         }
+        if !report.findings.isEmpty {
+            lines += ["", "  FINDINGS"] + report.findings.map { "  \($0)" }
+        }
+        if let note = report.timesNote, !report.faults.isEmpty { lines += ["", note] }
         let security = report.details.security
         lines += [""] + (security.isEmpty ? [] : ["security: \(security)"])
         lines += [
@@ -38,7 +42,8 @@ package enum RunOutcomeText {
             let isWord = row.areOutagesCutShort || (downtime ?? outage)?.gap == 0
             return isWord ? words.gap(in: kind, of: row)[0] : Self.gap(downtime ?? outage)
         }
-        let first = [title, words.newLeader(row)] + gaps + [row.recovery.map(Self.span) ?? "-"]
+        let first =
+            [title, words.newLeader(row)] + gaps + [row.recovery.map(OutageWords.time) ?? "-"]
         let outages = [row.writeOutage, row.readOutage]
         if fault.isRestore {
             return [first, ["after the restore", ""] + outages.map(Self.gap) + [""]]

@@ -153,8 +153,12 @@ package struct SetRunner: Sendable {
         let (printer, clock) = (ProgressPrinter(), RunClock())
         defer { printer.clear() }
         var set = self.start
-        var (failures, typical) = (0, Double(self.duration) + 3e9)
+        var (failures, typical) = (0, 0.0)
         func timeLeft() -> String {
+            // The time to start, recover and check a cluster is unknown until a run has finished.
+            guard typical > 0 else {
+                return "\(Self.text(ofTimeLeft: self.duration)) of load per run, plus setup"
+            }
             let left = min(1e18, typical * Double(set.planned) - Double(clock.now))
             return "\(self.isSoak ? "at most" : "about") \(Self.text(ofTimeLeft: Int64(left))) left"
         }

@@ -1,0 +1,183 @@
+import Faults
+
+/// A statement that follows from the measurements or counts of a run, and is no violation.
+package struct MeasuredFinding: Sendable, Hashable {
+    package enum Kind: String, Sendable {
+        case lostWrites, zoneQuorum, zoneTolerance, alarm
+        case lostLease, keptLease, componentExit, apiFailures
+        case electionsWithoutFault, repeatedElections, outagesWithoutFault, longestOutage, roundTrip
+    }
+
+    package let kind: Kind
+    package let sentence: String
+
+    private init(_ kind: Kind, _ sentence: String) {
+        self.kind = kind
+        self.sentence = sentence
+    }
+
+    static func all(of judgement: Judgement, _ assessment: Assessment) -> [Self] {
+        let course = judgement.course
+        var all: [Self] = []
+        if let count = judgement.missingWrites, count > 0 {
+            all.append(
+                Self(
+                    .lostWrites,
+                    "The final reads miss \(Figures.quantity(count, "acknowledged write"))."
+                )
+            )
+        }
+        all += Self.zones(course) + Self.alarms(assessment.samples)
+        all += assessment.components.flatMap(Self.component) + Self.apiFailures(course)
+        // The faults of a cluster that the lab only observes are unknown.
+        if course.availability == nil { all += Self.elections(course) + Self.outages(course) }
+        return all + assessment.roundTrips.compactMap(Self.deviation)
+    }
+
+    private static func zones(_ course: RunCourse) -> [Self] {
+        let voters = course.timeline.voters(at: course.timeline.loadStart ?? 0)
+        let zones = course.setup.zones.map {
+            (name: $0.name, voters: voters.count(where: $0.members.contains))
+        }
+        let critical = zones.filter { $0.voters > 0 && $0.voters * 2 >= voters.count }
+        if critical.isEmpty, let most = zones.map(\.voters).max(), most > 0,
+            zones.map(\.voters).reduce(0, +) == voters.count
+        {
+            return [
+                Self(
+                    .zoneTolerance,
+                    "Losing any one zone leaves a quorum: none has more than \(most) of \(voters.count) voters."
+                )
+            ]
+        }
+        return critical.map {
+            Self(
+                .zoneQuorum,
+                "Losing zone \($0.name) loses the quorum: it has \($0.voters) of \(Figures.quantity(voters.count, "voter"))."
+            )
+        }
+    }
+
+    private static func alarms(_ samples: [(time: Int64, event: SampleEvent)]) -> [Self] {
+        Set(samples.flatMap(\.event.alarms)).sorted().map { alarm in
+            let own = samples.filter { $0.event.alarms.contains(alarm) }
+            let members = Set(own.map(\.event.member)).sorted().joined(separator: ", ")
+            return Self(
+                .alarm,
+                "\(members) reported the alarm \(alarm), first at \(Figures.moment(own[0].time))"
+                    + " and last at \(Figures.moment(own[own.count - 1].time))."
+            )
+        }
+    }
+
+    private static func component(_ component: ComponentCourse) -> [Self] {
+        func times(_ change: ComponentEvent.Change) -> String? {
+            let count = component.count(change)
+            return component.changes.first { $0.change == change }.map {
+                (count > 1 ? "\(Figures.count(count)) times, first " : "")
+                    + "at \(Figures.moment($0.time))"
+            }
+        }
+        let name = component.name
+        if component.holdsLease == true,
+            component.changes.allSatisfy({ $0.change == .acquiredLease })
+        {
+            return [Self(.keptLease, "\(name) kept its lease.")]
+        }
+        return [
+            times(.lostLease).map { Self(.lostLease, "\(name) lost its lease and exited \($0).") },
+            times(.exited).map { Self(.componentExit, "\(name) exited by itself \($0).") },
+        ].compactMap(\.self)
+    }
+
+    /// For each apiserver, the worst of the faults that spared it and left a quorum.
+    private static func apiFailures(_ course: RunCourse) -> [Self] {
+        course.setup.apiservers.compactMap { name in
+            let counts = course.outages.filter {
+                !course.faults[$0.fault].touches([name])
+                    && !course.majority.gaps.contains(where: $0.window.overlaps)
+            }.compactMap { row in
+                row.lateFailedRequests?.members[name].map { (fault: row.fault, count: $0) }
+            }
+            guard let worst = counts.max(by: { $0.count.share < $1.count.share }),
+                worst.count.failed > 0
+            else { return nil }
+            return Self(
+                .apiFailures,
+                "\(name) still failed \(worst.count.text) of its requests after the first 5 s of \(course.faults[worst.fault].rowTitle)."
+            )
+        }
+    }
+
+    private static func elections(_ course: RunCourse) -> [Self] {
+        let counts = Dictionary(grouping: course.elections, by: \.fault).mapValues(\.count)
+        var all: [Self] = []
+        if let count = counts[nil] {
+            all.append(
+                Self(
+                    .electionsWithoutFault,
+                    "The cluster held \(Figures.quantity(count, "election")) without a fault."
+                )
+            )
+        }
+        // A rolling operation may meet several leaders.
+        let repeated = course.faults.indices.filter {
+            !course.faults[$0].fault.isInstant && counts[$0, default: 0] > 1
+        }
+        if let first = repeated.first {
+            let more =
+                repeated.count > 1
+                ? ", and more than one followed \(Figures.quantity(repeated.count - 1, "other fault"))"
+                : ""
+            all.append(
+                Self(
+                    .repeatedElections,
+                    "\(counts[first, default: 0]) elections followed \(course.faults[first].rowTitle)\(more)."
+                )
+            )
+        }
+        return all
+    }
+
+    private static func outages(_ course: RunCourse) -> [Self] {
+        func length(_ outage: Outage) -> String {
+            (outage.isClosed ? "" : "over ") + Figures.duration(outage.gap)
+        }
+        var all: [Self] = []
+        let unexplained = course.writes.outages.filter { $0.fault == nil }
+        if let longest = unexplained.max(by: { $0.gap < $1.gap }) {
+            all.append(
+                Self(
+                    .outagesWithoutFault,
+                    "Clients saw \(Figures.quantity(unexplained.count, "write outage")) without a fault."
+                        + " \(unexplained.count == 1 ? "It" : "The longest") lasted \(length(longest))."
+                )
+            )
+        }
+        let withQuorum = course.writes.outages.filter { $0.withoutQuorum == 0 }
+        if course.faults.count > 1, let longest = withQuorum.longest, let fault = longest.fault {
+            let scope =
+                withQuorum.count < course.writes.outages.count ? " with an intact quorum" : ""
+            all.append(
+                Self(
+                    .longestOutage,
+                    "The longest write outage\(scope), \(length(longest)), followed \(course.faults[fault].rowTitle)."
+                )
+            )
+        }
+        return all
+    }
+
+    /// Nil if the measurement is within a fifth or 2 ms of the setting.
+    private static func deviation(_ trip: RoundTripEvent) -> Self? {
+        guard
+            abs(Double(trip.measured) - Double(trip.configured))
+                > max(2e6, Double(trip.configured) / 5)
+        else { return nil }
+        return Self(
+            .roundTrip,
+            "A round trip between zones \(trip.zones.joined(separator: " and ")) took"
+                + " \(Figures.duration(trip.measured)) instead of the configured \(Figures.duration(trip.configured))."
+        )
+    }
+}

@@ -1,0 +1,70 @@
+import Checkers
+import Faults
+
+/// The return of a cluster to full redundancy after one event: every voter runs and has caught up.
+package enum Redundancy: Sendable, Hashable {
+    /// The event stopped, paused or cut off no voter.
+    case kept
+    /// Counted from the request to heal a fault, or from the request for a restart or an operation.
+    case restored(after: Int64)
+    /// The operation left fewer voters.
+    case reduced
+    /// It was not seen before the next event, or another fault still disabled a voter.
+    case notObserved
+
+    /// `catchUps` has the times of each member's `caughtUp` events, ascending.
+    init(after fault: FaultRecord, in course: RunCourse, catchUps: [String: [Int64]]) {
+        let timeline = course.timeline
+        let time = fault.requestedStart..<max(fault.requestedStart, fault.end ?? course.duration)
+        let (before, after) = (
+            timeline.voters(at: time.lowerBound), timeline.voters(at: time.upperBound)
+        )
+        if fault.isOperation, after.count < before.count {
+            self = .reduced
+            return
+        }
+        let disabled = Self.disabled(before, by: [fault], at: fault.start)
+        let targets = fault.isRestore ? before : fault.hit
+        let affected = before.filter {
+            disabled.contains($0)
+                || targets.contains($0)
+                    && (timeline.dies($0, in: time) || !timeline.starts(of: $0, in: time).isEmpty)
+        }
+        self = affected.isEmpty ? .kept : .notObserved
+        guard let end = fault.end, !affected.isEmpty else { return }
+        var origin =
+            fault.fault.isInstant ? fault.requestedStart : min(fault.requestedEnd ?? end, end)
+        var last = Int64.min
+        let returns = affected.map { timeline.starts(of: $0, in: time).last ?? origin }
+        for (member, start) in zip(affected, returns) {
+            let times = catchUps[member] ?? []
+            // A replacement catches up as a learner, and votes only after its promotion.
+            guard let caughtUp = times[times.countInFront { $0 < start }...].first,
+                let voting = timeline.voters(at: caughtUp).contains(member)
+                    ? caughtUp
+                    : timeline.voters.first(where: {
+                        $0.time > caughtUp && $0.members.contains(member)
+                    })?.time
+            else { return }
+            // A unit may restart its member before the heal.
+            (origin, last) = (min(origin, start), max(last, voting))
+        }
+        let others = course.faults.filter {
+            $0.id != fault.id && $0.requestedStart <= last && $0.end ?? .max > origin
+        }
+        guard !others.contains(where: { $0.requestedStart >= end || $0.isRestore }),
+            Self.disabled(after, by: others, at: last).isEmpty
+        else { return }
+        self = .restored(after: last - origin)
+    }
+
+    /// The voters that cannot follow a leader; all of them without a quorum.
+    private static func disabled(
+        _ voters: [String],
+        by faults: [FaultRecord],
+        at time: Int64
+    ) -> [String] {
+        let cluster = Reachability(members: voters, under: faults, at: time)
+        return voters.filter { !cluster.awake.contains($0) || cluster.isCutOff($0) }
+    }
+}

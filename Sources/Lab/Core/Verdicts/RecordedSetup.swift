@@ -1,0 +1,29 @@
+package import Histories
+
+/// The settings in a history's header that its figures depend on.
+package struct RecordedSetup: Sendable {
+    /// The clients' request timeout, in nanoseconds.
+    package let clientTimeout: Int64
+    /// The zones in order of name, each with its members.
+    package let zones: [(name: String, members: [String])]
+    package let apiservers: [String]
+    /// The Kubernetes components, including the apiservers; none is a member of the store.
+    package let components: [String]
+
+    package init(of history: History) {
+        func words(_ name: String) -> [String] {
+            (history.header.first { $0.name == name }?.value ?? "").split(separator: " ").map(
+                String.init
+            )
+        }
+        let timeout = words("clientTimeout").first.flatMap { Int64($0) } ?? 0
+        // The limit of a day keeps sums of times from overflowing.
+        self.clientTimeout = timeout > 0 ? min(timeout, 86_400_000_000_000) : 1_000_000_000
+        let pairs = words("zones").map { $0.split(separator: "=", maxSplits: 1).map(String.init) }
+        self.zones = Dictionary(grouping: pairs.filter { $0.count == 2 }) { $0[1] }
+            .sorted { $0.key < $1.key }.map { ($0.key, $0.value.map { $0[0] }) }
+        let apiservers = words("apiservers")
+        self.apiservers = apiservers
+        self.components = apiservers + words("components").filter { !apiservers.contains($0) }
+    }
+}

@@ -1,0 +1,119 @@
+import Checkers
+import Faults
+import Histories
+import Verdicts
+
+/// The table with which a report opens: one row for each fault and operation.
+struct EventTable {
+    static let heads = ["Event", "Clients saw", "New leader", "Full redundancy", "Writes lost"]
+    static let caption =
+        "Full redundancy is the time from the heal, or from the start of a restart or an operation, until the"
+        + " affected voters have caught up. The time to a new leader leaves out time without a quorum."
+
+    let report: RunReport
+
+    var isEmpty: Bool { self.report.outages.isEmpty && self.report.assessment.notRun.isEmpty }
+
+    /// The cells under `heads`.
+    func cells(_ row: FaultOutage) -> [String] {
+        let (fault, event) = (
+            self.report.faults[row.fault], self.report.assessment.events[row.fault]
+        )
+        let title = fault.shortTitle + (OutageWords.problem(fault).map { " (\($0))" } ?? "")
+        if let takeover = event.takeover { return [title, takeover.text, "-", "-", "-"] }
+        let lost = event.lostWrites.map { Figures.count($0) + ($0 > 0 ? " rolled back" : "") }
+        return [
+            title, self.effect(row), self.newLeader(row), event.redundancy.text, lost ?? "unknown",
+        ]
+    }
+
+    private func newLeader(_ row: FaultOutage) -> String {
+        guard case .changed(let time, _, _) = row.leadership, time > 0, !row.isElectionCutShort
+        else {
+            return OutageWords(report: self.report).newLeader(row)
+        }
+        return Figures.duration(time)
+    }
+
+    private func notes(on outage: Outage, of kind: OperationClass, _ row: FaultOutage) -> [String] {
+        let fault = self.report.faults[row.fault]
+        let count = self.report.judgement.course.acknowledgements(of: kind).outages.count {
+            $0.fault == row.fault
+        }
+        // An outage begins with the last acknowledgement, which may just precede the heal.
+        let onset = outage.time.lowerBound + min(outage.gap / 2, 250_000_000)
+        let isLate =
+            !fault.fault.isInstant && outage.time.lowerBound > fault.start
+            && onset >= fault.requestedEnd ?? .max
+        return [
+            outage.withoutQuorum > 0 ? "quorum lost" : nil, isLate ? "after the heal" : nil,
+            count > 1 ? "longest of \(count)" : nil,
+        ].compactMap(\.self)
+    }
+
+    /// The median latency of the writes in a period, if it is at least 50 ms and five times the run's median.
+    private func slowdown(during time: Range<Int64>) -> String {
+        let history = self.report.history
+        let times = history.operations[
+            history.operations.countInFront { $0.call < time.lowerBound }...
+        ]
+        .prefix { $0.call < time.upperBound }.filter { history.acknowledges($0, as: .write) }.map {
+            $0.ret - $0.call
+        }.sorted()
+        guard times.count >= 10, case let median = times.percentile(50), median >= 50_000_000,
+            median / 5 >= self.report.latency.median
+        else { return "" }
+        return "; writes took \(Figures.duration(median))"
+    }
+
+    private func effect(_ row: FaultOutage) -> String {
+        let failures = row.failedRequests.total
+        let share =
+            (failures.failed > 0 ? "; \(failures.text) of requests failed" : "")
+            + self.slowdown(during: row.window)
+        if row.areOutagesCutShort { return "a restore overlaps it" + share }
+        for (name, kind) in [("writes", OperationClass.write), ("reads", .read)] {
+            let (own, downtime) = row.figures(of: kind)
+            guard let outage = downtime ?? own, outage.gap > 0 else { continue }
+            let notes = downtime == nil ? self.notes(on: outage, of: kind, row) : []
+            let cause = notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))"
+            return
+                "no \(name) for \(outage.isClosed ? "" : "over ")\(Figures.duration(outage.gap))\(cause)\(share)"
+        }
+        if !self.report.judgement.course.writes.outages.overlapping(row.window).isEmpty {
+            return "an outage with another cause" + share
+        }
+        return (row.writeOutage ?? row.readOutage == nil ? "not measured" : "no outage") + share
+    }
+}
+
+extension RunReport {
+    /// The limit of the report's times; nil for a history that no run on real processes recorded.
+    package var timesNote: String? {
+        guard self.timeline.phases.contains(where: { $0.name == "setup" }) else { return nil }
+        return self.history.isOfExistingCluster || self.details.links == "hosts"
+            ? "The times are those of this cluster's machines under this load."
+            : "The times are those of this machine, and will differ in production."
+    }
+}
+
+extension Redundancy {
+    var text: String {
+        switch self {
+        case .kept: "kept"
+        case .restored(let time): Figures.duration(time)
+        case .reduced: "fewer voters"
+        case .notObserved: "not observed"
+        }
+    }
+}
+
+extension Takeover {
+    var text: String {
+        switch self {
+        case .notNeeded: "no holder was hit"
+        case .missing: "no other instance took over"
+        case .by(let instance, let time): "\(instance) took over after \(Figures.duration(time))"
+        }
+    }
+}

@@ -1,0 +1,138 @@
+import Verdicts
+
+/// The words with which a set opens.
+extension SetReport {
+    /// False for the search for a violation that has nothing to do with times.
+    var showsTimes: Bool {
+        guard let kind = self.set.sought else { return true }
+        return !self.set.isShrink
+            && ["newLeaderWithin", "writeOutage", "failedRequests"].contains(where: kind.hasPrefix)
+    }
+
+    /// A sentence for each pair of variants that differ, the largest gain in failover time first.
+    var answers: [String] {
+        guard self.variants.count > 1 else { return [] }
+        func gain(_ advantage: SetOverview.Advantage) -> Int64 {
+            let times = [advantage.worse, advantage.better].map {
+                self.overview.measures[$0][.failover]?.median ?? 0
+            }
+            return advantage.measure == .failover ? times[0] - times[1] : 0
+        }
+        var seen: Set<Set<Int>> = []
+        let sentences = self.overview.advantages.sorted { gain($0) > gain($1) }
+            .filter { seen.insert([$0.better, $0.worse]).inserted }.map {
+                self.answer($0.better, $0.worse)
+            }
+        guard sentences.isEmpty else { return sentences }
+        let rest =
+            self.comparisons.contains(where: \.significant)
+            ? " overall, but single faults differ" : ""
+        return ["The samples cannot tell which variant is better\(rest)."]
+    }
+
+    /// For each variant with a control plane, its lasting failures and its lost leases.
+    var kubernetesResults: [String] {
+        self.variants.compactMap { variant in
+            let runs = self.set.runs.filter {
+                $0.variant == variant.settings && $0.verdict != .inconclusive
+                    && $0.configuration?["Kubernetes"] != nil
+            }
+            var parts = variant.faults.prefix(Self.linesMax).compactMap { row in
+                let late = runs.flatMap(\.faults).filter { $0.fault == row.fault }.compactMap(
+                    \.failedRequestsAfter5s
+                ).sum
+                return late.requests > 0
+                    ? "\(late.text) of requests failed after the first 5 s of \(row.fault)" : nil
+            }
+            let losses = runs.compactMap(\.hasLostLease)
+            if !losses.isEmpty {
+                parts.append(
+                    "the controller-manager lost its lease in \(losses.count { $0 }) of \(Figures.quantity(losses.count, "run"))"
+                )
+            }
+            return parts.isEmpty || !self.showsTimes
+                ? nil : "With \(variant.name), \(parts.joined(separator: "; "))."
+        }
+    }
+
+    private func answer(_ one: Int, _ other: Int) -> String {
+        func list(better: Int, worse: Int) -> String {
+            self.overview.advantages.filter { $0.better == better && $0.worse == worse }.map(
+                \.measure
+            ).map { measure in
+                "\(measure.title) (\(self.figure(measure, of: one)) against \(self.figure(measure, of: other)))"
+            }.joined(separator: " and ")
+        }
+        let drawbacks = list(better: other, worse: one)
+        let isViolated = self.set.runs.contains {
+            $0.verdict == .violated && $0.variant == self.variants[one].settings
+        }
+        return
+            "\(self.variants[one].name) is better than \(self.variants[other].name) in \(list(better: one, worse: other))"
+            + (drawbacks.isEmpty ? "." : ", but worse in \(drawbacks).")
+            + (isViolated ? " However, it has a violated run." : "")
+    }
+
+    private func figure(_ measure: SetOverview.Measure, of variant: Int) -> String {
+        guard let values = self.overview.measures[variant][measure] else { return "-" }
+        switch measure {
+        case .failover, .latencyP50, .latencyP99: return Figures.duration(values.median)
+        case .failedRequests: return "\(Figures.fixed(Double(values.median) / 1e4, 1))%"
+        case .needlessElections:
+            let total = values.samples.reduce(0) { $0 + Int($1 / 1_000_000) }
+            return "\(Figures.count(total)) in \(Figures.quantity(values.count, "run"))"
+        }
+    }
+
+    /// For each variant, its name and a figure for each `SetOverview.Measure`; empty without figures.
+    var overviewRows: [[String]] {
+        guard self.showsTimes, self.overview.measures.contains(where: { !$0.isEmpty }) else {
+            return []
+        }
+        return self.variants.enumerated().map { index, variant in
+            [variant.name] + SetOverview.Measure.allCases.map { self.figure($0, of: index) }
+        }
+    }
+
+    var overviewCaption: String {
+        let faults = self.overview.faults
+        let subject = faults.count > 6 ? "\(faults.count) faults" : faults.joined(separator: ", ")
+        return
+            "A variant's times and shares are the medians of its runs. An election is needless without a fault, or if its fault already had one."
+            + (faults.isEmpty ? "" : " Failover is the mean time to a new leader after \(subject).")
+    }
+
+    /// The settings that differ and that the variants' names do not show: a name, and a value for each variant.
+    var differingSettings: [[String]] {
+        let runs = self.variants.compactMap { variant in
+            self.set.runs.first { $0.variant == variant.settings && !$0.store.isEmpty }
+        }
+        guard runs.count == self.variants.count else { return [] }
+        func rows(_ settings: [[String: String]], absent: String) -> [[String]] {
+            guard settings.count == runs.count else { return [] }
+            return Set(settings.flatMap(\.keys)).sorted().map { name in
+                [name] + settings.map { $0[name] ?? absent }
+            }
+        }
+        let all =
+            [["store"] + runs.map(\.storeName)]
+            + rows(runs.compactMap(\.configuration), absent: "none")
+            + rows(runs.map(\.flags), absent: "default")
+        return all.filter { row in
+            Set(row.dropFirst()).count > 1
+                && !runs[0].variant.contains { $0.hasPrefix("\(row[0])=") }
+        }
+    }
+}
+
+extension SetOverview.Measure {
+    var title: String {
+        switch self {
+        case .failover: "failover time"
+        case .latencyP50: "median latency"
+        case .latencyP99: "p99 latency"
+        case .failedRequests: "failed requests"
+        case .needlessElections: "needless elections"
+        }
+    }
+}

@@ -1,0 +1,75 @@
+import Basics
+import Verdicts
+
+extension VerdictJSON {
+    /// Further fields of `run`.
+    static func settings(_ report: RunReport) -> [(String, JSONText)] {
+        let (details, setup) = (report.details, report.judgement.course.setup)
+        let texts = [
+            ("title", details.title), ("description", details.description),
+            ("links", details.links),
+            ("conditions", details.conditions), ("data", details.data),
+            ("kubernetes", details.kubernetes),
+        ]
+        return texts.map { ($0, $1.isEmpty ? JSONText.null : .string($1)) } + [
+            ("zones", .object(setup.zones.map { ($0.name, .strings($0.members)) })),
+            ("clientTimeout", .integer(setup.clientTimeout)),
+        ]
+    }
+
+    static func assessment(_ assessment: Assessment) -> [(String, JSONText)] {
+        let findings = assessment.findings.map {
+            JSONText.object([
+                ("kind", .string($0.kind.rawValue)), ("sentence", .string($0.sentence)),
+            ])
+        }
+        let notRun = assessment.notRun.map {
+            JSONText.object([("step", .string($0.step)), ("reason", .string($0.reason))])
+        }
+        let size = assessment.databaseSize.map {
+            JSONText.object([("first", .integer($0.first)), ("max", .integer($0.max))])
+        }
+        let trips = assessment.roundTrips.map {
+            JSONText.object([
+                ("zones", .strings($0.zones)), ("configured", .integer($0.configured)),
+                ("measured", .integer($0.measured)),
+            ])
+        }
+        return [
+            ("findings", .array(findings)), ("notRun", .array(notRun)),
+            ("databaseSize", size ?? .null),
+            ("roundTrips", .array(trips)),
+            ("components", .array(assessment.components.map(Self.component))),
+        ]
+    }
+
+    /// Further fields of a fault.
+    static func event(_ event: Assessment.Event) -> [(String, JSONText)] {
+        let time: Int64? =
+            switch event.redundancy {
+            case .kept: 0
+            case .restored(let time): time
+            case .reduced, .notObserved: nil
+            }
+        var fields: [(String, JSONText)] = [
+            ("timeToFullRedundancy", .optional(time)),
+            ("lostWrites", event.lostWrites.map { .integer($0) } ?? .null),
+        ]
+        if case .by(let instance, let time) = event.takeover {
+            fields.append(
+                ("takeover", .object([("instance", .string(instance)), ("time", .integer(time))]))
+            )
+        }
+        return fields
+    }
+
+    private static func component(_ component: ComponentCourse) -> JSONText {
+        .object([
+            ("name", .string(component.name)),
+            ("holdsLease", component.holdsLease.map { .boolean($0) } ?? .null),
+            ("lostLeases", .integer(component.count(.lostLease))),
+            ("exits", .integer(component.count(.exited))),
+            ("restarts", .integer(component.count(.restarted))),
+        ])
+    }
+}

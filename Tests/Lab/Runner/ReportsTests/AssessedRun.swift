@@ -1,0 +1,78 @@
+import Faults
+import Histories
+import Reports
+import Verdicts
+
+/// A run of 20 s on three members, to which a test adds settings and events.
+///
+/// Each server gets a write every 100 ms. Times are milliseconds.
+struct AssessedRun {
+    private var history = History()
+    private var faults = 0
+
+    init(_ header: KeyValuePairs<String, String> = [:]) {
+        self.history.header = header.map { .init($0.key, $0.value) }
+        for name in ["n1", "n2", "n3"] { _ = self.history.member(name) }
+        self.add(LeaderEvent(member: "n1", term: 2), at: 0)
+    }
+
+    mutating func add(_ event: some RunEvent, at time: Int64) {
+        self.history.events.append(event.event(at: time * 1_000_000))
+    }
+
+    /// The heal is confirmed 300 ms after its request, and IDs descend.
+    mutating func fault(_ words: String, on targets: [String], _ time: Range<Int64>) throws {
+        self.faults += 1
+        let (start, end) = (time.lowerBound * 1_000_000, time.upperBound * 1_000_000)
+        let record = FaultRecord(
+            id: 100 - self.faults,
+            fault: try Fault(parsing: words),
+            resolved: targets,
+            requestedStart: start,
+            requestedEnd: end,
+            effectiveStart: start,
+            effectiveEnd: end + 300_000_000
+        )
+        self.add(FaultStateEvent(record, origin: 0), at: time.upperBound)
+    }
+
+    /// The first server's client waits for one request throughout `hang`.
+    func report(
+        through servers: [String] = ["n1"],
+        hang: Range<Int64> = 0..<0,
+        slow: Range<Int64> = 0..<0
+    ) -> RunReport {
+        var history = self.history
+        let key = history.symbols.intern("a")
+        let put = Transaction(success: [.put(key: key, value: key, lease: 0, wantsPrevious: false)])
+        var revision: Int64 = 1
+        for time in stride(from: Int64(0), to: 20_000, by: 100) {
+            for (index, server) in servers.enumerated() {
+                let hangs = index == 0 && hang.contains(time)
+                if hangs, time > hang.lowerBound { continue }
+                let id = history.invoke(
+                    process: .init(index),
+                    member: history.member(server),
+                    label: 0,
+                    transaction: put,
+                    at: time * 1_000_000
+                )
+                if hangs {
+                    history.complete(id, outcome: .info, error: history.label("timeout"), at: 0)
+                } else {
+                    revision += 1
+                    history.complete(
+                        id,
+                        with: TransactionAnswer(revision: revision, term: 0, results: [.init()]),
+                        at: (time + (slow.contains(time) ? 80 : 2)) * 1_000_000
+                    )
+                }
+            }
+        }
+        history.events.sort { $0.time < $1.time }
+        return RunReport(
+            Judgement(course: RunCourse(of: history), outcome: CheckOutcome()),
+            details: RunDetails()
+        )
+    }
+}
