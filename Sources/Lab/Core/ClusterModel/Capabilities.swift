@@ -55,7 +55,7 @@ package struct Capabilities: Sendable {
         }
         guard fault.targets.contains(where: self.isService) else {
             // A run intercepts the file calls of a group of crash points; by hand, its functions may do.
-            let hasCalls = self.use == .planned && fault.process?.point?.group != nil
+            let hasCalls = self.use == .planned && fault.crashPoint?.group != nil
             return (fault.requirements + (hasCalls ? [.syncCalls] : [])).lazy.compactMap(
                 self.lack(of:)
             ).first

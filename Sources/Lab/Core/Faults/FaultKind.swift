@@ -12,7 +12,7 @@ public struct FaultKind: Sendable {
     /// Help texts and schemas list their kinds in this order.
     private static let classes: [any FaultClass.Type] = [
         ProcessFault.self, LinkFault.self, OperationFault.self, DiskFault.self, ClockFault.self,
-        SlowCPU.self, FullQuota.self, ExpiredCertificate.self,
+        SlowCPU.self, FullQuota.self, ExpiredCertificate.self, ThreadDelay.self,
     ]
 
     /// The verb.

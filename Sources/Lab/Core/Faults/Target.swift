@@ -22,6 +22,8 @@ public enum Target: Hashable, Sendable {
     case zone(String)
     /// A node of a stacked control plane, by the name of its member or as `leader`.
     case node(String)
+    /// The member that met the condition of a step.
+    case trigger
 
     public var needsProgram: Bool { self == .apps || self == .holder }
 }
@@ -39,6 +41,7 @@ extension Target: CustomStringConvertible {
         case .clients: "@clients"
         case .apps: "@apps"
         case .holder: "@holder"
+        case .trigger: "@trigger"
         case .zone(let name): "@zone:\(name)"
         case .node(let name): "@node:\(name)"
         }
@@ -50,7 +53,9 @@ extension Target: CustomStringConvertible {
     ///
     /// - Throws: `FaultSyntaxError` for an unknown role or a text that cannot be a member's name.
     public init(parsing text: some StringProtocol) throws(FaultSyntaxError) {
-        if let role = (Self.roles + [.apps, .holder]).first(where: { $0.description == text }) {
+        if let role = (Self.roles + [.apps, .holder, .trigger]).first(where: {
+            $0.description == text
+        }) {
             self = role
             return
         }

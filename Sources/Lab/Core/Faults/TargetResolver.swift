@@ -89,6 +89,8 @@ public struct TargetResolver: Sendable {
             throw UnfitFault("@clients is not valid here: give a member name")
         case .node(let name):
             return try self.members(of: name == "leader" ? .leader : .member(name))
+        case .trigger:
+            throw UnfitFault("@trigger is valid only in a step that has the key \"when\"")
         case .zone(let zone):
             let all = self.members.filter { self.zones[$0] == zone }
             guard !all.isEmpty else { throw UnfitFault("no member is in zone \(zone)") }

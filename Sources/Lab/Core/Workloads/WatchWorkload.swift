@@ -149,7 +149,7 @@ public struct WatchWorkload: Workload {
     }
 
     private mutating func compact(client: Int) -> WorkloadOperation {
-        let isOld = self.clients[client].random.chance(0.7)
+        let isOld = self.clients[client].random.chance(0.7) && self.options.compactsNewest != true
         let back = isOld ? 20 + Int64(self.clients[client].random.below(100)) : 0
         return WorkloadOperation("compact", .compaction(revision: max(1, self.newest - back)))
     }

@@ -49,6 +49,9 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         case api
 
         public var hasWatches: Bool { [.kubernetes, .watch, .lease, .api].contains(self) }
+        /// The kinds that can share a run.
+        public static let mixable: [Kind] = [.register, .kubernetes, .watch, .lease, .transactions]
+
         public var hasLeases: Bool { [.lease, .lock].contains(self) }
     }
 
@@ -84,6 +87,16 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
     public var watchers: Int
     /// The shortest life of a lease in seconds, from 1; only `lease` and `lock` grant any.
     public var ttl: Int
+    /// The kinds besides `kind`.
+    public var mix: [Kind]?
+    /// Whether `watch` always compacts at the newest revision.
+    public var compactsNewest: Bool?
+    /// Whether the watches of a client share one stream.
+    public var sharesStream: Bool?
+    /// The wait of a slow reader after each message of a watch, in nanoseconds.
+    public var readDelay: Int64?
+    /// Whether another client adds and removes a learner.
+    public var changesMembers: Bool?
 
     /// Options, with the defaults of an experiment file that gives none.
     public init(
@@ -109,8 +122,34 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
     /// The users that must exist, without roles, before the workload begins.
     public var users: [String] { self.kind == .users ? UsersWorkload.users : [] }
 
+    public var kinds: [Kind] {
+        (self.mix ?? []).reduce(into: [self.kind]) { if !$0.contains($1) { $0.append($1) } }
+    }
+
+    /// The options of each of its kinds.
+    public var parts: [WorkloadOptions] {
+        self.kinds.map { kind in
+            var part = self
+            (part.kind, part.mix) = (kind, nil)
+            return part
+        }
+    }
+
+    /// The actions that it sends and that have a response of their own.
+    public var requestActions: [String] {
+        self.resolvedWeights.filter {
+            $0.weight > 0 && !["watch", "progress", "cancel"].contains($0.action)
+        }.map(\.action)
+    }
+
     /// Every action of the workload with the weight it is drawn with.
     public var resolvedWeights: [Weight] {
+        guard self.mix == nil else {
+            // An action has one weight, which is that of the first kind with it.
+            return self.parts.flatMap(\.resolvedWeights).reduce(into: []) { all, weight in
+                if !all.contains(where: { $0.action == weight.action }) { all.append(weight) }
+            }
+        }
         let defaults =
             switch self.kind {
             case .register: RegisterWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
@@ -146,7 +185,10 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         if self.pageSize < 1 { return "pageSize must be at least 1, not \(self.pageSize)" }
         if self.watchers < 1 { return "watchers must be at least 1, not \(self.watchers)" }
         if self.ttl < 1 { return "ttl must be at least 1, not \(self.ttl)" }
-        if self.resolvedWeights.allSatisfy({ $0.weight <= 0 }) {
+        if self.mix != nil, !Kind.mixable.contains(self.kind) {
+            return "the \(self.kind.rawValue) workload cannot be mixed with others"
+        }
+        if self.parts.contains(where: { $0.resolvedWeights.allSatisfy { $0.weight <= 0 } }) {
             return "at least one weight of the workload must be above 0"
         }
         return nil
@@ -157,6 +199,7 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
     /// - Precondition: `problem` is nil.
     public func workload(clients: Int, seed: UInt64) -> any Workload {
         switch self.kind {
+        case _ where self.mix != nil: MixedWorkload(self, clients: clients, seed: seed)
         case .register: RegisterWorkload(self, clients: clients, seed: seed)
         case .kubernetes: KubernetesWorkload(self, clients: clients, seed: seed)
         case .watch: WatchWorkload(self, clients: clients, seed: seed)

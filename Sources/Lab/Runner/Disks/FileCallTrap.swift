@@ -1,5 +1,4 @@
 package import Faults
-import Glibc
 import Platform
 import Synchronization
 package import Tracing
@@ -40,7 +39,7 @@ package final class FileCallTrap: ThreadTrap {
     /// Whether it takes this call; `resume` then runs at the release.
     func holds(_ call: DiskCall, resume: @escaping @Sendable () -> Void) -> Bool {
         self.progress.withLock { progress in
-            guard progress.state == .armed, self.paths(of: call).contains(where: self.matches)
+            guard progress.state == .armed, self.matches(call)
             else {
                 return false
             }
@@ -51,16 +50,10 @@ package final class FileCallTrap: ThreadTrap {
         }
     }
 
-    private func paths(of call: DiskCall) -> [String] {
+    private func matches(_ call: DiskCall) -> Bool {
         switch (self.kind, call) {
-        case (.sync, .sync(let file)), (.write, .write(let file, _, _)):
-            (try? [Files.destination(ofLink: file)]) ?? []
-        case (.rename, .rename(let source, let destination)): [source, destination]
-        default: []
+        case (.sync, .sync), (.write, .write), (.rename, .rename): call.concerns(self.pattern)
+        default: false
         }
-    }
-
-    private func matches(_ path: String) -> Bool {
-        fnmatch(self.pattern, String(path.split(separator: "/").last ?? ""), 0) == 0
     }
 }

@@ -18,6 +18,8 @@ package final class MemberDisk: Sendable {
 
     private struct State {
         var conditions: [Int: Condition] = [:]
+        /// The file names of the conditions that do not affect all files.
+        var patterns: [Int: String] = [:]
         /// The number of calls that each condition has delayed or failed.
         var hits: [Int: Int] = [:]
         var hasSeenWrites = false
@@ -30,8 +32,10 @@ package final class MemberDisk: Sendable {
         var lastLoss: Result<PowerLoss, PlatformError>?
 
         /// The conditions that match, which are counted as hits.
-        mutating func hit(_ matches: (Condition) -> Bool) -> [Int: Condition] {
-            let found = self.conditions.filter { matches($0.value) }
+        mutating func hit(by call: DiskCall, _ matches: (Condition) -> Bool) -> [Int: Condition] {
+            let found = self.conditions.filter {
+                matches($0.value) && self.patterns[$0.key].map(call.concerns) != false
+            }
             for id in found.keys { self.hits[id, default: 0] += 1 }
             return found
         }
@@ -104,8 +108,8 @@ package final class MemberDisk: Sendable {
     /// Sets a condition under a fault's number, or ends it with nil.
     ///
     /// A condition outlasts the member's processes.
-    package func set(_ condition: Condition?, for id: Int) {
-        self.state.withLock { $0.conditions[id] = condition }
+    package func set(_ condition: Condition?, for id: Int, files pattern: String? = nil) {
+        self.state.withLock { ($0.conditions[id], $0.patterns[id]) = (condition, pattern) }
     }
 
     package func hasCondition(for id: Int) -> Bool {
@@ -144,7 +148,7 @@ package final class MemberDisk: Sendable {
         if case .sync(let file) = call { return self.serveSync(of: file, id: id, listener) }
         self.state.withLock { state in
             guard state.outage == nil, state.process == listener.process else { return }
-            guard !call.needsSpace || state.hit({ $0 == .full }).isEmpty else {
+            guard !call.needsSpace || state.hit(by: call, { $0 == .full }).isEmpty else {
                 return tern_disk_answer(listener.descriptor, id, ENOSPC)
             }
             if case .write = call { state.hasSeenWrites = true }
@@ -156,7 +160,7 @@ package final class MemberDisk: Sendable {
 
     private func serveSync(of file: DiskCall.File, id: UInt64, _ listener: Listener) {
         let (conditions, interval) = self.state.withLock { state in
-            (state.hit { $0 != .full }, state.changes.beginSync())
+            (state.hit(by: .sync(file)) { $0 != .full }, state.changes.beginSync())
         }
         guard !conditions.values.contains(.failing) else {
             return tern_disk_answer(listener.descriptor, id, EIO)

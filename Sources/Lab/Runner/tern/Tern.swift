@@ -34,7 +34,8 @@ struct Tern: AsyncParsableCommand {
     ]
 
     private static let experimentCommands: [any ParsableCommand.Type] = [
-        RunCommand.self, CompareCommand.self, ReplayCommand.self, ShrinkCommand.self,
+        RunCommand.self, ExploreCommand.self, CompareCommand.self, ReplayCommand.self,
+        ShrinkCommand.self,
         ListCommand.self, ReportCommand.self, CheckCommand.self, SimCommand.self,
     ]
 

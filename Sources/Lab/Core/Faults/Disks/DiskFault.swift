@@ -19,14 +19,21 @@ public struct DiskFault: FaultClass, Hashable {
     public let effect: DiskEffect
     public let targets: [Target]
 
-    init(_ effect: DiskEffect, _ targets: [Target]) {
+    /// A glob pattern for the names of the affected files; nil for all.
+    public let file: String?
+
+    init(_ effect: DiskEffect, _ targets: [Target], file: String? = nil) {
+        self.file = file
         self.effect = effect
         self.targets = targets
     }
 
     var words: [String] {
-        guard case .slow(let latency) = self.effect else { return self.targets.map(\.description) }
-        return self.targets.map(\.description) + [latency.map(SpanText.print) ?? "forever"]
+        var words = self.targets.map(\.description)
+        if case .slow(let latency) = self.effect {
+            words.append(latency.map(SpanText.print) ?? "forever")
+        }
+        return words + (self.file.map { ["--file", $0] } ?? [])
     }
 
     var requirements: [Capability] {
@@ -63,4 +70,10 @@ public struct DiskFault: FaultClass, Hashable {
 extension Fault {
     /// Its arguments if it is a disk fault.
     public var disk: DiskFault? { self.rules as? DiskFault }
+
+    /// The same disk fault on some files only; any other fault is returned unchanged.
+    package func limited(to file: String) -> Fault {
+        guard let disk = self.disk, disk.effect != .powerLoss else { return self }
+        return Fault(self.kind, DiskFault(disk.effect, disk.targets, file: file))
+    }
 }

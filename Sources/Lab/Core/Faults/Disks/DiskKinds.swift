@@ -6,11 +6,13 @@ extension FaultKind {
     public static let slowDisk: FaultKind = FaultKind(
         "slow-disk",
         operands: .members.then("LATENCY", "a latency such as 300ms, or forever"),
+        options: [.file],
         button: FaultButton(label: "Slow disk", value: ("latency", "300ms")),
         example: "@leader 300ms --for 10s",
         summary: "Delay every sync of members' files.",
         details: "With the latency \"forever\", syncs hang until the fault is healed."
     ) { words throws(FaultSyntaxError) in
+        let file = try words.file()
         let text = try words.lastWord("a latency")
         guard text == "forever" || text.first?.isNumber == true else {
             throw words.error("a latency such as 300ms, or forever, is missing")
@@ -19,7 +21,7 @@ extension FaultKind {
         guard latency != 0 else {
             throw words.error("the latency must be greater than zero, not \(text)")
         }
-        return Fault(.slowDisk, DiskFault(.slow(latency: latency), try words.targets()))
+        return Fault(.slowDisk, DiskFault(.slow(latency: latency), try words.targets(), file: file))
     } draw: { drawing in
         let hangs = drawing.random.chance(0.25)
         let latency = hangs ? nil : Int64(drawing.measure) * 5_000_000
@@ -29,12 +31,14 @@ extension FaultKind {
     public static let fullDisk: FaultKind = FaultKind(
         "full-disk",
         operands: .members,
+        options: [.file],
         button: FaultButton(label: "Full disk"),
         example: "n2 --for 10s",
         summary: "Fail members' writes with \"no space left on device\".",
         details: "A member that exits is restarted when the fault is healed. \(Self.needsWrites)"
     ) { words throws(FaultSyntaxError) in
-        Fault(.fullDisk, DiskFault(.full, try words.targets()))
+        let file = try words.file()
+        return Fault(.fullDisk, DiskFault(.full, try words.targets(), file: file))
     } draw: { drawing in
         Fault(.fullDisk, DiskFault(.full, [drawing.victim]))
     }
@@ -42,12 +46,14 @@ extension FaultKind {
     public static let failedSync: FaultKind = FaultKind(
         "failed-sync",
         operands: .members,
+        options: [.file],
         button: FaultButton(label: "Failed syncs"),
         example: "n2 --for 5s",
         summary: "Fail members' syncs with an I/O error.",
         details: "A member that exits is restarted when the fault is healed."
     ) { words throws(FaultSyntaxError) in
-        Fault(.failedSync, DiskFault(.failedSync, try words.targets()))
+        let file = try words.file()
+        return Fault(.failedSync, DiskFault(.failedSync, try words.targets(), file: file))
     } draw: { drawing in
         Fault(.failedSync, DiskFault(.failedSync, [drawing.victim]))
     }
@@ -63,5 +69,23 @@ extension FaultKind {
         Fault(.powerLoss, DiskFault(.powerLoss, try words.targets()))
     } draw: { drawing in
         Fault(.powerLoss, DiskFault(.powerLoss, [drawing.flip ? .all : drawing.victim]))
+    }
+}
+
+extension FaultOption {
+    fileprivate static let file = FaultOption(
+        name: "file",
+        value: "pattern",
+        help: "Affect only files with such a name, as in db or '*.wal'."
+    )
+}
+
+extension FaultWords {
+    fileprivate mutating func file() throws(FaultSyntaxError) -> String? {
+        let pattern = try self.option("--file", "a file name")
+        guard pattern?.contains("/") != true else {
+            throw self.error("give a file name without its directory")
+        }
+        return pattern
     }
 }

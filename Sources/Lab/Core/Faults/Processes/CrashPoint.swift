@@ -42,6 +42,14 @@ public enum CrashPoint: Hashable, Sendable {
         }
     }
 
+    var requirements: [Capability] {
+        switch self {
+        case .function: [.ownProcesses, .breakpoints]
+        case .file(let call, _, _): [.ownProcesses, call == .sync ? .syncCalls : .fileCalls]
+        case .group: [.ownProcesses, .store(.etcdFiles)]
+        }
+    }
+
     /// The points that it may stand for.
     public var candidates: [CrashPoint] { self.group?.points ?? [self] }
 
@@ -92,7 +100,7 @@ extension FaultWords {
         let targets = try self.targets()
         let isOne =
             targets.count == 1
-            && (targets.names.count == 1 || [.leader, .any].contains(targets[0]))
+            && (targets.names.count == 1 || [.leader, .any, .trigger].contains(targets[0]))
         guard point == nil || isOne else {
             throw self.error("--at takes one member: a name, @leader or @any")
         }

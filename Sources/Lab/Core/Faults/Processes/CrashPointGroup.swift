@@ -1,10 +1,10 @@
 /// The shipped crash points, by the part of the store that reaches them.
 public enum CrashPointGroup: String, CaseIterable, Sendable {
-    case wal, apply, backend, compaction, defrag, snapshot
+    case wal, apply, backend, compaction, defrag, snapshot, watch, read, lease
 
     /// The points of this group, with the function names of etcd 3.5.
     ///
-    /// A function that a release lacks is never chosen. Each group also has a sync, which works on every
+    /// A function that a release lacks is never chosen. Each group that writes files also has a sync, which works on every
     /// store and in every cluster with disk faults.
     public var points: [CrashPoint] {
         switch self {
@@ -41,6 +41,22 @@ public enum CrashPointGroup: String, CaseIterable, Sendable {
                 .function("backend.defragdb"), .function("bbolt.DB.Close"),
                 .file(.sync, pattern: "db.tmp*"), .file(.rename, pattern: "db"),
             ]
+        case .watch:
+            [
+                "mvcc.watchableStore.syncWatchers", "mvcc.watchableStore.moveVictims",
+                "mvcc.watchableStore.notify", "mvcc.watchableStore.watch",
+                "v3rpc.FiltersFromRequest", "etcdserverpb.watchWatchServer.Send",
+            ].map { .function($0) }
+        case .read:
+            [
+                "EtcdServer.sendReadIndex", "EtcdServer.requestCurrentIndex",
+                "EtcdServer.doSerialize", "backend.backend.ConcurrentReadTx", "EtcdServer.Process",
+            ].map { .function($0) }
+        case .lease:
+            [
+                "lease.lessor.Renew", "lease.lessor.Revoke", "lease.lessor.Attach",
+                "lease.lessor.revokeExpiredLeases", "EtcdServer.LeaseRevoke",
+            ].map { .function($0) }
         case .snapshot:
             [
                 .function("snap.Snapshotter.save"), .function("wal.WAL.SaveSnapshot"),

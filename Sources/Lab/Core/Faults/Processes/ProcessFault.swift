@@ -27,14 +27,7 @@ public struct ProcessFault: FaultClass, Hashable {
             + (self.point.map { ["--at", "\($0)"] } ?? [])
     }
 
-    var requirements: [Capability] {
-        switch self.point {
-        case nil: []
-        case .function: [.ownProcesses, .breakpoints]
-        case .file(let call, _, _): [.ownProcesses, call == .sync ? .syncCalls : .fileCalls]
-        case .group: [.ownProcesses, .store(.etcdFiles)]
-        }
-    }
+    var requirements: [Capability] { self.point?.requirements ?? [] }
 
     var suitsServices: Bool { self.point == nil }
     var isMild: Bool { false }

@@ -10,6 +10,7 @@ public struct ScheduledFault: Codable, Hashable, Sendable {
     public var isOptional: Bool
     /// The seed of its random targets, such as `@any`; nil until the run is planned.
     public var seed: UInt64?
+    public var condition: FaultCondition?
 
     public init(at: Int64, fault: Fault, duration: Int64? = nil, isOptional: Bool = false) {
         self.at = at
@@ -26,7 +27,8 @@ extension ScheduledFault: CustomStringConvertible {
     /// One line for people: `at 5s: kill @leader for 4s`.
     public var description: String {
         let length = self.duration.map { " for \(SpanText.print($0))" } ?? ""
-        return "at \(SpanText.print(self.at)): \(self.fault)\(length)"
+        return
+            "at \(SpanText.print(self.at))\(self.condition.map { ", when \($0)" } ?? ""): \(self.fault)\(length)"
     }
 }
 

@@ -128,6 +128,18 @@ private struct NemesisDrawing {
     }
 
     private mutating func addingCrashPoint(to fault: Fault) -> Fault {
+        if let delay = fault.threadDelay, let points = self.nemesis.crashPoints?.compactMap(\.self),
+            !points.isEmpty
+        {
+            return Fault(
+                .delay,
+                ThreadDelay(
+                    targets: delay.targets,
+                    latency: delay.latency,
+                    point: points[self.random.below(points.count)]
+                )
+            )
+        }
         guard let points = self.nemesis.crashPoints, !points.isEmpty, let process = fault.process,
             [.kill, .pause].contains(fault.kind)
         else { return fault }
@@ -145,7 +157,8 @@ private struct NemesisDrawing {
             self.active.count < self.nemesis.overlap,
             !self.active.contains(where: {
                 fault.rules.conflicts(with: $0.fault.rules)
-                    || [.fullQuota, .expireCertificate].contains($0.fault.kind)
+                    || [.fullQuota, .expireCertificate, .delay].contains($0.fault.kind)
+                        && fault.conflicts(with: $0.fault)
             }),
             choice.kind != .reset || self.active.isEmpty
         else { return nil }

@@ -30,7 +30,7 @@ public struct ScheduleForecast: Sendable {
         var lasting: [FaultRecord] = []
         var roster = PlannedRoster(members: members)
         var voters: [(time: Int64, members: [String])] = [(.min, members)]
-        for step in schedule.steps {
+        for step in schedule.steps where step.condition == nil {
             lasting.removeAll { fault in fault.end.map { $0 <= step.at } ?? false }
             let cluster = Reachability(members: roster.members, under: lasting, at: step.at)
             var resolver = TargetResolver(

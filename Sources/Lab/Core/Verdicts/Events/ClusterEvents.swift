@@ -82,7 +82,7 @@ package struct SymptomEvent: RunEvent {
 
     package static let eventName = "symptom"
 
-    var kind: Kind
+    package var kind: Kind
     var member: String
     var count: Int
 

@@ -45,7 +45,11 @@ package actor DiskFaultDriver: FaultDriver {
         for member in fault.action.members {
             // A member with a slow disk still answers the probes of other faults.
             if self.stopsMember { await self.injector.noteStruck(member, by: fault.id) }
-            self.disks[member]?.set(self.condition, for: fault.id)
+            self.disks[member]?.set(
+                self.condition,
+                for: fault.id,
+                files: fault.record.fault.disk?.file
+            )
         }
     }
 

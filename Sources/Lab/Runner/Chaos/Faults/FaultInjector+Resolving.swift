@@ -73,10 +73,11 @@ extension FaultInjector {
         return driver
     }
 
-    /// Operations run one at a time, and no fault acts on a member that an operation has stopped.
+    /// Only maintenance may start beside another operation, and no fault acts on a member that an operation has stopped.
     private func requireNoOperation(against fault: Fault, on members: [String]) throws {
         let other = self.active.first { other in
             fault.runsToCompletion && other.record.fault.runsToCompletion
+                && !(fault.isMaintenance && !other.record.fault.startsEpoch)
                 || other.isOperation && members.contains(where: other.holds)
         }
         guard let other else { return }

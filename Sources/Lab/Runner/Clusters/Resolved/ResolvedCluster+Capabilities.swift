@@ -24,7 +24,7 @@ extension ResolvedCluster {
     /// Intercepts the calls that these faults need, and no others.
     package mutating func interceptDisks(for faults: [Fault]) {
         let needs = faults.flatMap(\.requirements)
-        let calls = faults.flatMap { $0.process?.point?.group?.points ?? [] }.compactMap(\.fileCall)
+        let calls = faults.flatMap { $0.crashPoint?.group?.points ?? [] }.compactMap(\.fileCall)
         let needsWrites = needs.contains(.fileCalls) || calls.contains { $0 != .sync }
         self.diskInterception =
             needsWrites
@@ -55,7 +55,7 @@ extension ResolvedCluster {
     /// A program that cannot be read, such as a wrapper script, may lead to any function.
     package func unknownFunction(in faults: [Fault]) -> String? {
         var names: [String] = []
-        for case .function(let name, _)? in faults.map(\.process?.point) { names.append(name) }
+        for case .function(let name, _)? in faults.map(\.crashPoint) { names.append(name) }
         guard !names.isEmpty, !faults.contains(where: \.changesVersion),
             let tables = try? self.stores.compactMap({ try GoFunctions(file: $0.binary) })
         else { return nil }

@@ -76,7 +76,7 @@ package struct RunSample: Sendable, Codable {
     /// Nil in the files of older versions, which have times only by fault.
     package var samples: TimeSamples?
     package var failedRequests: RequestCount?
-    var remarks: [String]?
+    package var remarks: [String]?
     /// The percentiles `p50` and `p99` of the latency, in nanoseconds.
     package var latency: [String: Int64]?
     package var needlessElections: Int?

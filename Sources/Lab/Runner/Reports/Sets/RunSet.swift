@@ -18,6 +18,8 @@ package struct RunSet: Sendable, Codable {
     /// The directory of the run that is replayed or shrunk.
     package var original: String?
     package var notes: [String] = []
+    /// The distinct findings of `tern explore`; nil for any other set.
+    package var findings: [SearchFinding]?
     /// In the order in which they ran.
     package var runs: [RunSample] = []
 

@@ -32,7 +32,8 @@ struct SetPage {
         return HTMLReport.page(
             title: "\(status.rawValue) · \(set.experiment)",
             sections: [
-                header, self.overview(), self.settings(), self.expectations(), self.times(),
+                header, self.findings(), self.overview(), self.settings(), self.expectations(),
+                self.times(),
                 self.notes(),
                 self.differences(), self.plots(), self.runs(),
             ],
@@ -66,6 +67,23 @@ struct SetPage {
             lead: "",
             HTMLReport.table(title, heads.map { ($0, "") }, lines, source: RunSet.fileName)
                 + (caption.isEmpty ? "" : "<p class=\"caption\">\(HTMLReport.text(caption))</p>")
+        )
+    }
+
+    private func findings() -> String {
+        let rows = self.report.set.sortedFindings.map {
+            "<tr><th scope=\"row\"><a href=\"./\(Markup.escape($0.directory))/report.html\">\(HTMLReport.text($0.title))</a></th>\(Self.cells([$0.sentence, $0.counts]))</tr>"
+        }
+        guard !rows.isEmpty else { return "" }
+        return HTMLReport.section(
+            "findings",
+            "Findings",
+            lead: "",
+            HTMLReport.table(
+                "Findings",
+                ["Symptom", "First violation", "Runs"].map { ($0, "") },
+                rows
+            )
         )
     }
 

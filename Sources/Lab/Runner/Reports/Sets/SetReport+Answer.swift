@@ -4,7 +4,7 @@ import Verdicts
 extension SetReport {
     /// False for the search for a violation that has nothing to do with times.
     var showsTimes: Bool {
-        guard let kind = self.set.sought else { return true }
+        guard let kind = self.set.sought else { return self.set.findings == nil }
         return !self.set.isShrink
             && ["newLeaderWithin", "writeOutage", "failedRequests"].contains(where: kind.hasPrefix)
     }

@@ -69,6 +69,11 @@ extension SetReport {
 
     /// The text below the table: notes, differences, expectations and failed runs.
     package var remarks: [String] {
+        guard self.set.findings == nil else {
+            return self.set.sortedFindings.flatMap {
+                [$0.title, "  \($0.sentence)", "  \($0.counts)", "  \($0.directory)"]
+            } + self.set.notes
+        }
         let captions =
             (self.overviewRows.isEmpty ? [] : [self.overviewCaption])
             + (self.timedVariants.isEmpty ? [] : [Self.caption])
@@ -173,6 +178,21 @@ extension SetReport {
     private var junit: String {
         func result(_ status: RunStatus, _ text: String) -> JUnitDocument.Result {
             status == .holds ? .passed : status == .violated ? .failure(text) : .error(text)
+        }
+        guard self.set.findings == nil else {
+            let cases = self.set.sortedFindings.map {
+                ($0.title, result(.violated, "\($0.sentence) \($0.counts) See \($0.directory)."))
+            }
+            return JUnitDocument(
+                experiment: self.set.experiment,
+                duration: 0,
+                suites: [
+                    (
+                        "findings",
+                        cases.isEmpty ? [("search", result(self.status, self.reason))] : cases
+                    )
+                ]
+            ).text
         }
         var suites = self.variants.map { variant in
             let runs = self.set.runs.enumerated().filter { $1.variant == variant.settings }.map {

@@ -175,7 +175,8 @@ package struct SetReport: Sendable {
     var isComplete: Bool { self.set.runs.count >= max(1, self.set.planned) }
 
     package var status: RunStatus {
-        (self.set.runs.map(\.verdict) + self.variants.flatMap(\.expectations).map(\.status))
+        self.set.searchStatus
+            ?? (self.set.runs.map(\.verdict) + self.variants.flatMap(\.expectations).map(\.status))
             .reduce(self.isComplete ? .holds : .inconclusive) { $0.combined(with: $1) }
     }
 
@@ -197,6 +198,13 @@ package struct SetReport: Sendable {
                 "With \(variant.name), \($0.statement)"
             }
         }.prefix(1).map(\.self)
+        if let findings = self.set.findings {
+            sentences.append(
+                findings.isEmpty
+                    ? "The search has no finding."
+                    : "The search has \(Figures.quantity(findings.count, "distinct finding")), \(findings.count { $0.issue != nil }) with the symptom of a known issue."
+            )
+        }
         if let kind = self.set.sought {
             let count = runs.count { $0.violations.contains(kind) }
             if self.set.isShrink {

@@ -30,6 +30,11 @@ extension Experiment {
                 description: "the workload \"api\" needs a cluster that the run starts"
             )
         }
+        guard self.workload.changesMembers != true else {
+            throw UnfitExperiment(
+                description: "workload.membership needs a cluster that the run starts"
+            )
+        }
         guard self.data == nil else {
             throw UnfitExperiment(description: "initial data needs a cluster that the run starts")
         }
@@ -66,10 +71,14 @@ extension Experiment {
             self.workload.weights.append(.init(compaction, 0))
             notes.append("the workload does not compact this cluster")
         }
-        if let reason = self.workload.obstacle {
+        for part in self.workload.parts {
+            guard
+                let reason = part.obstacle
+                    ?? self.workload.problem.map({ _ in "its only action is compaction" })
+            else { continue }
             throw UnfitExperiment(
                 description:
-                    "the workload \"\(self.workload.kind.rawValue)\" cannot run \(place): \(reason)"
+                    "the workload \"\(part.kind.rawValue)\" cannot run \(place): \(reason)"
             )
         }
         return notes
@@ -84,7 +93,7 @@ extension WorkloadOptions {
         case .transactions:
             "it needs compactions, and its failing transactions can make etcd's members diverge"
         case .register, .kubernetes, .api, .watch, .lease, .lock:
-            self.problem == nil ? nil : "its only action is compaction"
+            nil
         }
     }
 }

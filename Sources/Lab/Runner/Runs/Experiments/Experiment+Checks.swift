@@ -92,6 +92,22 @@ extension Experiment {
                     "a restore repeats the revisions by which \"exclusive\" may order claims; add --bump-revision N --mark-compacted"
             )
         }
+        if self.clients < self.workload.kinds.count {
+            throw UnfitExperiment(
+                description: "the workload needs a client for each kind of its mix"
+            )
+        }
+        if self.workload.changesMembers == true,
+            cluster.profile != nil
+                || schedule.steps.contains(where: {
+                    $0.fault.discardsData || $0.fault.changesVersion || $0.fault.kind == .add
+                })
+        {
+            throw UnfitExperiment(
+                description:
+                    "workload.membership needs etcd or ternd, and no operation that changes members or their data"
+            )
+        }
         if self.workload.kind == .api, cluster.kubernetes == nil {
             throw UnfitExperiment(
                 description:
@@ -163,6 +179,7 @@ extension WorkloadOptions {
     /// The features of the store that its requests and their checks need.
     package var features: [StoreFeature] {
         switch self.kind {
+        case _ where self.mix != nil: self.parts.flatMap(\.features)
         case .kubernetes, .api: []
         case .register: [.put, .version]
         case .watch:

@@ -100,15 +100,20 @@ extension Experiment {
     }
 
     mutating func readWorkload(_ value: YAMLValue, _ problems: inout [YAMLProblem]) {
-        self.workload = ExperimentDescription.workload.read(value, over: self.workload, &problems)
+        self.use(ExperimentDescription.workload.read(value, over: self.workload, &problems))
         // Which actions there are follows from the kind, if that was understood.
         let isKindKnown = value["kind"].map { $0.string != nil } ?? true
         if isKindKnown, let problem = self.workload.problem {
             problems.append(value.problem(problem))
         }
+    }
+
+    /// Sets the workload, and turns on the checks that apply to it.
+    mutating func use(_ workload: WorkloadOptions) {
+        self.workload = workload
         self.expectations.users = self.workload.kind == .users
-        self.expectations.watch = self.workload.kind.hasWatches
-        self.expectations.lease = self.workload.kind.hasLeases
+        self.expectations.watch = self.workload.kinds.contains(where: \.hasWatches)
+        self.expectations.lease = self.workload.kinds.contains(where: \.hasLeases)
     }
 
     mutating func readPinning(_ value: YAMLValue) {
@@ -184,6 +189,9 @@ extension Experiment {
                         )
                     )
                 }
+                if let problem = self.conditionProblem(of: step) {
+                    problems.append(item.problem(problem))
+                }
                 if isLengthKnown, step.at >= self.duration { late.append(item) }
                 steps.append(step)
                 self.mentions += Self.mentions(of: step.fault, at: item["fault"]?.position)
@@ -194,6 +202,18 @@ extension Experiment {
             }
             self.disturbance = .schedule(FaultSchedule(steps))
         }
+    }
+
+    private func conditionProblem(of step: ScheduledFault) -> String? {
+        guard let condition = step.condition else {
+            return step.fault.targets.contains(.trigger)
+                ? "@trigger needs a condition in the key \"when\"" : nil
+        }
+        if self.isSequential { return "the steps of a sequential schedule cannot have conditions" }
+        guard case .after(let action) = condition, !self.workload.requestActions.contains(action)
+        else { return nil }
+        return
+            "the workload sends no \"\(action)\"; choose from \(self.workload.requestActions.joined(separator: ", "))"
     }
 
     /// What is wrong with a run that is over before its nemesis would begin; nil when it is not.

@@ -224,6 +224,41 @@ package enum ExperimentDescription {
             write: { .word($0.kind) }
         )
         keys.add(
+            "mix",
+            .list(.choice(WorkloadOptions.Kind.mixable.map(\.rawValue)), count: 1...5),
+            "More workloads; the clients take kind and these in turn.",
+            read: { $0.mix = $1.items.compactMap { $0.word() } },
+            write: { $0.mix.map { .strings($0.map(\.rawValue)) } }
+        )
+        keys.add(
+            "compactNewest",
+            .boolean,
+            "Whether every compaction of the workload watch is at the newest revision. Default: false.",
+            read: { $0.compactsNewest = $1.boolean },
+            write: { $0.compactsNewest.map(JSONText.boolean) }
+        )
+        keys.add(
+            "sharedStream",
+            .boolean,
+            "Whether all watches of a client share one stream. Default: false.",
+            read: { $0.sharesStream = $1.boolean },
+            write: { $0.sharesStream.map(JSONText.boolean) }
+        )
+        keys.add(
+            "readDelay",
+            .duration,
+            "The time that every second client waits after each message of a watch. Default: none.",
+            read: { $0.readDelay = $1.nanoseconds },
+            write: { $0.readDelay.map(JSONText.span) }
+        )
+        keys.add(
+            "membership",
+            .boolean,
+            "Whether another client adds and removes a learner that never starts, and checks the member lists. Default: false.",
+            read: { $0.changesMembers = $1.boolean },
+            write: { $0.changesMembers.map(JSONText.boolean) }
+        )
+        keys.add(
             "keys",
             .integer(2...1_000_000),
             "The number of keys; for lock, of locks and elections. Default: 10.",
@@ -326,6 +361,15 @@ package enum ExperimentDescription {
             write: { .string($0.fault.description) }
         )
         keys.add(
+            "when",
+            .text(YAMLText("a condition")),
+            "The event to wait for after the start time: \(FaultCondition.Activity.allCases.map(\.rawValue).joined(separator: ", ")), or \"after ACTION\" of the workload. Its member is the target @trigger.",
+            check: { step, value, problems in
+                step?.condition = value.parsed(&problems) { try FaultCondition(parsing: $0) }
+            },
+            write: { $0.condition.map { .string($0.description) } }
+        )
+        keys.add(
             "for",
             .duration,
             "The duration. Default: until the load ends.",
@@ -343,7 +387,7 @@ package enum ExperimentDescription {
             "optional",
             .boolean,
             "Whether to skip the fault if it targets the leader and there is no leader at"
-                + " that time. Default: false, which makes such a run inconclusive.",
+                + " that time, or if its condition is never met. Default: false, which makes such a run inconclusive.",
             read: { $0?.isOptional = $1.boolean ?? false },
             write: { $0.isOptional ? .boolean(true) : nil }
         )
@@ -391,7 +435,7 @@ package enum ExperimentDescription {
         keys.add(
             "crashPoints",
             .list(.text(YAMLText("a crash point")), count: 1...1_000),
-            "The crash points from which kills and pauses choose, such as \"@wal\". The entry \"none\" stands for no point.",
+            "The crash points from which kills, pauses and delays choose, such as \"@wal\". The entry \"none\" stands for no point.",
             check: {
                 $0.crashPoints = $1.choices(nilFor: "none", &$2) { try CrashPoint(parsing: $0) }
             }

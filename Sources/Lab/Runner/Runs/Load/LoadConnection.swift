@@ -37,6 +37,8 @@ package struct LoadConnection: Sendable {
     private let space: SpaceGuard?
     /// The apiserver that takes the key-value requests and watches in place of the member.
     var api: APIClient?
+    private var shared: SharedWatchStream?
+    private var pause: @Sendable () async -> Void = {}
 
     init(_ client: EtcdClient, namespace: Namespace?, space: SpaceGuard? = nil) {
         self.space = space
@@ -75,14 +77,35 @@ package struct LoadConnection: Sendable {
         }
     }
 
+    /// Sets how it reads its watches; `pause` runs between two messages of a stream.
+    mutating func readWatches(
+        onOneStream isShared: Bool,
+        pause: @escaping @Sendable () async -> Void
+    ) {
+        (self.shared, self.pause) = (
+            isShared ? SharedWatchStream(self.client, pause: pause) : nil, pause
+        )
+    }
+
     func watch(_ request: WatchCreateRequest) async throws(Failure) -> Watch {
         if let api = self.api { return try await api.watch(request) }
         let request = self.namespace?.confined(request) ?? request
+        if let shared = self.shared {
+            let responses = await shared.watch(request)
+            guard let created = try await Self.sending({ try await responses.first { _ in true } })
+            else { throw Failure(outcome: .fail, label: "cancelled") }
+            return Watch(created: created) {
+                try await responses.first { _ in true }.map { self.namespace?.stripped($0) ?? $0 }
+            } requestProgress: {
+                await shared.requestProgress()
+            }
+        }
         let stream = try await Self.sending {
             try await self.client.watch(request, fragments: .passed)
         }
         return Watch(created: stream.created) {
-            try await stream.next().map { self.namespace?.stripped($0) ?? $0 }
+            await self.pause()
+            return try await stream.next().map { self.namespace?.stripped($0) ?? $0 }
         } requestProgress: {
             try? await stream.requestProgress()
         }

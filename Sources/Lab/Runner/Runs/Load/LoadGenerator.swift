@@ -1,3 +1,4 @@
+import Workloads
 package import EtcdClient
 
 /// All the clients of a run. Each moves to another member when the routes change.
@@ -10,6 +11,7 @@ package actor LoadGenerator {
     ///
     /// Those to a former member stay open, because watches may still use them.
     private var clients: [LoadClient] = []
+    private var isOver = false
 
     /// The clients that `prepare` has connected, until the load takes them.
     private var prepared: [Int: (address: String, client: LoadClient)] = [:]
@@ -53,6 +55,11 @@ package actor LoadGenerator {
                 group.addTask { await self.run(client: number, pace, board) }
             }
         }
+        await self.end()
+    }
+
+    private func end() {
+        self.isOver = true
     }
 
     private nonisolated func run(client number: Int, _ pace: LoadPace, _ board: RunBoard) async {
@@ -81,11 +88,17 @@ package actor LoadGenerator {
         if let ready = self.prepared.removeValue(forKey: number), ready.address == route.address {
             return ready.client
         }
+        var store = route.connect(number, nil)
+        let delay = number.isMultiple(of: 2) ? nil : self.experiment.workload.readDelay
+        store.readWatches(onOneStream: self.experiment.workload.sharesStream == true) {
+            // After the load, a slow reader catches up, so that its progress can be checked.
+            if let delay, await !self.isOver { try? await Task.sleep(for: .nanoseconds(delay)) }
+        }
         let client = LoadClient(
             number: number,
             clients: self.experiment.clients,
             member: route.index,
-            store: route.connect(number, nil),
+            store: store,
             users: Dictionary(
                 uniqueKeysWithValues: self.users.map { ($0.name, route.connect(number, $0)) }
             ),

@@ -65,6 +65,10 @@ final class FaultQueue: Sendable {
     private func areApart(_ one: Int, _ other: Int) -> Bool {
         if abs(one - other) == 1, self.isTrigger(max(one, other)) { return false }
         let (one, other) = (self.steps[one], self.steps[other])
+        // The time of a step with a condition is not known in advance.
+        if one.condition != nil || other.condition != nil {
+            return one.fault.conflicts(with: other.fault)
+        }
         return Self.ends(one, before: other) || Self.ends(other, before: one)
     }
 

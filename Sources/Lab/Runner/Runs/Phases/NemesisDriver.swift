@@ -48,6 +48,10 @@ final class NemesisDriver: Sendable {
         await withDiscardingTaskGroup { group in
             for (index, step) in self.schedule.steps.enumerated() {
                 guard await self.waits(until: start + step.at) else { return }
+                if let condition = step.condition {
+                    group.addTask { await self.run(index, when: condition, start: start) }
+                    continue
+                }
                 let mayBeLeftOut =
                     step.isOptional && step.fault.needsLeader && !step.fault.runsToCompletion
                 if !mayBeLeftOut { self.queue.enter(index) }
@@ -64,6 +68,26 @@ final class NemesisDriver: Sendable {
                 }
             }
         }
+    }
+
+    /// Injects a fault when its condition is met while no conflicting fault is active.
+    private func run(_ index: Int, when condition: FaultCondition, start: Int64) async {
+        let step = self.schedule.steps[index]
+        defer { self.queue.leave(index) }
+        var watcher = ConditionWatcher(condition, in: self.session)
+        while self.recorder.clock.now < start + self.duration {
+            guard !self.board.endsEarly, (try? await Task.sleep(for: .milliseconds(3))) != nil
+            else { return }
+            guard let member = watcher.member(), self.queue.enterIfClear(index) else { continue }
+            self.recorder.note("\(member) met the condition \"\(condition)\"")
+            if let record = await self.inject(index, trigger: member), let duration = step.duration
+            {
+                await self.awaitEnd(of: record, after: duration, start: start)
+            }
+            return
+        }
+        guard !step.isOptional else { return self.skip(step, because: "its condition was not met") }
+        self.doubt("The condition \"\(condition)\" of the fault \"\(step.fault)\" was not met.")
     }
 
     /// Keeps the planned pause between the recovery from one step and the start of the next.
@@ -186,7 +210,7 @@ final class NemesisDriver: Sendable {
     }
 
     /// Does a fault; nil when it could not be done.
-    private func inject(_ index: Int) async -> FaultRecord? {
+    private func inject(_ index: Int, trigger: String? = nil) async -> FaultRecord? {
         let step = self.schedule.steps[index]
         self.queue.noteStart(of: index)
         // These discard a member's data, which would hide a divergence.
@@ -197,7 +221,7 @@ final class NemesisDriver: Sendable {
             return nil
         }
         do {
-            var fault = step.fault
+            var fault = trigger.map(step.fault.triggered(by:)) ?? step.fault
             var since: Int64?
             if case .compact(let revision) = fault.operation {
                 since = self.recorder.clock.origin + self.recorder.clock.now
@@ -249,7 +273,7 @@ final class NemesisDriver: Sendable {
             try await self.awaitReplacements()
             let records = try await self.faults()
             for record in records { await self.events.take(record) }
-            let aimed = records.filter { $0.fault.process?.point?.group != nil }
+            let aimed = records.filter { $0.fault.crashPoint?.group != nil }
             if !aimed.isEmpty, aimed.allSatisfy(\.missedItsPoint) {
                 self.doubt("No crash point of the shipped groups was reached.")
             }

@@ -1,3 +1,5 @@
+import Clusters
+import ClusterModel
 import Faults
 import Histories
 import Supervision
@@ -39,8 +41,15 @@ struct RunPhases: Sendable {
             let sampling = Task { await self.supervision.map(ResourceSampler.init)?.run() }
             defer { sampling.cancel() }
             let start = recorder.clock.now
+            let membership = Task {
+                session.experiment.workload.changesMembers == true
+                    ? await self.supervision.map(MembershipClient.init)?.run() : nil
+            }
+            defer { membership.cancel() }
             try await self.target.guarding(session) { try await session.work(load, self.nemesis) }
+            membership.cancel()
             try await self.close()
+            await (membership.value ?? self.memberListCheck)?.finish()
             session.record(recorder.delays, since: start)
             await self.supervision?.recordDelays(since: start)
         } cleanUp: { succeeded in
@@ -49,6 +58,19 @@ struct RunPhases: Sendable {
             // The keys can be deleted only with a quorum.
             await self.target.cleanUp(session) { if !succeeded { await self.nemesis?.healAll() } }
         }
+    }
+
+    /// Nil unless operations have changed the members, and all of them are known to have succeeded.
+    private var memberListCheck: MembershipClient? {
+        let changes = self.session.board.snapshot.faults.filter {
+            $0.fault.requirements.contains(.store(.membership)) || $0.fault.startsEpoch
+        }
+        let isCertain =
+            changes.allSatisfy { $0.outcome == .effective }
+            && self.session.recorder.inspect { $0.events(of: DoubtEvent.self).isEmpty }
+        return changes.isEmpty || !isCertain
+            || self.supervision?.roster.access.cluster.profile != nil
+            ? nil : self.supervision.map(MembershipClient.init)
     }
 
     /// Heals, waits for the cluster to come back, and reads what it ended with.

@@ -83,7 +83,7 @@ package struct RunSession: Sendable {
             .init("cluster", facts.cluster),
             .init("store", facts.store),
             .init("security", facts.security),
-            .init("workload", experiment.workload.kind.rawValue),
+            .init("workload", experiment.workload.kinds.map(\.rawValue).joined(separator: "+")),
             .init("reads", experiment.workload.reads.rawValue),
             .init("clients", "\(experiment.clients)"),
             .init("rate", experiment.rateText),
@@ -132,7 +132,7 @@ package struct RunSession: Sendable {
         let experiment = self.experiment
         let lines = [
             "run \(self.directory.id): \(experiment.name) on \(cluster), seed \(seed)",
-            "workload \(experiment.workload.kind.rawValue), "
+            "workload \(experiment.workload.kinds.map(\.rawValue).joined(separator: "+")), "
                 + "\(Figures.quantity(experiment.clients, "client")), \(experiment.rateText) op/s for "
                 + SpanText.print(experiment.duration),
         ]

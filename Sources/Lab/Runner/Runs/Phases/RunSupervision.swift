@@ -89,8 +89,10 @@ package struct RunSupervision: Sendable {
             )
         }
         self.session.board.leads(status.leader, term: Int64(clamping: status.term))
-        // The leader was elected before the run, so no event may ever name it.
-        if cluster.isInstalled == true {
+        // A leader that was elected before the run began to listen has no event.
+        if !status.leader.isEmpty,
+            self.session.recorder.inspect({ $0.events(of: LeaderEvent.self).isEmpty })
+        {
             self.session.recorder.record(LeaderEvent(member: status.leader, term: status.term))
         }
         for service in status.services ?? [] where service.state == .failed {

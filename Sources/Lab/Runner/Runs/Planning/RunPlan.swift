@@ -121,7 +121,7 @@ package struct RunPlan: Sendable {
 
     package var schedule: FaultSchedule { self.script.schedule }
 
-    fileprivate static func clusterFile(_ word: String) throws -> String {
+    static func clusterFile(_ word: String) throws -> String {
         if Files.isFile(word) { return word }
         guard !ShippedFiles.isPath(word) else {
             throw UnfitExperiment(description: "there is no file \(word)")

@@ -1,3 +1,4 @@
+import Workloads
 package import Faults
 import Verdicts
 
@@ -89,7 +90,8 @@ extension Experiment {
     }
 
     private var withFewerClients: [Experiment] {
-        [1, self.clients / 2].filter { $0 >= 1 && $0 < self.clients }.map { count in
+        [1, self.clients / 2].filter { $0 >= self.workload.kinds.count && $0 < self.clients }.map {
+            count in
             self.changed { $0.clients = count }
         }
     }

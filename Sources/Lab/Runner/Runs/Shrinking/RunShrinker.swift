@@ -26,9 +26,16 @@ package struct RunShrinker: Sendable {
     private let options: RunPlan.Options
     private let directory: RunDirectory
     private let file: String
+    /// The symptom that a smaller experiment must keep, if the kind of violation is not enough.
+    var symptom: String?
 
     /// Without `file`, the small experiment is written to the directory of the search.
-    package init(_ recorded: RecordedRun, file: String?, launcher: Launcher?) async throws {
+    package init(
+        _ recorded: RecordedRun,
+        file: String?,
+        launcher: Launcher?,
+        directory: String? = nil
+    ) async throws {
         guard let violation = recorded.violation else {
             throw UnfitExperiment(description: "\(recorded.path) has no violation to shrink")
         }
@@ -44,7 +51,7 @@ package struct RunShrinker: Sendable {
         self.violation = violation
         self.options = options
         self.directory = try RunDirectory.create(
-            told: nil,
+            told: directory,
             name: "\(recorded.experiment.name)-shrink"
         )
         self.file = file ?? self.directory.file("experiment.shrunk.yaml")
@@ -81,7 +88,9 @@ package struct RunShrinker: Sendable {
             guard failures < SetRunner.failuresMax else {
                 throw SetRunner.failure(of: "\(failures) runs in a row", sample, in: self.directory)
             }
-            let fails = sample.violations.contains(self.violation)
+            let fails =
+                try self.symptom.map { try Symptom(ofRun: child.path, sample)?.name == $0 }
+                ?? sample.violations.contains(self.violation)
             let outcome =
                 fails
                 ? "still violated"

@@ -8,7 +8,8 @@ import Platform
 extension OperationDriver {
     func check(_ fault: Fault, _ action: FaultAction) async throws {
         let cluster = await self.admin.roster.cluster
-        if let pending = cluster.pendingOperation {
+        if let pending = cluster.pendingOperation, !fault.isMaintenance || pending.fault.startsEpoch
+        {
             throw FaultNotReady(
                 "\(fault): \(pending.fault) is unfinished; if it has failed, tern down and tern up resume it"
             )

@@ -46,6 +46,7 @@ enum SupervisedFaults {
             drivers: [
                 { OperationDriver($0, admin: admin($1)) },
                 { CrashPointDriver($0, injector: $1, provoke: admin($1).provoke) },
+                { ThreadDelayDriver($0, injector: $1, provoke: admin($1).provoke) },
                 { DiskFaultDriver($0, injector: $1, propose: admin($1).proposeFiller) },
                 { SnapshotIsolationDriver($0, links: links($0, $1), admin: admin($1)) },
                 { QuotaDriver($0, admin: admin($1)) },

@@ -25,6 +25,13 @@ extension ClusterAdmin {
         }
         try await self.host.unpause(member.name)
         let copied = try await self.startAndCatchUp(member).raftIndex
+        // Only a leader that outlives the member knows which entries it had acknowledged.
+        if try await self.retry("find the leader", { try await self.leader().member.name })
+            == member.name,
+            let other = await self.roster.cluster.voters.first(where: { $0.name != member.name })
+        {
+            _ = try await self.moveLeader(to: other)
+        }
         let current = try await self.retry("advance the log of \(member.name)") { () -> UInt64? in
             await self.proposeFiller()
             let index = try await self.clients.status(of: member).raftAppliedIndex

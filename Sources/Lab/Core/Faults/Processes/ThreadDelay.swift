@@ -1,0 +1,67 @@
+/// A fault that delays one thread at a point, while the rest of the process runs.
+public struct ThreadDelay: FaultClass, Hashable {
+    static let kinds: [FaultKind] = [.delay]
+
+    let targets: [Target]
+    /// In nanoseconds.
+    public let latency: Int64
+    public let point: CrashPoint
+
+    var words: [String] {
+        self.targets.map(\.description) + [SpanText.print(self.latency), "--at", "\(self.point)"]
+    }
+    var requirements: [Capability] { self.point.requirements }
+    var isMild: Bool { false }
+    var isInstant: Bool { false }
+    var keepsDown: Bool { false }
+    var beginsAtRequest: Bool { false }
+
+    func resolve(by resolver: inout TargetResolver) throws(UnfitFault) -> FaultAction {
+        FaultAction(members: try resolver.members(of: self.targets))
+    }
+
+    func impair(_ cluster: inout Reachability, resolved: [String]) {}
+
+    /// A process can have only one tracer, and must be running.
+    func conflicts(with other: any FaultClass) -> Bool {
+        other is ThreadDelay || other is ProcessFault || other is SlowCPU || other is ClockFault
+            || other.mayEndProcesses
+    }
+}
+
+extension Fault {
+    public var threadDelay: ThreadDelay? { self.rules as? ThreadDelay }
+
+    /// The point at which it holds a thread.
+    public var crashPoint: CrashPoint? { self.process?.point ?? self.threadDelay?.point }
+}
+
+extension FaultKind {
+    public static let delay: FaultKind = FaultKind(
+        "delay",
+        operands: .member.then("LATENCY", "a time such as 200ms"),
+        options: [.point],
+        example: "n1 200ms --at @apply --for 5s",
+        summary: "Delay one thread of a member at a function or a system call.",
+        details:
+            "Each thread that reaches the point is held in turn, while the others run. This widens a race."
+    ) { words throws(FaultSyntaxError) in
+        guard let point = try words.option("--at", "a crash point").map(CrashPoint.init(parsing:))
+        else { throw words.error("--at is missing") }
+        let (target, latency) = (try words.target(), try SpanText.parse(words.word("a latency")))
+        guard latency > 0 else { throw words.error("the latency must be greater than zero") }
+        guard [target].names.count == 1 || [.leader, .any, .trigger].contains(target) else {
+            throw words.error("it takes one member: a name, @leader or @any")
+        }
+        return Fault(.delay, ThreadDelay(targets: [target], latency: latency, point: point))
+    } draw: { drawing in
+        Fault(
+            .delay,
+            ThreadDelay(
+                targets: [drawing.victim],
+                latency: Int64(drawing.measure) * (drawing.flip ? 10_000_000 : 1_000_000),
+                point: .group(.apply)
+            )
+        )
+    }
+}

@@ -1,0 +1,110 @@
+import Basics
+package import Faults
+import LabPlatform
+import Tracing
+
+/// Holds a thread at a point for a while, and then waits for the next one.
+package actor ThreadDelayDriver: FaultDriver {
+    private let delay: ThreadDelay
+    private let injector: FaultInjector
+    private let process: ProcessFaultDriver
+    private let provoke: @Sendable (String, CrashPointGroup) async -> Void
+    private var candidates: [CrashPointFinder.Found] = []
+    private var point: CrashPoint
+    private var holding: Task<Void, Never>?
+    private var holds = 0
+    private var failure: String?
+
+    /// `provoke` is as for `CrashPointDriver`.
+    package init?(
+        _ fault: Fault,
+        injector: FaultInjector,
+        provoke: @escaping @Sendable (String, CrashPointGroup) async -> Void
+    ) {
+        guard let delay = fault.threadDelay else { return nil }
+        self.delay = delay
+        self.point = delay.point
+        self.injector = injector
+        self.process = ProcessFaultDriver(.freeze, injector: injector)
+        self.provoke = provoke
+    }
+
+    package func check(_ fault: Fault, _ action: FaultAction) async throws {
+        try await self.process.check(fault, action)
+        let member = action.members[0]
+        self.candidates = try await CrashPointFinder.find(
+            self.delay.point,
+            of: fault,
+            in: member,
+            units: self.injector.units
+        )
+        if let other = await self.injector.active.first(where: {
+            $0.record.fault.crashPoint != nil && $0.targets(member)
+        }) {
+            throw FaultNotReady("\(fault): \(other.title) already holds threads of \(member)")
+        }
+    }
+
+    package func apply(_ fault: ActiveFault) {
+        var random = SeededRandom(seed: ~fault.seed)
+        let (point, arm) = self.candidates[random.below(self.candidates.count)]
+        self.point = point
+        self.holding = Task { while !Task.isCancelled, await self.hold(in: arm()) {} }
+    }
+
+    /// False if the process cannot reach the point any more.
+    private func hold(in trap: any ThreadTrap) async -> Bool {
+        while [.arming, .armed].contains(trap.state),
+            (try? await Task.sleep(for: .milliseconds(2))) != nil
+        {}
+        let state = trap.state
+        if case .failed(let error) = state { self.failure = "\(error)" }
+        if state == .holding {
+            self.holds += 1
+            try? await Task.sleep(for: .nanoseconds(self.delay.latency))
+        }
+        // The release waits for the tracer, also after a heal.
+        await Task { await trap.release() }.value
+        return state == .holding
+    }
+
+    package func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
+        let member = fault.action.members[0]
+        var result = ProbeResult(
+            phase: phase,
+            name: "point \(member)",
+            passed: true,
+            detail: "threads held at \(self.point): \(self.holds)"
+        )
+        guard phase == .during else {
+            return await self.process.probe(fault, phase) + (phase == .after ? [result] : [])
+        }
+        let provoking = Task {
+            while (try? await Task.sleep(for: .milliseconds(100))) != nil {
+                await self.provoke(member, self.delay.point.group ?? .backend)
+            }
+        }
+        await pollUntil(
+            within: min(fault.duration ?? .seconds(30), .nanoseconds(self.delay.point.waitMax))
+        ) { self.holds > 0 || self.failure != nil }
+        provoking.cancel()
+        result.detail = "a thread was held at \(self.point)"
+        guard self.holds == 0 else { return [result] }
+        (result.passed, result.mark) = (
+            self.delay.point.group != nil && self.failure == nil, .missedPoint
+        )
+        result.detail =
+            self.failure
+            ?? "\(result.passed ? ProbeResult.notAsked : "")\(self.point) was not reached"
+        return [result]
+    }
+
+    package func recheck(_ fault: ActiveFault) -> [String] { self.failure.map { [$0] } ?? [] }
+
+    package func awaitEnd(of fault: ActiveFault) -> Bool { false }
+
+    package func undo(_ fault: ActiveFault) async {
+        self.holding?.cancel()
+        await self.holding?.value
+    }
+}

@@ -1,0 +1,56 @@
+import Verdicts
+
+/// The runs of a search that have one symptom.
+package struct SearchFinding: Sendable, Codable {
+    package var symptom: String
+    /// The issue of etcd that has this symptom, and its description.
+    package var issue: Int?
+    package var issueTitle: String?
+    /// The violation of its first run.
+    package var sentence: String
+    package var seeds: [UInt64] = []
+    /// The time of the search until its first run had ended, in nanoseconds.
+    package var foundAfter: Int64
+    /// Its folder, relative to that of the search.
+    package var directory: String
+    /// The size of its shrunk experiment; nil if no smaller one had the symptom.
+    package var shrunkTo: String?
+    package var replays = 0
+    package var reproduced = 0
+
+    package init(symptom: String, sentence: String, foundAfter: Int64, directory: String) {
+        self.symptom = symptom
+        self.sentence = sentence
+        self.foundAfter = foundAfter
+        self.directory = directory
+    }
+
+    package var title: String {
+        self.issueTitle.map { "like \(self.symptom): \($0)" } ?? self.symptom
+    }
+
+    package var counts: String {
+        "In \(Figures.quantity(self.seeds.count, "run")), first with seed \(self.seeds.first ?? 0) after \(self.foundAfter / 1_000_000_000) s."
+            + (self.shrunkTo.map { " Shrunk to \($0)." } ?? "")
+            + (self.replays == 0
+                ? ""
+                : " Reproduced in \(self.reproduced) of \(Figures.quantity(self.replays, "replay")).")
+    }
+}
+
+extension RunSet {
+    /// The verdict of a search, which tolerates one inconclusive run in ten; nil for any other set.
+    var searchStatus: RunStatus? {
+        guard self.findings != nil else { return nil }
+        if self.runs.contains(where: { $0.verdict == .violated }) { return .violated }
+        return self.runs.count < max(1, self.planned)
+            || self.runs.count { $0.verdict == .inconclusive } * 10 > self.runs.count
+            ? .inconclusive : .holds
+    }
+
+    /// The findings without a known issue come first.
+    var sortedFindings: [SearchFinding] {
+        let all = self.findings ?? []
+        return all.filter { $0.issue == nil } + all.filter { $0.issue != nil }
+    }
+}

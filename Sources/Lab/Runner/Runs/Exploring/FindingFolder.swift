@@ -1,0 +1,121 @@
+import Histories
+import ClusterModel
+import ClusterCommands
+import Clusters
+import Faults
+import Foundation
+import Platform
+import Reports
+import Supervision
+import Verdicts
+
+/// The files of a finding that a bug report needs, without data, keys or passwords.
+struct FindingFolder {
+    private var finding: SearchFinding
+    private let folder: RunDirectory
+    private let scratch: RunDirectory
+
+    init(_ finding: SearchFinding, in search: RunDirectory) {
+        self.finding = finding
+        self.folder = RunDirectory(existing: search.file(finding.directory))
+        self.scratch = RunDirectory(existing: search.file("shrinking"))
+    }
+
+    static func deleteData(ofRun path: String) throws {
+        let run = ClusterDirectory(path: path)
+        try [run.dataPath, run.secretsPath].forEach(Files.remove)
+    }
+
+    /// Replaces its contents with those of a run.
+    func fill(from run: String) throws {
+        try Files.remove(self.folder.path)
+        try Files.makeDirectories(self.folder.path)
+        // The members may have logged keys of the user's snapshot.
+        let logs = try ClusterDirectory(path: run).cluster()?.hasPrivateData == true ? [] : ["logs"]
+        for name in ["history.jsonl", "verdict.json", "report.html", RunFiles.experiment] + logs {
+            try FileManager.default.copyItem(
+                atPath: "\(run)/\(name)",
+                toPath: self.folder.file(name)
+            )
+        }
+        _ = try RecordedRun(named: run).experiment.writeMovable(
+            to: self.folder.file("experiment.yaml")
+        )
+        try self.describe()
+    }
+
+    /// Shrinks its experiment, and counts the replays that have the symptom.
+    func reduce(
+        within time: Int64,
+        replays: Int,
+        _ printer: ProgressPrinter
+    ) async throws -> SearchFinding {
+        var reduced = self
+        defer { try? Files.remove(self.scratch.path) }
+        if time > 0 {
+            var shrinker = try await RunShrinker(
+                RecordedRun(named: self.folder.path),
+                file: nil,
+                launcher: nil,
+                directory: self.scratch.path
+            )
+            shrinker.symptom = self.finding.symptom
+            if let run = try await shrinker.run(budget: time, attempts: 1).run {
+                reduced.finding.shrunkTo = try RecordedRun(named: run).experiment.size
+                try self.fill(from: run)
+            }
+        }
+        for _ in 0..<replays {
+            try Files.remove(self.scratch.path)
+            let child = ChildRun(
+                RunPlan.Options(argument: self.folder.file("experiment.yaml")),
+                number: 1,
+                in: self.scratch
+            )
+            guard let sample = try await child.run() else { break }
+            reduced.finding.replays += 1
+            if try Symptom(ofRun: child.path, sample)?.name == self.finding.symptom {
+                reduced.finding.reproduced += 1
+            }
+            printer.say(
+                "\(self.finding.symptom): reproduced in \(reduced.finding.reproduced) of \(Figures.quantity(reduced.finding.replays, "replay"))"
+            )
+        }
+        try reduced.describe()
+        return reduced.finding
+    }
+
+    private func describe() throws {
+        func block(_ lines: [String]) -> String {
+            lines.flatMap { $0.split(whereSeparator: \.isNewline) }.map { "    \($0)" }.joined(
+                separator: "\n"
+            )
+        }
+        let report = try RunFiles(path: self.folder.path).report()
+        let recorded = try RecordedRun(named: self.folder.path)
+        let flags = recorded.experiment.flags.map { $0.chosen(seed: 0).argument }
+        let parts: [String?] = [
+            "# A violation in \(recorded.store)",
+            block(
+                [self.finding.title]
+                    + report.judgement.outcome.findings.prefix(1).map(\.explanation)
+            ),
+            self.finding.issue.map {
+                "The symptom resembles https://github.com/etcd-io/etcd/issues/\($0); the cause may differ."
+            },
+            "## Configuration",
+            block(["\(Figures.quantity(report.history.members.count, "member"))"] + flags),
+            "## Faults",
+            block(
+                recorded.experiment.steps.isEmpty
+                    ? ["none"] : recorded.experiment.steps.map(\.description)
+            ),
+            "## Reproduction", block(["tern run experiment.yaml --repeat 5"]), self.finding.counts,
+            "`report.html` shows the violation, and `history.jsonl` has every request and response.",
+        ]
+        try Files.writeAtomically(
+            (parts.compactMap(\.self).joined(separator: "\n\n") + "\n").utf8,
+            to: self.folder.file("README.md")
+        )
+    }
+}

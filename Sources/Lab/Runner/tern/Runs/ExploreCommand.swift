@@ -1,0 +1,115 @@
+import ArgumentParser
+import ClusterModel
+import Faults
+import Platform
+import Runs
+
+struct ExploreCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "explore",
+        abstract: "Search for bugs with random experiments.",
+        usage: "tern explore [<options>]",
+        discussion: """
+            Each seed draws a cluster, workloads, faults and store flags for a short run. Violations are grouped by \
+            symptom, and each finding is then shrunk and replayed. Exits with 1 if there is a finding, with 2 if \
+            more than one run in ten was inconclusive, and otherwise with 0.
+            """,
+        example: "tern explore --store etcd --for 30m"
+    )
+
+    @Option(
+        name: .customLong("for"),
+        help: ArgumentHelp(
+            "Duration of the search, without shrinking. The default is 10m, or until the last seed.",
+            valueName: "time"
+        ),
+        transform: { try SpanText.parse($0) }
+    )
+    var time: Int64?
+
+    @Option(
+        help: ArgumentHelp(
+            "Seeds to run, such as 7, 1..200 or 1000.. without an end. By default, they start at a random one.",
+            valueName: "range"
+        ),
+        transform: Self.range
+    )
+    var seeds: ClosedRange<UInt64>?
+
+    @Option(help: "Store to run; tern selects ternd.")
+    var store: StoreKind?
+
+    @Option(
+        name: .shortAndLong,
+        help: "Cluster file for all runs. By default, each seed chooses a shipped one.",
+        completion: .file(extensions: ["yaml", "yml"])
+    )
+    var cluster: String?
+
+    @Option(
+        name: .shortAndLong,
+        help: ArgumentHelp(
+            "Runs at the same time; each needs up to one processor.",
+            valueName: "count"
+        )
+    )
+    var jobs = 2
+
+    @Option(
+        help: ArgumentHelp(
+            "Time to shrink each finding; 0s turns it off. The default is 2m.",
+            valueName: "time"
+        ),
+        transform: { try SpanText.parse($0) }
+    )
+    var shrinkFor: Int64?
+
+    @Option(help: ArgumentHelp("Replays of each finding.", valueName: "count"))
+    var replays = 5
+
+    @Option(help: "Directory of the search. By default, a new directory in .tern/runs.")
+    var out: String?
+
+    @OptionGroup var options: OutputOptions
+
+    private static func range(_ text: String) throws -> ClosedRange<UInt64> {
+        guard let match = text.wholeMatch(of: /(\d{1,15})(?:(\.\.\.?|-)(\d{1,15})?)?/),
+            let first = UInt64(match.1),
+            case let last = match.3.flatMap({ UInt64($0) }) ?? (match.2 == nil ? first : .max),
+            first <= last
+        else { throw ValidationError("write a seed, or a rising range such as 1..200") }
+        guard last == .max || last - first < SetRunner.runsMax else {
+            throw ValidationError("a search has at most \(SetRunner.runsMax) runs")
+        }
+        return first...last
+    }
+
+    func validate() throws {
+        if !(1...64).contains(self.jobs) {
+            throw ValidationError("--jobs must be from 1 to 64, not \(self.jobs)")
+        }
+        if !(0...100).contains(self.replays) {
+            throw ValidationError("--replays must be from 0 to 100, not \(self.replays)")
+        }
+        if self.time == 0 { throw ValidationError("--for must be greater than zero") }
+    }
+
+    func run() async throws {
+        var limits = Explorer.Limits(
+            seeds: self.seeds ?? UInt64.random(in: 1...999_999) * 1_000 ... .max
+        )
+        limits.time = self.time ?? (limits.seeds.upperBound == .max ? 600_000_000_000 : nil)
+        (limits.shrinkTime, limits.jobs, limits.replays) = (
+            self.shrinkFor ?? 120_000_000_000, self.jobs, self.replays
+        )
+        let explorer = try Explorer(
+            SearchSpace(cluster: self.cluster, store: self.store),
+            limits,
+            out: self.out
+        )
+        let format = self.options.output
+        throw try await Interruption.whileWatching {
+            try format.show(await explorer.run(), in: explorer.directory)
+        }
+    }
+}

@@ -1,0 +1,96 @@
+import ClusterModel
+import Faults
+import Histories
+import Platform
+import Reports
+import Runs
+import TestSupport
+import Testing
+import Verdicts
+
+@Suite struct ExploreTests {
+    @Test func `every seed gives another valid experiment, and always the same`() throws {
+        let (space, shell) = (try SearchSpace(cluster: nil, store: .tern), try Shell())
+        var schedules: Set<[ScheduledFault]> = []
+        for seed in UInt64(1)...20 {
+            let experiment = try space.experiment(seed: seed)
+            #expect(try space.experiment(seed: seed) == experiment)
+            #expect(schedules.insert(experiment.steps).inserted)
+            try shell.write(
+                experiment.resolvedText(schedule: FaultSchedule(experiment.steps), seed: seed),
+                to: "try.yaml"
+            )
+            try RunPlan.Options(argument: "\(shell.scratch.path)/try.yaml").checkFiles()
+        }
+    }
+
+    @Test func `a search groups the runs of a crashing store, and keeps no data`() async throws {
+        let shell = try Shell()
+        var environment = shell.environment
+        let script =
+            "case \"$*\" in *--version*) ;; *) (sleep 6; kill -ABRT $$) & ;; esac\nexec '\(try BuiltTool.path("ternd"))' \"$@\""
+        environment["TERN_TERND"] = "\(shell.scratch.path)/ternd"
+        try Files.writeAtomically(
+            "#!/bin/sh\n\(script)\n".utf8,
+            to: "\(shell.scratch.path)/ternd",
+            mode: 0o755
+        )
+        let result = try await BuiltTool.run(
+            BuiltTool.path("tern"),
+            "explore --store tern -c one --seeds 1..2 --shrink-for 0s --replays 1 --out search"
+                .split(separator: " ").map(String.init),
+            environment: environment,
+            directory: shell.scratch.path,
+            limit: .seconds(400)
+        )
+        #expect(result.status == 1, "\(result.output)\(result.errors)")
+        let path = "\(shell.scratch.path)/search"
+        let finding = try #require(try RunSet.named(path)?.set.findings?.first)
+        #expect(
+            finding.symptom.hasPrefix("crash: ") && finding.issue == nil && finding.replays == 1
+        )
+        #expect(
+            try Files.list("\(path)/\(finding.directory)").sorted() == [
+                "README.md", "experiment.resolved.yaml", "experiment.yaml", "history.jsonl", "logs",
+                "report.html", "verdict.json",
+            ]
+        )
+    }
+
+    @Test(.enabled(if: TestMachine.hasRecentKernel))
+    func `conditions, a delayed thread and the harder clients work together`() async throws {
+        let shell = try Shell(
+            experiment: """
+                flags: {strict-reconfig-check: false}
+                workload: {kind: watch, mix: [register], sharedStream: true, readDelay: 10ms, compactNewest: true, membership: true}
+                rate: 100
+                duration: 8s
+                schedule:
+                - {at: 0s, when: defragmenting, fault: 'pause @trigger', for: 200ms}
+                - {at: 1s, fault: defrag n2}
+                - {at: 3s, when: after cas, fault: 'delay @trigger 20ms --at sync:*.wal', for: 1s}
+                - {at: 4s, fault: 'slow-disk n1 10ms --file *.wal', for: 1s}
+                """
+        )
+        let faults = try await shell.run(store: "tern").faults
+        #expect(faults.count == 4 && faults.contains { "\($0.fault)" == "pause n2" })
+    }
+
+    @Test(
+        .enabled(if: TestMachine.hasRecentKernel),
+        arguments: [
+            ("when: receiving-snapshot, fault: kill n1", "was not met"),
+            ("fault: slow-disk n1 1ms --file absent, for: 1s", "no sync was affected"),
+        ]
+    )
+    func `a fault that never had its chance makes the run inconclusive`(
+        _ step: String,
+        _ words: String
+    ) async throws {
+        let result = try await Shell(
+            experiment: "duration: 2s\nschedule: [{at: 0s, \(step)}]",
+            cluster: "one"
+        ).tern("run", "try.yaml", "--store", "tern")
+        #expect(result.status == 2 && result.output.contains(words), "\(result.output)")
+    }
+}

@@ -1,0 +1,102 @@
+import Foundation
+import Histories
+import Platform
+import Runs
+import TestSupport
+import Testing
+import Verdicts
+
+@Suite struct InitialDataTests {
+    private static let schedule =
+        "rate: 50\nduration: 3s\nsequential: true\nworkload: {kind: kubernetes}\nschedule:\n- {at: 1s, fault: backup b.db}\n- {at: 2s, fault: restore b.db}\n"
+
+    /// Saves `prod.db` with a marker key and value, and returns the root password if the cluster has one.
+    private func saveSnapshot(in shell: Shell, users: Bool) async throws -> String? {
+        try shell.write(
+            "apiVersion: tern/v1\nkind: Cluster\nname: prod\nmembers: 1\n"
+                + (users ? "users: auto" : ""),
+            to: "prod.yaml"
+        )
+        _ = try await shell.succeed("up", "prod.yaml", "--store", "tern")
+        _ = try await shell.succeed(
+            "exec",
+            "--",
+            BuiltTool.path("ternctl"),
+            "put",
+            "/registry/pods/default/MARKER",
+            "MARKER"
+        )
+        _ = try await shell.succeed("backup", "prod.db")
+        let password = try? Files.readText("\(shell.root)/prod/tern-secrets/root.password")
+        _ = try await shell.succeed("down", "-v")
+        return password?.trimmingCharacters(in: .newlines)
+    }
+
+    @Test(arguments: ["tern", "etcd"])
+    func `a run has the snapshot's keys, and leaves nothing of them`(_ store: String) async throws {
+        let shell = try Shell(experiment: Self.schedule, cluster: "one")
+        _ = try await self.saveSnapshot(in: shell, users: false)
+        let before = try Files.read("\(shell.scratch.path)/prod.db")
+        let check = "until \"$0\" get --prefix / | grep -q 'MA[R]KER'; do sleep 0.1; done"
+        let result = try await shell.tern(
+            "run",
+            "try.yaml",
+            "--store",
+            store,
+            "--data",
+            "prod.db",
+            "--wait",
+            "10s",
+            "--",
+            "sh",
+            "-c",
+            check,
+            BuiltTool.path("ternctl")
+        )
+        #expect(result.status == 0, "\(result.output)\(result.errors)")
+        #expect(try Files.read("\(shell.scratch.path)/prod.db") == before)
+        let found = try await BuiltTool.run(
+            "/bin/grep",
+            ["-rlE", "MARKER|TUFSS0VS", "."],
+            directory: shell.scratch.path
+        )
+        #expect(found.output == "./prod.db\n")
+        #expect(
+            try shell.history().events(of: SampleEvent.self).contains {
+                $0.event.database ?? 0 > 0 && $0.event.memory ?? 0 > 0
+            }
+        )
+    }
+
+    @Test func `a snapshot with users needs the root password`() async throws {
+        let shell = try Shell(experiment: "rate: 50\nduration: 1s", cluster: "one")
+        var environment = shell.environment
+        let password = try await self.saveSnapshot(in: shell, users: true)
+        for (given, status) in [(nil, 64), ("wrong", 64), (password, 0)] {
+            environment["TERN_ROOT_PASSWORD"] = given
+            let result = try await BuiltTool.run(
+                BuiltTool.path("tern"),
+                ["run", "try.yaml", "--store", "tern", "--data", "prod.db"],
+                environment: environment,
+                directory: shell.scratch.path
+            )
+            #expect(
+                result.status == status
+                    && result.errors.contains("TERN_ROOT_PASSWORD") == (status != 0),
+                "\(result.errors)"
+            )
+            #expect(
+                !Files.exists(shell.latest.file("data"))
+                    && !Files.exists(shell.latest.file("tern-secrets"))
+            )
+        }
+    }
+
+    @Test(arguments: [
+        ("absent.db", "no snapshot file"), ("3gb", "quota"), ("try.yaml", "etcdctl snapshot save"),
+    ])
+    func `unusable data is refused`(_ data: String, _ words: String) async throws {
+        let result = try await Shell(experiment: "").tern("run", "try.yaml", "--data", data)
+        #expect(result.status == 64 && result.errors.contains(words), "\(result.errors)")
+    }
+}

@@ -1,0 +1,60 @@
+import Faults
+import Histories
+import TestSupport
+import Testing
+import Verdicts
+
+@Suite struct IncidentTests {
+    @Test(arguments: ["tern", "etcd"]) func `the cluster recovers from each incident`(
+        _ store: String
+    ) async throws {
+        let shell = try Shell()
+        let result = try await BuiltTool.run(
+            BuiltTool.path("tern"),
+            ["run", "incidents", "--store", store, "--flag", "strict-reconfig-check=false"],
+            environment: shell.environment,
+            directory: shell.scratch.path,
+            limit: .seconds(300)
+        )
+        #expect(result.status == 0, "\(result.output)\(result.errors)")
+        let history = try shell.history()
+        #expect(
+            history.labels.contains { $0.contains("space exceeded") }
+                && history.labels.contains("certificate has expired")
+        )
+        #expect(history.events(of: MemberCrash.self).contains { $0.event.member == "n2" })
+        #expect(history.events(of: RestoreEvent.self).count == 1)
+    }
+
+    @Test func `a downgrade lowers the version of every member`() async throws {
+        let shell = try Shell(
+            experiment:
+                "rate: 50\nduration: 2s\nsequential: true\nschedule: [{at: 1s, fault: downgrade}]"
+        )
+        #expect(
+            try await shell.run(store: "tern").faults.first?.probes.last?.detail
+                == "is at version 3.5 on every member"
+        )
+    }
+
+    @Test(arguments: ["full-quota", "expire-cert n1", "delay n1 10ms --at sync"])
+    func `a probe notices a fault that was not injected`(_ fault: String) async throws {
+        let shell = try Shell(
+            experiment:
+                "rate: 20\nduration: 1s\nflags: {quota-backend-bytes: 4000000}\nschedule: [{at: 0s, fault: \(fault), for: 1s}]",
+            cluster: "secure"
+        )
+        var environment = shell.environment
+        environment["TERN_SABOTAGE"] = try Fault(parsing: fault).kind.rawValue
+        let result = try await BuiltTool.run(
+            BuiltTool.path("tern"),
+            ["run", "try.yaml", "--store", "tern"],
+            environment: environment,
+            directory: shell.scratch.path
+        )
+        #expect(
+            try result.status == 2 && shell.history().faults.map(\.outcome) == [.ineffective],
+            "\(result.output)\(result.errors)"
+        )
+    }
+}
