@@ -11,3 +11,5 @@ store:
   terndFlags: {redirect-without-leader: true}
 kubernetes:
   topology: external
+  # The default of five minutes is longer than a run.
+  apiserverFlags: {etcd-compaction-interval: 20s}

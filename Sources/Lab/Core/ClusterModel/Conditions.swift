@@ -24,7 +24,7 @@ package struct Zones: Codable, Hashable, Sendable {
 
 /// The contents of a new cluster.
 package enum InitialData: Codable, Hashable, Sendable {
-    case snapshot(path: String)
+    case snapshot(path: String, bytes: Int)
     case generated(bytes: Int)
 }
 

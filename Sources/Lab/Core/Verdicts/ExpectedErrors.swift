@@ -1,5 +1,5 @@
 import Checkers
-import Histories
+package import Histories
 
 /// The errors that the workloads provoke in a healthy cluster.
 struct ExpectedErrors: Sendable {
@@ -10,6 +10,7 @@ struct ExpectedErrors: Sendable {
         let changesPermissions = !history.accessChanges.isEmpty
         self.kinds = history.labels.map { text in
             if AccessChange.isAbsence(text) { return [.access] }
+            if text == History.conflict { return [.transaction] }
             if text.hasSuffix("session is expired") { return [.lock] }
             if text.hasSuffix("revision of auth store is old"), changesPermissions {
                 return [.transaction, .compaction, .lease, .access]
@@ -28,4 +29,9 @@ struct ExpectedErrors: Sendable {
     func answers(_ operation: Operation) -> Bool {
         self.kinds[Int(operation.error)].contains(operation.kind)
     }
+}
+
+extension History {
+    /// The error of a write that an apiserver refused for its `resourceVersion`, if the object could not be read afterwards.
+    package static let conflict = "HTTP 409 Conflict"
 }

@@ -192,9 +192,8 @@ package struct ClusterUp: Sendable {
             self.progress("\(member.name) is on remote host \(member.host); not starting it")
         }
         try self.catalog.register(cluster.name, at: directory)
-        let isNew = !Files.exists(directory.clusterPath)
+        if !Files.exists(directory.clusterPath) { try await cluster.seed(progress: self.progress) }
         try directory.prepare(cluster, source: self.request.source)
-        if isNew { try await cluster.seed(progress: self.progress) }
         let isRunning = !units.isEmpty && units.allSatisfy(\.isActive)
         if self.request.installs, !cluster.hasForeignUnits {
             try await InstalledUnits(cluster).install(from: directory)

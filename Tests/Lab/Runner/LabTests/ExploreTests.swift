@@ -64,16 +64,18 @@ import Verdicts
                 flags: {strict-reconfig-check: false}
                 workload: {kind: watch, mix: [register], sharedStream: true, readDelay: 10ms, compactNewest: true, membership: true}
                 rate: 100
-                duration: 8s
+                duration: 10s
                 schedule:
                 - {at: 0s, when: defragmenting, fault: 'pause @trigger', for: 200ms}
                 - {at: 1s, fault: defrag n2}
                 - {at: 3s, when: after cas, fault: 'delay @trigger 20ms --at sync:*.wal', for: 1s}
                 - {at: 4s, fault: 'slow-disk n1 10ms --file *.wal', for: 1s}
+                - {at: 4s, when: campaigning, fault: 'slow @trigger @clients 10ms', for: 200ms}
+                - {at: 5s, fault: move-leader @followers}
                 """
         )
         let faults = try await shell.run(store: "tern").faults
-        #expect(faults.count == 4 && faults.contains { "\($0.fault)" == "pause n2" })
+        #expect(faults.count == 6 && faults.contains { "\($0.fault)" == "pause n2" })
     }
 
     @Test(

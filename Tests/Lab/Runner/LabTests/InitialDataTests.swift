@@ -37,7 +37,7 @@ import Verdicts
         let shell = try Shell(experiment: Self.schedule, cluster: "one")
         _ = try await self.saveSnapshot(in: shell, users: false)
         let before = try Files.read("\(shell.scratch.path)/prod.db")
-        let check = "until \"$0\" get --prefix / | grep -q 'MA[R]KER'; do sleep 0.1; done"
+        let check = "until \"$0\" get --prefix / | grep 'MA[R]KER'; do sleep 0.1; done"
         let result = try await shell.tern(
             "run",
             "try.yaml",
@@ -57,7 +57,7 @@ import Verdicts
         #expect(try Files.read("\(shell.scratch.path)/prod.db") == before)
         let found = try await BuiltTool.run(
             "/bin/grep",
-            ["-rlE", "MARKER|TUFSS0VS", "."],
+            ["-rlE", "--exclude=app1.log", "MARKER|TUFSS0VS", "."],
             directory: shell.scratch.path
         )
         #expect(found.output == "./prod.db\n")
@@ -93,7 +93,7 @@ import Verdicts
     }
 
     @Test(arguments: [
-        ("absent.db", "no snapshot file"), ("3gb", "quota"), ("try.yaml", "etcdctl snapshot save"),
+        ("absent.db", "no snapshot file"), ("3gb", "quota"), ("try.yaml", "cannot start from"),
     ])
     func `unusable data is refused`(_ data: String, _ words: String) async throws {
         let result = try await Shell(experiment: "").tern("run", "try.yaml", "--data", data)

@@ -17,6 +17,12 @@ extension FaultKind {
     public static let forceNewCluster: FaultKind = FaultKind(
         "force-new-cluster",
         operands: .member,
+        options: [
+            FaultOption(
+                name: "force",
+                help: "Proceed even if the other members have a quorum without it."
+            )
+        ],
         example: "n1",
         summary: "Recover from a lost quorum with the data of one member.",
         details: """
@@ -24,7 +30,8 @@ extension FaultKind {
             and join it one at a time. Writes that had not reached this member are lost.
             """
     ) { words throws(FaultSyntaxError) in
-        Fault(.forceNewCluster, .forceNewCluster(try words.target()))
+        let isForced = words.flag("--force")
+        return Fault(.forceNewCluster, .forceNewCluster(try words.target()), isForced: isForced)
     } draw: { drawing in
         drawing.members.first { !drawing.roster.learners.contains($0) }.map {
             Fault(.forceNewCluster, .forceNewCluster(.member($0)))

@@ -102,7 +102,7 @@ private struct NemesisDrawing {
     private func trigger(for step: ScheduledFault, last: Int64) -> [ScheduledFault] {
         // Reading a program's function table and attaching to it takes a while on a busy machine.
         let time = step.at + 1_000_000_000
-        guard step.fault.process?.point == .group(.compaction), time < last else { return [] }
+        guard step.fault.crashPoint == .group(.compaction), time < last else { return [] }
         return [
             ScheduledFault(
                 at: time,

@@ -24,7 +24,7 @@ struct CrashReview {
         for (time, crash) in crashes {
             if let excuse = time < load
                 ? "the load had not begun"
-                : Self.excuse(crash, at: time, course.faults)
+                : Self.excuse(crash, at: time, course.faults, history)
                     ?? Self.lostDependency(crash, at: time, course)
             {
                 self.name(crash, at: time, excuse: excuse)
@@ -84,7 +84,8 @@ struct CrashReview {
     private static func excuse(
         _ crash: MemberCrash,
         at time: Int64,
-        _ faults: [FaultRecord]
+        _ faults: [FaultRecord],
+        _ history: History
     ) -> String? {
         if crash.exitStatus ?? crash.signal == nil {
             return "the run saw no exit that belongs to it"
@@ -96,7 +97,7 @@ struct CrashReview {
             return "it was ending after signal \(sent.signal)"
         }
         if faults.haveDamaged(crash.member, at: time) { return "the lab had damaged its files" }
-        return faults.first { Self.explains($0, crash, at: time) }.map {
+        return faults.first { Self.explains($0, crash, at: time, history) }.map {
             "\"\($0.rowTitle)\" explains it"
         }
     }
@@ -115,16 +116,26 @@ struct CrashReview {
             ? "a dependency had a fault" : nil
     }
 
-    private static func explains(_ fault: FaultRecord, _ crash: MemberCrash, at time: Int64) -> Bool
-    {
+    private static func explains(
+        _ fault: FaultRecord,
+        _ crash: MemberCrash,
+        at time: Int64,
+        _ history: History
+    ) -> Bool {
         guard fault.resolved.contains(crash.member), fault.requestedStart <= time else {
             return false
         }
         let (start, end) = (crash.startedAt ?? .min, fault.end ?? time)
         if fault.isOperation {
             // Raft's assertions fail in a member that has forgotten entries.
-            if fault.fault.kind == .oldDisk {
-                return time <= end && start > fault.requestedStart && crash.signal != 11
+            if fault.fault.kind == .oldDisk, time <= end,
+                start
+                    == history.events(of: MemberStateEvent.self).first(where: {
+                        $0.time > fault.requestedStart && $0.event.member == crash.member
+                            && $0.event.state == .started
+                    })?.time
+            {
+                return crash.signal != 11
             }
             guard time <= end, crash.fatalSignal == nil else { return false }
             // A removed member stops by itself, and etcd panics if it gets a request meanwhile.
@@ -132,8 +143,10 @@ struct CrashReview {
                 return true
             }
             // A member may refuse to join. If it never starts, the operation fails and says so.
-            return [.add, .remove, .replace, .upgrade, .restore, .downgrade, .forceNewCluster]
-                .contains(fault.fault.kind)
+            return [
+                .add, .remove, .replace, .upgrade, .restore, .downgrade, .forceNewCluster, .oldDisk,
+            ]
+            .contains(fault.fault.kind)
                 && !crash.wasReady && (!crash.isPanic || fault.outcome != .effective)
         }
         switch fault.fault.disk?.effect {

@@ -17,6 +17,8 @@ store:
   terndFlags: {redirect-without-leader: true}
 kubernetes:
   topology: external
+  # The default of five minutes is longer than a run.
+  apiserverFlags: {etcd-compaction-interval: 20s}
 
 """##,
 "controllers.yaml": ##"""

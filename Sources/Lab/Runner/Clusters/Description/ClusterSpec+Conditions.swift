@@ -13,7 +13,10 @@ extension ClusterSpec {
 
     func addConditions(to cluster: inout ResolvedCluster, _ options: ResolutionOptions) {
         (cluster.zones, cluster.syncTime) = (self.zones, self.syncTime)
-        cluster.data = self.data ?? options.previous?.data
+        // The snapshot of a cluster that exists may have changed or gone.
+        cluster.data =
+            self.data == nil || self.data?.argument == options.previous?.data?.argument
+            ? options.previous?.data : self.data
         if cluster.hasPrivateData,
             options.previous.map({ $0.users != nil }) ?? (InitialData.rootPassword != nil)
         {
@@ -96,7 +99,7 @@ extension ClusterSpec {
             return
                 "initial data needs a new cluster of etcd or ternd on this machine, under your own account"
         }
-        if case .snapshot(let path) = data, !Files.isFile(path) {
+        if case .snapshot(let path, _) = data, !Files.isFile(path) {
             return "there is no snapshot file \(path); a size is written as 500MB or 2GB"
         }
         guard data.bytes >= cluster.quota else { return nil }

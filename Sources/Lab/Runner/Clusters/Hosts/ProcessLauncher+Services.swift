@@ -39,7 +39,10 @@ extension ProcessLauncher {
         )
         own.unit.arguments = service.command
         own.unit.workingDirectory = service.directory
-        own.unit.environment = environment.map { EnvironmentVariable($0, $1) } + service.environment
+        own.unit.environment =
+            environment.filter { $0.key != InitialData.passwordVariable }.map {
+                EnvironmentVariable($0, $1)
+            } + service.environment
         own.unit.timeoutStop = Self.grace
         try self.install(own)
         self.members[service.name]?.readiness = service.readiness

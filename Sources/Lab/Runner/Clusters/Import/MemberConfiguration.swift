@@ -219,6 +219,9 @@ struct MemberConfiguration {
         self.version = container["image"]?.string?.firstMatch(of: /:v?(\d+\.\d+\.\d+)/).map {
             String($0.1)
         }
+        if container["resources"]?["limits"] != nil {
+            self.notes.append("The container's resource limits are not copied.")
+        }
         for item in container["env"]?.items ?? [] {
             guard let name = item["name"]?.string else { continue }
             self.add(

@@ -19,14 +19,14 @@ extension InitialData {
         {
             self = .generated(bytes: bytes)
         } else {
-            self = .snapshot(path: path)
+            self = .snapshot(path: path, bytes: Files.size(path) ?? 0)
         }
     }
 
     /// Its form in a file and on the command line.
     package var argument: String {
         switch self {
-        case .snapshot(let path): path
+        case .snapshot(let path, _): path
         case .generated(let bytes):
             bytes.isMultiple(of: 1_000_000) ? "\(bytes / 1_000_000)MB" : "\(bytes)B"
         }
@@ -34,8 +34,7 @@ extension InitialData {
 
     package var bytes: Int {
         switch self {
-        case .snapshot(let path): Files.size(path) ?? 0
-        case .generated(let bytes): bytes
+        case .snapshot(_, let bytes), .generated(let bytes): bytes
         }
     }
 

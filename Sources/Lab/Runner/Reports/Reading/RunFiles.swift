@@ -71,7 +71,7 @@ package struct RunFiles: Sendable {
         details.artefacts = self.artefacts()
         let judgement = record.judgement()
         details.instances = judgement.course.program.instances.map {
-            MemberPage(name: $0, logTail: self.log(of: $0).lines)
+            MemberPage(name: $0, logTail: self.log(of: $0, in: history).lines)
         }
         return RunReport(judgement, details: details)
     }
@@ -86,7 +86,7 @@ package struct RunFiles: Sendable {
     package func members(of history: History) -> [MemberPage] {
         RunTimeline(of: history, until: .max).members.map { member in
             let unit = self.unit(of: member.name)
-            let log = self.log(of: member.name)
+            let log = self.log(of: member.name, in: history)
             return MemberPage(
                 name: member.name,
                 arguments: Self.arguments(of: unit),
@@ -163,7 +163,9 @@ package struct RunFiles: Sendable {
 
     /// The last lines of a member's log, and how many bytes stand before them; a name that leads out of
     /// the directory has none, because names are what a history says.
-    private func log(of member: String) -> (lines: [String], omitted: Int) {
+    private func log(of member: String, in history: History) -> (lines: [String], omitted: Int) {
+        // A log may quote the keys of the snapshot.
+        guard !history.header.contains(where: { $0.name == "privateData" }) else { return ([], 0) }
         guard !member.contains("/"),
             let file = FileHandle(forReadingAtPath: "\(self.path)/logs/\(member).log")
         else { return ([], 0) }

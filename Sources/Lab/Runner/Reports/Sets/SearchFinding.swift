@@ -8,6 +8,7 @@ package struct SearchFinding: Sendable, Codable {
     package var issueTitle: String?
     /// The violation of its first run.
     package var sentence: String
+    package var kinds: [String] = []
     package var seeds: [UInt64] = []
     /// The time of the search until its first run had ended, in nanoseconds.
     package var foundAfter: Int64
@@ -30,7 +31,7 @@ package struct SearchFinding: Sendable, Codable {
     }
 
     package var counts: String {
-        "In \(Figures.quantity(self.seeds.count, "run")), first with seed \(self.seeds.first ?? 0) after \(self.foundAfter / 1_000_000_000) s."
+        "In \(Figures.quantity(self.seeds.count, "run")), first with seed \(self.seeds.first ?? 0) after \(self.foundAfter / 1_000_000_000) s\(self.issue == nil ? "" : ", as \(self.kinds.joined(separator: ", "))")."
             + (self.shrunkTo.map { " Shrunk to \($0)." } ?? "")
             + (self.replays == 0
                 ? ""
@@ -43,6 +44,8 @@ extension RunSet {
     var searchStatus: RunStatus? {
         guard self.findings != nil else { return nil }
         if self.runs.contains(where: { $0.verdict == .violated }) { return .violated }
+        // A hang is a finding without a violation.
+        if self.findings?.isEmpty == false { return .inconclusive }
         return self.runs.count < max(1, self.planned)
             || self.runs.count { $0.verdict == .inconclusive } * 10 > self.runs.count
             ? .inconclusive : .holds

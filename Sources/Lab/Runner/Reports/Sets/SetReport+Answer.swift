@@ -63,6 +63,12 @@ extension SetReport {
                 "\(measure.title) (\(self.figure(measure, of: one)) against \(self.figure(measure, of: other)))"
             }.joined(separator: " and ")
         }
+        let undecided = self.set.runs.count {
+            $0.verdict == .inconclusive && $0.variant == self.variants[one].settings
+        }
+        let caveat =
+            undecided == 0
+            ? "" : " This leaves out its \(Figures.quantity(undecided, "inconclusive run"))."
         let drawbacks = list(better: other, worse: one)
         let isViolated = self.set.runs.contains {
             $0.verdict == .violated && $0.variant == self.variants[one].settings
@@ -70,7 +76,7 @@ extension SetReport {
         return
             "\(self.variants[one].name) is better than \(self.variants[other].name) in \(list(better: one, worse: other))"
             + (drawbacks.isEmpty ? "." : ", but worse in \(drawbacks).")
-            + (isViolated ? " However, it has a violated run." : "")
+            + (isViolated ? " However, it has a violated run." : caveat)
     }
 
     private func figure(_ measure: SetOverview.Measure, of variant: Int) -> String {

@@ -70,9 +70,12 @@ extension SetReport {
     /// The text below the table: notes, differences, expectations and failed runs.
     package var remarks: [String] {
         guard self.set.findings == nil else {
+            let undecided = self.set.runs.filter { $0.verdict == .inconclusive }.prefix(5).map {
+                "\($0.directory ?? "a run"): \($0.sentence)"
+            }
             return self.set.sortedFindings.flatMap {
                 [$0.title, "  \($0.sentence)", "  \($0.counts)", "  \($0.directory)"]
-            } + self.set.notes
+            } + self.set.notes + Array(undecided)
         }
         let captions =
             (self.overviewRows.isEmpty ? [] : [self.overviewCaption])

@@ -223,7 +223,9 @@ package struct SetReport: Sendable {
         )
         if self.set.planned > runs.count {
             sentences.insert(
-                "The set ended before run \(runs.count + 1) of \(Figures.count(self.set.planned)) finished.",
+                self.set.findings != nil
+                    ? "It is unfinished."
+                    : "The set ended before run \(runs.count + 1) of \(Figures.count(self.set.planned)) finished.",
                 at: sentences.count - 1
             )
         }

@@ -72,10 +72,12 @@ extension Experiment {
                 do {
                     _ = try MemberStore.find(kind: kind.flatMap(StoreKind.init), binary: binary)
                 } catch { throw UnfitExperiment(description: "\(self.name): \(error)") }
-            case .backup(let file) where cluster.data == .snapshot(path: file):
+            case .downgrade(nil, nil)
+            where cluster.stores.contains { $0.kind == .etcd }
+                && !schedule.steps.contains { $0.fault.kind == .upgrade }:
                 throw UnfitExperiment(
                     description:
-                        "the backup would overwrite the snapshot \(file); choose another file"
+                        "a downgrade of etcd needs a step with --binary and the path of the older release"
                 )
             case .forceNewCluster where self.expectations.exclusive:
                 throw UnfitExperiment(
@@ -90,6 +92,25 @@ extension Experiment {
             throw UnfitExperiment(
                 description:
                     "a restore repeats the revisions by which \"exclusive\" may order claims; add --bump-revision N --mark-compacted"
+            )
+        }
+        if self.workload.kind == .api,
+            self.pinning != nil || self.workload.sharesStream == true
+                || self.workload.readDelay != nil
+        {
+            throw UnfitExperiment(
+                description:
+                    "clientPinning, sharedStream and readDelay do not apply to the workload \"api\""
+            )
+        }
+        if self.isSequential,
+            let (_, next) = zip(schedule.steps, schedule.steps.dropFirst()).first(where: {
+                $0.end ?? 0 > $1.at
+            })
+        {
+            throw UnfitExperiment(
+                description:
+                    "\"\(next)\" overlaps the step before it, which a sequential schedule cannot do"
             )
         }
         if self.clients < self.workload.kinds.count {

@@ -37,6 +37,8 @@ package struct Experiment: Sendable, Hashable {
     package var disturbance = Disturbance.none
     package var expectations = Expectations()
     package var programs: [Program] = []
+    /// The changes that the lab has made to it, a sentence each.
+    var notes: [String] = []
 
     /// What happens to the cluster, before and after it is drawn.
     package enum Disturbance: Sendable, Hashable {

@@ -23,13 +23,13 @@ package struct Explorer: Sendable {
         let seed: UInt64
         let child: ChildRun
         var sample: RunSample
-        let symptom: Symptom?
+        let symptoms: [Symptom]
     }
 
     /// The files of this many inconclusive runs are kept, and of this many runs of each finding.
     private static let keptRuns = (inconclusive: 10, violated: 3)
     /// A run that takes longer hangs.
-    private static let runLimit: Int64 = 300_000_000_000
+    static let runLimit: Int64 = 300_000_000_000
 
     package let directory: RunDirectory
     private let space: SearchSpace
@@ -67,6 +67,11 @@ package struct Explorer: Sendable {
             planned: 1
         )
         set.findings = []
+        if self.space.cluster != nil {
+            set.notes = [
+                "Findings refer to your cluster file, and contain its flags and variables; check them before you share them."
+            ]
+        }
         self.printer.say(
             "search \(self.directory.id): seeds from \(self.limits.seeds.lowerBound), \(self.limits.jobs) at a time"
         )
@@ -93,7 +98,7 @@ package struct Explorer: Sendable {
                     self.limits.time.map { " | \(SetRunner.text(ofTimeLeft: $0 - clock.now)) left" }
                     ?? ""
                 self.printer.say(
-                    "seed \(result.seed): \(result.symptom?.name ?? result.sample.verdict.rawValue) | \(Figures.quantity(set.findings?.count ?? 0, "finding"))\(left)"
+                    "seed \(result.seed): \(result.symptoms.first?.name ?? result.sample.verdict.rawValue) | \(Figures.quantity(set.findings?.count ?? 0, "finding"))\(left)"
                 )
                 if set.runs.suffix(SetRunner.failuresMax).count(where: \.experiment.isEmpty)
                     == SetRunner.failuresMax
@@ -123,7 +128,8 @@ package struct Explorer: Sendable {
         let file = try self.space.experiment(seed: seed).writeMovable(
             to: self.directory.file("experiments/seed-\(seed).yaml")
         )
-        let child = ChildRun(RunPlan.Options(argument: file), number: number, in: self.directory)
+        var child = ChildRun(RunPlan.Options(argument: file), number: number, in: self.directory)
+        child.keepsOverdue = true
         let finished = try await child.run(within: Self.runLimit)
         guard finished != nil || !Task.isCancelled else { return nil }
         let sample =
@@ -138,7 +144,7 @@ package struct Explorer: Sendable {
             seed: seed,
             child: child,
             sample: sample,
-            symptom: try Symptom(ofRun: child.path, sample)
+            symptoms: (try? Symptom.all(ofRun: child.path, sample)) ?? []
         )
     }
 
@@ -148,12 +154,13 @@ package struct Explorer: Sendable {
         var isKept =
             sample.verdict == .inconclusive
             && set.runs.count { $0.verdict == .inconclusive } < Self.keptRuns.inconclusive
-        if let symptom = result.symptom {
+        if sample.verdict == .violated, result.symptoms.isEmpty { isKept = true }
+        for symptom in result.symptoms {
             let index = findings.firstIndex { $0.symptom == symptom.name } ?? findings.count
             if index == findings.count {
                 var finding = SearchFinding(
                     symptom: symptom.name,
-                    sentence: String(sample.sentence.trimmingPrefix("Violated: ")),
+                    sentence: symptom.sentence,
                     foundAfter: time,
                     directory: "findings/\(index + 1)-\(symptom.kind)"
                 )
@@ -162,9 +169,16 @@ package struct Explorer: Sendable {
             }
             findings[index].seeds.append(result.seed)
             if findings[index].seeds.count == 1 {
-                try FindingFolder(findings[index], in: self.directory).fill(from: result.child.path)
+                do {
+                    try FindingFolder(findings[index], in: self.directory).fill(
+                        from: result.child.path
+                    )
+                } catch { set.notes.append("\(findings[index].directory) is incomplete: \(error)") }
             }
-            isKept = findings[index].seeds.count <= Self.keptRuns.violated
+            // Another kind of violation under one label may be another bug.
+            let isNewKind = !findings[index].kinds.contains(symptom.kind)
+            if isNewKind { findings[index].kinds.append(symptom.kind) }
+            isKept = isKept || isNewKind || findings[index].seeds.count <= Self.keptRuns.violated
         }
         if !isKept {
             try result.child.deleteFiles()

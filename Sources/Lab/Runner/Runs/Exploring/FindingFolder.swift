@@ -52,7 +52,7 @@ struct FindingFolder {
     ) async throws -> SearchFinding {
         var reduced = self
         defer { try? Files.remove(self.scratch.path) }
-        if time > 0 {
+        if time > 0, try RecordedRun(named: self.folder.path).violation != nil {
             var shrinker = try await RunShrinker(
                 RecordedRun(named: self.folder.path),
                 file: nil,
@@ -72,9 +72,11 @@ struct FindingFolder {
                 number: 1,
                 in: self.scratch
             )
-            guard let sample = try await child.run() else { break }
+            guard let sample = try await child.run(within: Explorer.runLimit) else { break }
             reduced.finding.replays += 1
-            if try Symptom(ofRun: child.path, sample)?.name == self.finding.symptom {
+            if try Symptom.all(ofRun: child.path, sample).contains(where: {
+                $0.name == self.finding.symptom
+            }) {
                 reduced.finding.reproduced += 1
             }
             printer.say(
@@ -97,8 +99,8 @@ struct FindingFolder {
         let parts: [String?] = [
             "# A violation in \(recorded.store)",
             block(
-                [self.finding.title]
-                    + report.judgement.outcome.findings.prefix(1).map(\.explanation)
+                [self.finding.title, self.finding.sentence]
+                    + report.judgement.outcome.findings.prefix(2).map(\.detail)
             ),
             self.finding.issue.map {
                 "The symptom resembles https://github.com/etcd-io/etcd/issues/\($0); the cause may differ."

@@ -3,9 +3,9 @@ import Histories
 import Verdicts
 
 /// An issue of etcd whose symptom a violation resembles. It labels findings, and never steers a search.
-package struct KnownIssue: Hashable, Sendable {
-    package let number: Int
-    package let title: String
+struct KnownIssue: Hashable, Sendable {
+    let number: Int
+    let title: String
     /// The first patch releases of 3.4, 3.5 and 3.6 without it; empty if it is open.
     private let fixes: [Int]
 
@@ -43,14 +43,16 @@ package struct KnownIssue: Hashable, Sendable {
             || finding.kind == "watch-differs"
         let isBehind = ["stale-read", "write-in-the-past", "duplicate-revision", "lost-write"]
             .contains(finding.kind)
-        let isGap = ["watch-resumable", "watch-atomic", "watch-reliable"].contains(finding.kind)
+        let isGap =
+            ["watch-resumable", "watch-atomic", "watch-reliable"].contains(finding.kind)
+            && finding.detail.contains("the deletion of")
         let hasFailedRead = history.operations.contains {
             $0.outcome == .fail && history.operationClass($0) == .write
                 && history.labels[Int($0.error)].contains("required revision")
         }
         let rules: [(Bool, KnownIssue)] = [
             (
-                isState && hasFailedRead,
+                isState && hasFailedRead && !isBehind,
                 Self(18667, "a failed transaction takes effect on other members", fixes: [])
             ),
             (
@@ -74,7 +76,7 @@ package struct KnownIssue: Hashable, Sendable {
                 Self(14370, "a single member loses an acknowledged write", fixes: [21, 5])
             ),
             (
-                isState && hasCrash,
+                isState && hasCrash && !history.hasUsers,
                 Self(13766, "members diverge after a crash during an apply", fixes: [0, 3])
             ),
             (
@@ -86,8 +88,10 @@ package struct KnownIssue: Hashable, Sendable {
                 Self(15247, "a stalled leader revokes renewed leases", fixes: [31, 13])
             ),
             (
-                finding.kind == "watch-bookmarkable",
-                Self(15220, "a progress notification overtakes events", fixes: [25, 8])
+                ["watch-bookmarkable", "watch-revision"].contains(finding.kind)
+                    && finding.detail.contains("progress")
+                    && !finding.detail.contains("the deletion of") && !hasSnapshot,
+                Self(15220, "a progress notification is out of order with events", fixes: [25, 8])
             ),
             (
                 ["watch-unique", "watch-ordered"].contains(finding.kind) && hasSnapshot,
@@ -95,7 +99,7 @@ package struct KnownIssue: Hashable, Sendable {
             ),
             (
                 finding.kind == "watch-resumable" && hasSnapshot
-                    && finding.detail.contains("before"),
+                    && finding.detail.contains("before its start"),
                 Self(20221, "a watch on a future revision gets earlier events", fixes: [38, 22, 2])
             ),
             (

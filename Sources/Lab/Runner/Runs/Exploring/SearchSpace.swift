@@ -4,7 +4,7 @@ import Clusters
 
 /// The experiments of a search, one for each seed.
 package struct SearchSpace: Sendable {
-    private let cluster: String?
+    let cluster: String?
     private let store: StoreKind?
     /// The drawn flags that every member's release accepts.
     private var flags: Set<String> = []

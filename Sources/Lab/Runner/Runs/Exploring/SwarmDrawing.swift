@@ -64,7 +64,8 @@ struct SwarmDrawing {
         (experiment.seed, experiment.duration) = (self.seed, Self.duration)
         experiment.store = cluster.storeKind
         experiment.use(self.workload(on: cluster))
-        experiment.clients = self.one(of: [4, 6, 12, 24])
+        // Every watch records every value.
+        experiment.clients = self.one(of: experiment.expectations.watch ? [4, 6] : [6, 12, 24])
         experiment.rate = self.one(of: [100, 200, 300])
         experiment.clientTimeout = self.time(1_000, 1_000, 8_000)
         let election = self.one(of: [300, 500, 1_000])
@@ -106,7 +107,8 @@ struct SwarmDrawing {
             workload.mix = [self.one(of: kinds)]
         }
         (workload.keys, workload.valueSize) = (
-            self.one(of: [2, 4, 10, 40]), self.one(of: [16, 16, 300, 4_000])
+            workload.kind == .lock ? 2 : self.one(of: [2, 4, 10, 40]),
+            self.one(of: [16, 16, 16, 300, 2_000])
         )
         (workload.watchers, workload.ttl) = (self.one(of: [2, 3, 6]), self.one(of: [2, 3]))
         // The checks need the most frequent actions as evidence, and the actions of locks and users need each other.
@@ -157,6 +159,8 @@ struct SwarmDrawing {
         ])
         for index in steps.indices {
             steps[index].isOptional = true
+            // The first second gives the checks their evidence.
+            steps[index].at += 1_000 * Self.millisecond
             if let file { steps[index].fault = steps[index].fault.limited(to: file) }
         }
         var conditions = experiment.workload.requestActions.map(FaultCondition.after)
@@ -195,11 +199,11 @@ struct SwarmDrawing {
     private func groups(of experiment: Experiment, on cluster: ResolvedCluster) -> [CrashPointGroup]
     {
         var groups: [CrashPointGroup] = [.wal, .apply, .defrag]
+        guard cluster.storeKind == .etcd else { return groups }
         if !experiment.flags.contains(where: { $0.values == ["60s"] }) { groups.append(.backend) }
         if experiment.flags.contains(where: { $0.name == "snapshot-count" }) {
             groups.append(.snapshot)
         }
-        guard cluster.storeKind == .etcd else { return groups }
         return groups + [.compaction, .read] + (experiment.expectations.watch ? [.watch] : [])
             + (experiment.expectations.lease ? [.lease] : [])
     }

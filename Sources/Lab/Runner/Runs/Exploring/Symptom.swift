@@ -1,42 +1,69 @@
-import Clusters
 import Faults
 import Histories
 import Reports
-package import Verdicts
+import Verdicts
 
-/// The first violation of a run, reduced to the features by which a search groups its findings.
-package struct Symptom: Hashable, Sendable {
-    package let kind: String
-    /// The message of a crash, without its numbers and arguments.
-    package private(set) var crash: String?
-    package private(set) var issue: KnownIssue?
-
-    /// Nil if nothing was violated.
-    package init?(of judgement: Judgement) {
-        let findings = judgement.outcome.findings
-        guard
-            let kind = findings.first?.kind
-                ?? judgement.results.first(where: { $0.status == .violated })?.name
-        else { return nil }
-        self.kind = kind
-        if kind == "member-crash" { self.crash = Self.message(in: findings[0].detail) }
-        self.issue = findings.first.flatMap { KnownIssue(resembling: $0, in: judgement.course) }
-    }
-
-    init?(ofRun path: String, _ sample: RunSample) throws {
-        guard sample.verdict == .violated else { return nil }
-        self.init(of: try RunFiles(path: path).report().judgement)
-    }
+/// A failure of a run, reduced to the features by which a search groups its findings.
+struct Symptom: Hashable, Sendable {
+    let kind: String
+    let sentence: String
+    /// The message and the place of a crash, without numbers and arguments.
+    private(set) var crash: String?
+    private(set) var issue: KnownIssue?
 
     /// A known issue may show as several kinds of violation.
-    package var name: String {
+    var name: String {
         self.issue.map { "etcd issue \($0.number)" } ?? self.crash.map { "crash: \($0)" }
             ?? self.kind
     }
 
-    private static func message(in log: String) -> String {
-        let line = log.split(separator: "\n").dropFirst().first ?? "no message"
-        let message = line.firstMatch(of: /"msg":"([^"]*)"/)?.1 ?? line.drop(while: \.isWhitespace)
-        return String(message.replacing(/[0-9a-fx]*[0-9][0-9a-fx]*/, with: "N").prefix(100))
+    /// The first crash and the first other violation of a run, since later ones may follow from them.
+    ///
+    /// A cluster that hangs violates nothing, but has a symptom too.
+    static func all(ofRun path: String, _ sample: RunSample) throws -> [Symptom] {
+        guard sample.verdict != .holds, sample.directory != nil else { return [] }
+        let judgement = try RunFiles(path: path).report().judgement
+        let findings = judgement.outcome.findings
+        var symptoms = findings.filter { $0.kind == "member-crash" }.prefix(1).map {
+            Symptom(kind: $0.kind, sentence: $0.sentence, crash: Self.signature(of: $0))
+        }
+        if let other = findings.first(where: { $0.kind != "member-crash" }) {
+            symptoms.append(
+                Symptom(
+                    kind: other.kind,
+                    sentence: other.sentence,
+                    issue: KnownIssue(resembling: other, in: judgement.course)
+                )
+            )
+        }
+        guard symptoms.isEmpty else { return symptoms }
+        if let result = judgement.results.first(where: { $0.status == .violated }) {
+            return [Symptom(kind: result.name, sentence: result.sentence)]
+        }
+        let isHealed = !judgement.course.faults.contains(where: \.isStuck)
+        return judgement.results.filter {
+            isHealed && $0.name == "progress" && $0.status == .inconclusive
+        }.map { Symptom(kind: "no-progress", sentence: $0.sentence) }
+    }
+
+    private static func signature(of crash: Finding) -> String {
+        let lines = crash.detail.split(separator: "\n").dropFirst().map {
+            $0.drop(while: \.isWhitespace)
+        }
+        guard let line = lines.first, line.contains(/(?i)panic|fatal|precondition|SIG[A-Z]+:/)
+        else {
+            return String(
+                crash.sentence.firstMatch(of: /(signal|exit status) \d+/)?.0 ?? "no message"
+            )
+        }
+        let message = (line.firstMatch(of: /"msg":"([^"]*)"/)?.1 ?? line).replacing(
+            /[0-9a-fx]*[0-9][0-9a-fx]*/,
+            with: "N"
+        ).prefix(100)
+        // The runtime's messages are the same for every place.
+        let frame = lines.lazy.compactMap { $0.prefixMatch(of: /go\.etcd\.io\S*\/(\S+\w)\(/)?.1 }
+            .first
+        return String(message)
+            + (line.contains("runtime error") ? frame.map { " in \($0)" } ?? "" : "")
     }
 }

@@ -89,7 +89,9 @@ package actor LoadGenerator {
             return ready.client
         }
         var store = route.connect(number, nil)
-        let delay = number.isMultiple(of: 2) ? nil : self.experiment.workload.readDelay
+        let delay =
+            (number / self.experiment.workload.kinds.count).isMultiple(of: 2)
+            ? nil : self.experiment.workload.readDelay
         store.readWatches(onOneStream: self.experiment.workload.sharesStream == true) {
             // After the load, a slow reader catches up, so that its progress can be checked.
             if let delay, await !self.isOver { try? await Task.sleep(for: .nanoseconds(delay)) }

@@ -17,6 +17,7 @@ struct MembershipClient {
     /// The learners whose addition was acknowledged and whose removal was not yet requested.
     private var present: Set<UInt64> = []
     private var removed: Set<UInt64> = []
+    private var reservation: PortReservation?
 
     init(_ supervision: RunSupervision) { self.supervision = supervision }
 
@@ -27,7 +28,7 @@ struct MembershipClient {
         guard let reservation = try? PortReservation(count: 40, for: "learners") else {
             return client
         }
-        defer { withExtendedLifetime(reservation) {} }
+        client.reservation = reservation
         var turn = 0
         while (try? await Task.sleep(for: .milliseconds(200))) != nil {
             let voters = self.supervision.roster.access.cluster.voters
@@ -66,12 +67,14 @@ struct MembershipClient {
         let access = self.supervision.roster.access
         let store = access.client(of: member, group: .singletonMultiThreadedEventLoopGroup)
         defer { Task { await store.shutdown() } }
-        // A member that restarts in between may serve an older list, which the flag prevents from 3.5 on.
+        // etcd 3.4 ignores the flag, and may serve an older list if it restarts after the read.
+        let process = try? await self.supervision.client.status()[member.name]?.process.pid
         guard (try? await ClusterAdmin.read(through: store)) != nil,
             let listed = try? await store.memberList(MemberListRequest(linearizable: true)).members
         else { return false }
         if let problem = self.problem(in: listed, of: access.cluster),
-            self.session.board.snapshot.finding == nil
+            self.session.board.snapshot.finding == nil,
+            (try? await self.supervision.client.status()[member.name]?.process.pid) == process
         {
             let finding = Finding(
                 kind: "member-list",
@@ -114,7 +117,8 @@ struct MembershipClient {
         if let id = self.removed.intersection(ids).min() {
             return "shows \(String(id, radix: 16)), whose removal was acknowledged"
         }
-        return listed.count { !$0.isLearner } > cluster.voters.count
-            ? "shows a voter that was removed" : nil
+        let hasOwnLearners = self.session.experiment.workload.changesMembers == true
+        return listed.count { !hasOwnLearners || !$0.isLearner } > cluster.members.count
+            ? "shows a member that was removed" : nil
     }
 }

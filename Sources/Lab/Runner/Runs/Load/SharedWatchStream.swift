@@ -10,6 +10,7 @@ actor SharedWatchStream {
     private let pause: @Sendable () async -> Void
     private var requests: AsyncStream<WatchRequest>.Continuation?
     private var watchers: [Int64: (sink: Responses.Continuation, isCreated: Bool)] = [:]
+    private var unconfirmed: [Int64] = []
     private var lastID: Int64 = 0
 
     /// `pause` runs after each message.
@@ -22,6 +23,7 @@ actor SharedWatchStream {
     func watch(_ request: WatchCreateRequest) -> Responses {
         if self.requests == nil { self.open() }
         self.lastID += 1
+        self.unconfirmed.append(self.lastID)
         var request = request
         request.watchID = self.lastID
         let (responses, sink) = Responses.makeStream()
@@ -58,15 +60,20 @@ actor SharedWatchStream {
                 }
             } catch {
                 for watcher in self.watchers.values { watcher.sink.finish(throwing: error) }
-                (self.watchers, self.requests) = ([:], nil)
+                (self.watchers, self.unconfirmed, self.requests) = ([:], [], nil)
             }
         }
     }
 
-    private func deliver(_ response: WatchResponse) throws {
-        // A refusal does not name its watcher.
+    private func deliver(_ response: WatchResponse) {
+        // A refusal does not name its watcher, but requests are answered in order.
+        let answered =
+            response.created && !self.unconfirmed.isEmpty ? self.unconfirmed.removeFirst() : 0
         guard !response.created || !response.canceled else {
-            throw LoadConnection.Failure(outcome: .fail, label: response.cancelReason)
+            self.watchers.removeValue(forKey: answered)?.sink.finish(
+                throwing: LoadConnection.Failure(outcome: .fail, label: response.cancelReason)
+            )
+            return
         }
         guard response.watchID >= 0 else {
             for watcher in self.watchers.values where watcher.isCreated {

@@ -65,7 +65,8 @@ struct ConditionWatcher {
         case .receivingSnapshot: ["receiving database snapshot"]
         case .compacting: ["compact tree index", "store.index: compact"]
         case .defragmenting: ["starting defragment", "starting to defragment"]
-        case .campaigning: ["became pre-candidate", "became candidate"]
+        case .campaigning:
+            ["starting pre-vote", "starting election", "became pre-candidate", "became candidate"]
         }
     }
 }

@@ -1,3 +1,4 @@
+import Glibc
 import Basics
 import ClusterCommands
 import ClusterModel
@@ -62,6 +63,7 @@ package struct ExperimentRun: Sendable {
                 + self.plan.warnings.map { "note: \($0)" }
         )
         if let conditions = cluster.conditionsText { self.printer.say("conditions: \(conditions)") }
+        for note in self.plan.experiment.notes { self.session.note(note) }
         defer { self.deletePrivateData() }
         let report = try await self.session.record {
             try await self.runOnNewCluster()
@@ -79,8 +81,15 @@ package struct ExperimentRun: Sendable {
         guard !self.plan.options.keepsData else {
             return self.printer.say("note: \(directory.path) contains copies of the snapshot")
         }
-        let backups = self.plan.schedule.roster(from: []).backups.filter {
-            !$0.hasPrefix("/") && !$0.contains("..")
+        let all = self.plan.schedule.roster(from: []).backups
+        let backups = all.filter { !$0.hasPrefix("/") && !$0.split(separator: "/").contains("..") }
+        for file in all.subtracting(backups).sorted() {
+            self.printer.say("note: the backup \(file) is outside the run, and is kept")
+        }
+        if chmod(directory.logsPath, 0o700) == 0 {
+            self.printer.say(
+                "note: logs/ may quote keys of the snapshot; exclude it when you share the run"
+            )
         }
         let partial = ((try? Files.list(directory.path)) ?? []).filter { $0.hasSuffix(".part") }
         for path in [directory.dataPath, directory.secretsPath]
@@ -115,7 +124,9 @@ package struct ExperimentRun: Sendable {
         self.session.enter(.setup)
         let directory = ClusterDirectory(path: self.plan.directory.path)
         try directory.prepare(self.plan.cluster, source: self.plan.experiment.clusterFile)
-        try await self.plan.cluster.seed { self.printer.say($0) }
+        try await self.plan.cluster.seed(
+            willRestore: self.plan.schedule.steps.contains { $0.fault.kind == .restore }
+        ) { self.printer.say($0) }
         let supervisor = try await SupervisorProcess.start(
             in: directory,
             ownership: .owned,

@@ -104,6 +104,14 @@ final class NemesisDriver: Sendable {
                     self.doubt(
                         "The cluster did not recover from \"\(step.fault)\", so the later steps were not run."
                     )
+                    for later in self.schedule.steps.dropFirst(index + 1) {
+                        self.recorder.record(
+                            UnsupportedEvent(
+                                step: "\(later.fault)",
+                                reason: "the cluster did not recover from an earlier step"
+                            )
+                        )
+                    }
                 }
                 return
             }

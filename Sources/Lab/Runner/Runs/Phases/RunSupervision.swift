@@ -123,11 +123,6 @@ package struct RunSupervision: Sendable {
                     measured: measured.nanoseconds
                 )
             )
-            if measured - configured > max(configured / 5, .milliseconds(2)) {
-                self.session.note(
-                    "\(subject) takes \(Figures.duration(measured.nanoseconds)) on this machine, not \(Quantity.text(of: configured))."
-                )
-            }
         }
     }
 

@@ -218,7 +218,7 @@ extension RunPlan.Options {
             _ = try experiment.shareStore("on a store with keys of its own")
         }
         if let keys = experiment.otherKeys(data: spec.data, kubernetes: spec.kubernetes) {
-            _ = try experiment.shareStore("with \(keys)")
+            experiment.notes = try experiment.shareStore("with \(keys)")
         }
         if var nemesis = experiment.nemesis {
             nemesis.avoidsLeader = spec.store.profile?.lacks.contains(.leader)

@@ -52,6 +52,7 @@ extension ResolvedCluster {
         return .present([
             "zones": zones.isEmpty ? nil : zones.joined(separator: " "),
             "conditions": self.conditionsText, "data": self.data?.text,
+            "privateData": self.hasPrivateData,
             "kubernetes": self.kubernetes.map {
                 "\($0.topology.rawValue) etcd, \(Figures.quantity($0.ports.count, "apiserver"))"
             },

@@ -8,6 +8,8 @@ struct ChildRun {
     static let failurePrefix = "Inconclusive: The run failed: "
 
     let path: String
+    /// Whether the files of a run that exceeds its limit stay.
+    var keepsOverdue = false
     private let options: RunPlan.Options
     private let relativePath: String
 
@@ -33,6 +35,11 @@ struct ChildRun {
             meanwhile()
         }
         let isCutShort = process.exitStatus == nil && process.signal(Signals.terminate)
+        let killer = Task {
+            try await Task.sleep(for: .seconds(120))
+            process.signal(9)
+        }
+        defer { killer.cancel() }
         let exit = await process.wait()
         if Files.exists(RunDirectory(existing: self.path).report) {
             var sample = try RunSample(RunFiles(path: self.path))
@@ -41,7 +48,7 @@ struct ChildRun {
             return sample
         }
         if isCutShort {
-            try self.deleteFiles()
+            if !self.keepsOverdue || Task.isCancelled { try self.deleteFiles() }
             return nil
         }
         let message = try MemberLog.lastLines(50, of: self.log).first { $0.hasPrefix("tern: ") }?

@@ -89,7 +89,7 @@ package struct RunShrinker: Sendable {
                 throw SetRunner.failure(of: "\(failures) runs in a row", sample, in: self.directory)
             }
             let fails =
-                try self.symptom.map { try Symptom(ofRun: child.path, sample)?.name == $0 }
+                try self.symptom.map(Symptom.all(ofRun: child.path, sample).map(\.name).contains)
                 ?? sample.violations.contains(self.violation)
             let outcome =
                 fails

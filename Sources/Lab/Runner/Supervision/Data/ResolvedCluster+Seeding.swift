@@ -8,7 +8,9 @@ import Platform
 
 extension ResolvedCluster {
     /// Writes the initial data into the directories of a cluster that has never run.
-    package func seed(progress: (String) -> Void) async throws {
+    ///
+    /// `willRestore` demands space for a second copy on every member. A failure leaves no data behind.
+    package func seed(willRestore: Bool = false, progress: (String) -> Void) async throws {
         guard let data = self.data else { return }
         if let taken = self.localStorage.first(where: { (try? Files.list($0).isEmpty) == false }) {
             throw ControlError(
@@ -16,7 +18,27 @@ extension ResolvedCluster {
                 exitCode: 64
             )
         }
-        try self.requireSpace(data.bytes * (self.members.count + 1), for: data.text)
+        try Files.makeDirectories(self.stateDirectory)
+        try self.requireSpace(
+            data.bytes * (self.members.count * (willRestore ? 2 : 1) + 1),
+            for: data.text
+        )
+        if self.hasPrivateData, self.users != nil {
+            progress(
+                "note: the cluster runs with authentication, as users or \(InitialData.passwordVariable) demands"
+            )
+        }
+        do { try await self.load(data, progress: progress) } catch {
+            await Task {
+                for directory in self.members.flatMap(self.storeDirectories(of:)) {
+                    _ = try? await directory.delete(on: LocalFiles())
+                }
+            }.value
+            throw error
+        }
+    }
+
+    private func load(_ data: InitialData, progress: (String) -> Void) async throws {
         let scratch = "\(self.stateDirectory)/tern-generated"
         defer { try? Files.remove(scratch) }
         var snapshot = data.argument
@@ -36,7 +58,7 @@ extension ResolvedCluster {
                 )
             } catch let error as ClustersError {
                 throw ControlError(
-                    "cannot start from \(snapshot), which must be a file from etcdctl snapshot save: \(error.reason)",
+                    "cannot start from \(snapshot): \(error.reason.trimmingPrefix("Error: "))",
                     exitCode: 64
                 )
             }

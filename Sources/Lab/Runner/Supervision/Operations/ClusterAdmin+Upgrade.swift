@@ -43,7 +43,10 @@ extension ClusterAdmin {
             }
             guard store.kind == .etcd, let version = MinorVersion(store.version) else { continue }
             guard version >= current else {
-                let advice = "use tern downgrade to go back by one minor version"
+                let advice =
+                    current.minor < 6
+                    ? "give --binary with the path of etcd \(current)"
+                    : "use tern downgrade to go back by one minor version"
                 throw refusal(
                     "etcd \(version) cannot join a cluster at version \(current); \(advice)"
                 )

@@ -72,6 +72,12 @@ extension OperationDriver {
         case .backup(let file):
             let path = self.admin.path(ofBackup: file)
             if Files.isDirectory(path) { return "\(path) is a directory" }
+            if case .snapshot(let snapshot, _) = cluster.data,
+                (try? await LocalFiles().run("test", [path, "-ef", snapshot])) != nil
+            {
+                return
+                    "it would overwrite the snapshot that the cluster started from; choose another file"
+            }
             if try OutputFile.replaceablePath(path) == nil {
                 return "\(path) is not a regular file"
             }
@@ -184,8 +190,16 @@ extension OperationDriver {
         case .upgrade, .downgrade:
             for name in names { try await self.admin.requireQuorum(without: name) }
         case .moveLeader, .compact, .defrag, .backup, .restore, .corrupt, .rotateCertificates,
-            .oldDisk, .forceNewCluster:
+            .oldDisk:
             break
+        case .forceNewCluster:
+            let healthy = await self.admin.healthyMembers()
+            guard !self.admin.isOwnedByRun, !healthy.isEmpty, !healthy.contains(names[0]) else {
+                return
+            }
+            throw FaultNotReady(
+                "the other members have a quorum, and their newer writes would be lost"
+            )
         }
     }
 }

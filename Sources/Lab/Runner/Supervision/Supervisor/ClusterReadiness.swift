@@ -189,7 +189,7 @@ package struct ClusterReadiness: Sendable {
             cluster.users == nil || error.etcdError == .authFailed
         {
             return ControlError(
-                "the snapshot has users, and the lab cannot log in; set \(InitialData.passwordVariable) to the password of its user root",
+                "the snapshot has users, and \(cluster.users == nil ? "the lab has no password" : "rejects the password"); set \(InitialData.passwordVariable) to the password of its user root",
                 exitCode: 64
             )
         }
@@ -227,7 +227,7 @@ package struct ClusterReadiness: Sendable {
                     + (member.process.state == .waiting ? 1 : 0)
                 guard isOver || exits >= Self.exitsMax else { continue }
                 if let removal = member.removalText { throw ControlError(removal) }
-                let words = try await LastWords.spoken(logAt: member.logPath)
+                let words = try await cluster.quotable(LastWords.spoken(logAt: member.logPath))
                 throw ControlError(
                     "\(member.process.member) terminated with \(end) before it was ready"
                         + (isOver ? "" : ", repeatedly") + (words.isEmpty ? "" : ": \(words)")

@@ -11,8 +11,8 @@ struct ExploreCommand: AsyncParsableCommand {
         usage: "tern explore [<options>]",
         discussion: """
             Each seed draws a cluster, workloads, faults and store flags for a short run. Violations are grouped by \
-            symptom, and each finding is then shrunk and replayed. Exits with 1 if there is a finding, with 2 if \
-            more than one run in ten was inconclusive, and otherwise with 0.
+            symptom, and each finding is then shrunk and replayed. Exits with 1 if a run was violated, with 2 if \
+            it was interrupted, a cluster hung or over a tenth of the runs were inconclusive, and otherwise with 0.
             """,
         example: "tern explore --store etcd --for 30m"
     )

@@ -30,7 +30,13 @@ extension APIClient {
             "\(Self.collection)?watch=true&resourceVersion=\(version)\(selector)",
             through: self
         )
-        let status = await lines.first { _ in true }.map { String(decoding: $0, as: UTF8.self) }
+        let head = Task { await lines.first { _ in true } }
+        let timer = Task {
+            try await Task.sleep(for: self.timeout)
+            head.cancel()
+        }
+        let status = await head.value.map { String(decoding: $0, as: UTF8.self) }
+        timer.cancel()
         guard status == "200" else {
             throw Failure(outcome: .fail, label: status.map { "HTTP \($0)" } ?? "no connection")
         }

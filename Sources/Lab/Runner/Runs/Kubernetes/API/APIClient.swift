@@ -63,8 +63,7 @@ struct APIClient: Sendable {
         ) {
             return Self.response([object.keyValue], at: max(floor, object.revision))
         }
-        let deletions = self.revisions.with { $0.deletions[key, default: (0, 0)] }
-        guard deletions.open > 0 || deletions.revision > floor else {
+        guard self.revisions.mayHaveDeleted(key, after: floor) else {
             return Self.response([], at: floor)
         }
         return try await self.list("?fieldSelector=metadata.name%3D\(name)", epoch)
@@ -78,6 +77,7 @@ struct APIClient: Sendable {
         else { throw Self.unsupported }
         var response = TxnResponse()
         for _ in 0..<3 {
+            let floor = self.revisions.with(\.newest)
             if let (revision, result) = try await self.attempt(
                 transaction.success[0],
                 on: version,
@@ -90,10 +90,15 @@ struct APIClient: Sendable {
             }
             let current: RangeResponse
             do { current = try await self.get(compare.key, epoch) } catch {
-                throw Failure(outcome: .fail, label: error.label)
+                // The write itself was answered, so it is no failed request.
+                throw Failure(outcome: .fail, label: History.conflict)
             }
             // The object that prevented a creation may have been deleted since.
-            if version == 0, current.kvs.isEmpty { continue }
+            if version == 0, current.kvs.isEmpty,
+                self.revisions.mayHaveDeleted(compare.key, after: floor)
+            {
+                continue
+            }
             (response.header, response.responses) = (
                 current.header, [ResponseOp(response: .responseRange(current))]
             )
@@ -124,18 +129,20 @@ struct APIClient: Sendable {
             .map { ($0.revision, ResponseOp(response: .responsePut(PutResponse()))) }
         case .requestDeleteRange(let delete)? where version != 0:
             self.revisions.with { $0.deletions[delete.key, default: (0, 0)].open += 1 }
-            let deleted = try await self.send(
-                "DELETE",
-                "\(Self.collection)/\(APIObject.name(of: delete.key))",
-                ["preconditions": ["resourceVersion": "\(version)"]],
-                nilFor: [404, 409],
-                epoch: epoch
-            )
-            self.revisions.with { state in
-                state.deletions[delete.key] = state.deletions[delete.key].map {
-                    ($0.open - 1, max($0.revision, deleted?.revision ?? 0))
-                }
+            let deleted: APIObject?
+            do {
+                deleted = try await self.send(
+                    "DELETE",
+                    "\(Self.collection)/\(APIObject.name(of: delete.key))",
+                    ["preconditions": ["resourceVersion": "\(version)"]],
+                    nilFor: [404, 409],
+                    epoch: epoch
+                )
+            } catch {
+                if error.outcome == .fail { self.revisions.endDeletion(of: delete.key, at: 0) }
+                throw error
             }
+            self.revisions.endDeletion(of: delete.key, at: deleted?.revision ?? 0)
             return deleted.map {
                 (
                     $0.revision,

@@ -26,7 +26,22 @@ final class APIRevisions: Sendable {
     }
 
     func restore(at revision: Int64) {
-        self.with { ($0.epoch, $0.start, $0.newest) = ($0.epoch + 1, revision, revision) }
+        self.with {
+            ($0.epoch, $0.start, $0.newest) = ($0.epoch + 1, revision, revision)
+            $0.deletions = $0.deletions.mapValues { ($0.open, 0) }
+        }
+    }
+
+    /// Whether a client may have deleted a key after a revision.
+    func mayHaveDeleted(_ key: [UInt8], after revision: Int64) -> Bool {
+        self.with { $0.deletions[key].map { $0.open > 0 || $0.revision > revision } == true }
+    }
+
+    /// Ends a deletion whose outcome is known; the revision is 0 if it had no effect.
+    func endDeletion(of key: [UInt8], at revision: Int64) {
+        self.with {
+            $0.deletions[key] = $0.deletions[key].map { ($0.open - 1, max($0.revision, revision)) }
+        }
     }
 
     /// Takes note of a response; false if a restore has come since its request.
