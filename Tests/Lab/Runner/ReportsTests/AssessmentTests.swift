@@ -124,6 +124,19 @@ import Verdicts
         )
     }
 
+    @Test func `one waiting request is an outage at a member, but not at an apiserver`() {
+        let run = AssessedRun(["apiservers": "api1"])
+        let counts = ["n1", "api1"].map {
+            run.report(through: [$0], hang: 4_000..<4_300).judgement.course.writes.outages.count
+        }
+        #expect(counts == [1, 0])
+        let long = AssessedRun(["apiservers": "api1", "clientTimeout": "5000000000"])
+        #expect(
+            long.report(through: ["api1"], hang: 4_000..<9_000).judgement.course.writes.outages
+                .count == 1
+        )
+    }
+
     @Test func `a fault on an instance has a takeover instead of an outage`() throws {
         var run = AssessedRun()
         let lines: [(ProgramEvent.Kind, String, Int64)] = [

@@ -146,11 +146,16 @@ package struct MeasuredFinding: Sendable, Hashable {
         var all: [Self] = []
         let unexplained = course.writes.outages.filter { $0.fault == nil }
         if let longest = unexplained.max(by: { $0.gap < $1.gap }) {
+            let late = unexplained.count { course.harnessDelay(in: $0.time) > 0 }
+            let doubt =
+                late == 0
+                ? ""
+                : " This machine was busy: the lab itself was late during \(unexplained.count == 1 ? "it" : "\(late) of them")."
             all.append(
                 Self(
                     .outagesWithoutFault,
                     "Clients saw \(Figures.quantity(unexplained.count, "write outage")) without a fault."
-                        + " \(unexplained.count == 1 ? "It" : "The longest") lasted \(length(longest))."
+                        + " \(unexplained.count == 1 ? "It" : "The longest") lasted \(length(longest)).\(doubt)"
                 )
             )
         }

@@ -10,6 +10,8 @@ struct OutageSearch: Sendable {
     static let idleMax: Int64 = 500_000_000
     /// The multiple of the mean pause that chance does not explain.
     private static let pauseFactor = 15.0
+    /// The number of waits in a row at apiservers that one failed member behind them does not explain.
+    private static let apiWaitsMin = 8
 
     /// A request that failed or was slow.
     private struct Wait {
@@ -36,6 +38,7 @@ struct OutageSearch: Sendable {
     private let elections: [Election]
     private let majority: MajorityTime
     private let waitMin: Int64
+    private let isThroughAPI: Bool
 
     init(
         _ history: History,
@@ -47,6 +50,10 @@ struct OutageSearch: Sendable {
         self.requests = requests
         self.elections = elections
         self.majority = majority
+        let apiservers = RecordedSetup(of: history).apiservers.compactMap {
+            history.members.firstIndex(of: $0)
+        }
+        self.isThroughAPI = requests.operations.contains { apiservers.contains(Int($0.member)) }
         // A wait that exceeds a limit is never ordinary.
         let expected = Expectations.recorded(in: history)?.expectations ?? Expectations()
         let limits = expected.percentiles.filter { $0.subject == .writeOutage }.map(\.limit)
@@ -110,9 +117,15 @@ struct OutageSearch: Sendable {
             let affectsBoth = [gap.members.before, gap.members.after].allSatisfy { member in
                 member == nil || waits.contains { $0.member == member }
             }
+            // An apiserver spreads its requests over the members, so it serves some while others wait.
+            let isGeneral =
+                affectsBoth
+                && (!self.isThroughAPI
+                    || waits.count { $0.isDirect && gap.time.contains($0.time.lowerBound) }
+                        >= Self.apiWaitsMin)
             for time in times {
                 let isClosed = gap.members.after != nil || time.upperBound < gap.time.upperBound
-                found.append((Outage(time: time, isClosed: isClosed), isElection || affectsBoth))
+                found.append((Outage(time: time, isClosed: isClosed), isElection || isGeneral))
             }
         }
         let pauseMax = Self.pauseFactor * pauses.length / max(1, pauses.count)

@@ -79,7 +79,7 @@ const place = (row) => {
     e.style.display = choice ? "" : "none";
     if (!choice) continue;
     const size = need(choice.text);
-    if (choice.outside) taken.push([choice.x - 4, choice.x + size + 4]);
+    if (choice.outside) taken.push([choice.x - 8, choice.x + size + 8]);
     const anchor = choice.before ? "end" : ["centre", "mid"].includes(e.dataset.m) ? "middle" : "start";
     e.textContent = choice.text;
     e.setAttribute("text-anchor", anchor);
