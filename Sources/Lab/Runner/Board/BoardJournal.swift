@@ -16,6 +16,7 @@ package struct BoardJournal: Sendable {
 
     private static let stoppingKinds: [FaultKind] = [
         .restart, .add, .remove, .replace, .upgrade, .restore, .corrupt,
+        .downgrade, .oldDisk, .forceNewCluster,
     ]
 
     private let start: Int64

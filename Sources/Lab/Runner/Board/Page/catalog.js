@@ -26,6 +26,7 @@ const ofCluster = (state) => {
       names.length > 1 && action("Split", "split", value("groups", `${names.slice(0, half)}/${names.slice(half)}`)),
       names.length > 3 && action("Ring partition", "ring"),
       action("Power loss", "power-loss", "@all"),
+      action("Fill the quota", "full-quota"),
     ],
     "Operations": [
       action("Add a member", "add"),
@@ -34,6 +35,8 @@ const ofCluster = (state) => {
       action("Defragment", "defrag", "@all"),
       confirmed("This replaces the file if it exists.", action("Back up", "backup", file)),
       confirmed("This discards all writes since the backup.", action("Restore", "restore", file)),
+      action("Rotate certificates", "rotate-cert", "@all"),
+      action("Downgrade", "downgrade", "--binary", value("executable", "etcd")),
     ],
   };
 };
@@ -58,6 +61,8 @@ const ofMember = (state, member) => {
     "Machine": hasProcess ? [
       ...declared(state, name),
       confirmed(`This damages a file of ${name}.`, action("Corrupt", "corrupt", name, value("file", "wal"))),
+      action("Expire the certificate", "expire-cert", name),
+      count > 1 && confirmed(wipes, action("Start on an old disk", "old-disk", name)),
     ] : [],
     "Operations": [
       isAwake && !isLearner && member.role !== "leader" && action("Make leader", "move-leader", name),
@@ -66,6 +71,7 @@ const ofMember = (state, member) => {
       isAwake && action("Change store", "upgrade", name, "--store", value("store", other)),
       count > 1 && confirmed(wipes, action("Replace", "replace", name)),
       count > 1 && confirmed(wipes, action("Remove", "remove", name)),
+      !isLearner && confirmed(`This keeps only the data of ${name}.`, action("Force a new cluster", "force-new-cluster", name)),
     ],
   };
 };
