@@ -133,6 +133,9 @@ package final class World {
         options.appendBytesMax = self.options.appendBytesMax
         options.snapshotCount = self.options.snapshotCount
         options.snapshotCatchUp = self.options.snapshotCatchUp
+        // With large values, these limits are reached before the counts.
+        options.snapshotBytes = 200 * Int(self.options.snapshotCount)
+        options.catchUpBytes = 200 * Int(self.options.snapshotCatchUp)
         options.snapshotsKept = self.options.snapshotsKept
         options.commitTicks = self.options.commitTicks
         options.leaseCheckpointTicks = self.options.leaseCheckpointTicks

@@ -8,7 +8,8 @@ extension ReplicaCore {
         guard !self.snapshots.isSaving, self.replayed == nil else { return }
         // An earlier snapshot would look like a restore; see `LogOrigin`.
         guard self.appliedTerm > NewCluster.term else { return }
-        let count = self.snapshots.isWanted ? 1 : self.options.snapshotCount
+        let isLarge = self.snapshots.loggedBytes >= self.options.snapshotBytes
+        let count = self.snapshots.isWanted || isLarge ? 1 : self.options.snapshotCount
         guard self.appliedIndex >= self.snapshots.index + count else { return }
         guard !self.isInstallingSnapshot, self.snapshots.making == nil else { return }
         guard self.snapshots.isWanted || self.snapshots.isWorthwhile else { return }
@@ -76,9 +77,7 @@ extension ReplicaCore {
         let index = snapshot.metadata.index
         guard index > self.raft.store.snapshot?.metadata.index ?? 0 else { return }
         self.raft.store.noteSnapshot(snapshot)
-        // Who joins with the older program must not be sent the entry that set the newer version.
-        let kept = self.cluster.downgrade.isEnabled ? 0 : self.options.snapshotCatchUp
-        self.snapshots.retention.compactionIndex = index - min(index, kept)
+        self.snapshots.retention.compactionIndex = self.compactionIndex(before: index)
         self.compactLog()
     }
 

@@ -26,6 +26,10 @@ public struct ReplicaOptions: Sendable {
     public var snapshotCount: UInt64 = 10_000
     /// How many entries before a snapshot stay in memory for slow followers.
     public var snapshotCatchUp: UInt64 = 5_000
+    /// After how many bytes of entries a snapshot is made, however few they are.
+    public var snapshotBytes = 32 << 20
+    /// How many bytes of the `snapshotCatchUp` entries stay; up to `retainedBytesMax` for a connected follower.
+    public var catchUpBytes = 64 << 20
     /// How many more bytes of entries may stay for a follower that catches up from a snapshot.
     ///
     /// The database's size is added: a link that is faster than the writes falls behind by less than that.

@@ -5,6 +5,35 @@ import ReplicaCore
 import Testing
 
 @Suite struct RetentionTests {
+    @Test(arguments: [(true, 1 << 20), (true, 10_000), (false, 1 << 20)])
+    func `large entries leave memory, unless a connected follower needs them and they fit`(
+        isConnected: Bool,
+        retainedBytesMax: Int
+    ) throws {
+        let simulation = try Simulation(
+            3,
+            seed: 1,
+            .init(snapshotCatchUp: 5_000, retainedBytesMax: retainedBytesMax, logBytes: 4_000)
+        )
+        let leader = try simulation.waitForQuiet()
+        let (core, follower) = (try #require(simulation[leader].core), leader % 3 + 1)
+        let needed = core.lastIndex + 1
+        if isConnected { simulation[follower].isPaused = true } else { simulation.crash(follower) }
+        let put = PutRequest(key: [1], value: [UInt8](repeating: 1, count: 1_000))
+        for _ in 0..<40 { _ = try simulation.answer(leader, .put(put), as: PutResponse.self) }
+        if isConnected, retainedBytesMax > 40_000 {
+            #expect(core.firstIndex <= needed)
+        } else {
+            #expect(core.lastIndex - core.firstIndex < 12)
+        }
+        if isConnected {
+            simulation[follower].isPaused = false
+        } else {
+            try simulation.start(follower)
+        }
+        #expect(try simulation.waitForAgreement())
+    }
+
     @Test(arguments: [true, false])
     func `the log after a snapshot is kept for its receiver, within a limit`(fits: Bool) throws {
         let simulation = try Simulation(

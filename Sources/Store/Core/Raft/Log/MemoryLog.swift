@@ -64,6 +64,17 @@ public struct MemoryLog: LogStore {
         self.snapshot = snapshot
     }
 
+    /// The lowest index to compact to, so that at most `bytes` of the entries in `range` stay.
+    public func index(in range: ClosedRange<UInt64>, keeping bytes: Int) -> UInt64 {
+        var (index, left) = (min(range.upperBound, self.lastIndex), bytes)
+        while index > max(range.lowerBound, self.before.index) {
+            left -= self.entries[Int(index - self.firstIndex)].data.count
+            if left < 0 { break }
+            index -= 1
+        }
+        return index
+    }
+
     /// Drops the entries up to `index`, which the newest snapshot includes.
     public mutating func compact(to index: UInt64) {
         guard index > self.before.index, let term = self.term(at: index) else { return }

@@ -18,6 +18,20 @@ extension ReplicaCore {
         self.snapshots.retention.intervals.removeAll { $0.end <= index }
     }
 
+    /// Where the entries begin that stay for slow followers after a snapshot at `index`.
+    func compactionIndex(before index: UInt64) -> UInt64 {
+        // Who joins with the older program must not be sent the entry that set the newer version.
+        guard !self.cluster.downgrade.isEnabled else { return index }
+        let counted = (index - min(index, self.options.snapshotCatchUp))...index
+        var result = self.raft.store.index(in: counted, keeping: self.options.catchUpBytes)
+        for progress in self.isLeader ? self.raft.progress : []
+        where progress.match < result && self.peers.isRead(progress.id, since: self.now) {
+            let lowest = self.raft.store.index(in: counted, keeping: self.options.retainedBytesMax)
+            if progress.match >= lowest { result = progress.match }
+        }
+        return result
+    }
+
     /// Tracks the followers that are sent snapshots, and compacts when one no longer needs the log.
     func trackCatchUp() {
         let count = self.snapshots.retention.followers.count
@@ -41,7 +55,10 @@ extension ReplicaCore {
         guard progress.next >= self.firstIndex else { return nil }
         if progress.state == .snapshot { return progress.pendingSnapshot }
         let lag = self.appliedIndex - min(self.appliedIndex, progress.match)
-        guard lag > self.options.snapshotCatchUp, self.peers.isRead(progress.id, since: self.now),
+        let isBehind =
+            lag > self.options.snapshotCatchUp
+            || progress.match < self.snapshots.retention.compactionIndex
+        guard isBehind, self.peers.isRead(progress.id, since: self.now),
             let retained = self.snapshots.retention.followers.first(where: { $0.id == progress.id })
         else { return nil }
         return max(retained.index, progress.match)

@@ -35,6 +35,8 @@ final class Simulation {
         var workMax = 6
         var retainedBytesMax = 256 << 20
         var redirects = false
+        /// The bytes between snapshots, and those that stay behind one.
+        var logBytes = 32 << 20
     }
 
     var random: SeededRandom
@@ -111,6 +113,8 @@ final class Simulation {
         options.snapshotCount = self.settings.snapshotCount
         options.snapshotCatchUp = self.settings.snapshotCatchUp
         options.snapshotsKept = 2
+        options.snapshotBytes = self.settings.logBytes
+        options.catchUpBytes = self.settings.logBytes
         options.redirectsWithoutLeader = self.settings.redirects
         options.retainedBytesMax = self.settings.retainedBytesMax
         options.quotaBytes = self.settings.quotaBytes
