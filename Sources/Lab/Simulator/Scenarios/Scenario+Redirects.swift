@@ -1,3 +1,6 @@
+import Histories
+import Workloads
+
 extension Scenario {
     /// The leader stops hearing its followers, who still receive and later commit its last write.
     static let deafLeader = Scenario(
@@ -10,10 +13,14 @@ extension Scenario {
         }
         let leader = stage.waitForLeader()
         let others = [(leader + 1) % 3, (leader + 2) % 3]
-        stage.setHabit(leader, .writing)
-        stage.run(for: Stage.second)
+        stage.run(for: Stage.second + Stage.second / 100)
         for other in others { stage.world.cut(other, leader) }
-        stage.run(for: 9 * Stage.second)
+        stage.have(leader, .write("once"))
+        if case .answered(let answer) = stage.have(others[0], .read("once")),
+            answer.results.first?.keyValues.first?.version ?? 0 > 1
+        {
+            stage.world.fail(.linearizability, "one write was applied twice")
+        }
         if stage.revision(stage.have(leader, .write("resent"))) == nil {
             stage.world.fail(.progress, "a client of a member without a leader was not redirected")
         }
