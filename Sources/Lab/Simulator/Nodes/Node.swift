@@ -176,7 +176,12 @@ package final class Node {
     private func openLog(goesOnAlone: Bool) throws -> ReplicaLog {
         var steps: [DiskStep] = []
         var log: ReplicaLog
-        if let recovered = try Recovery.open(self.disk, segmentBytes: self.segmentBytes) {
+        let recovered = try Recovery.open(
+            self.disk,
+            segmentBytes: self.segmentBytes,
+            tailOnly: true
+        )
+        if let recovered {
             try self.perform(recovered.steps)
             log = ReplicaLog(recovered)
             if log.isBlank, let founding = self.founding {

@@ -8,3 +8,12 @@ static inline void tern_prefetch(MDB_val value) {
         __builtin_prefetch((const char *)value.mv_data + offset, 0, 2);
     }
 }
+
+// Declared only with _GNU_SOURCE, which a header that Swift imports cannot set.
+extern int sync_file_range(int descriptor, off_t offset, off_t count, unsigned flags);
+
+/// Waits for the file's writes that are at the device, and starts those that are not. Nothing becomes durable.
+static inline void tern_write_behind(int descriptor) {
+    enum { WAIT_BEFORE = 1, WRITE = 2 };
+    sync_file_range(descriptor, 0, 0, WAIT_BEFORE | WRITE);
+}

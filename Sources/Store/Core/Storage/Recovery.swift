@@ -36,12 +36,14 @@ public enum Recovery {
     /// - Parameters:
     ///   - disk: The member's files.
     ///   - segmentBytes: How large new segments are to be.
+    ///   - tailOnly: Whether the segments before the newest snapshot stay unread if that one is usable.
     /// - Returns: The log, or nil when there is none: the member is new.
     /// - Throws: `StorageError` when something is not as it was written; nothing may then be
     ///   changed, and the member must not start.
     public static func open<D: Disk>(
         _ disk: borrowing D,
-        segmentBytes: Int = WALWriter.segmentBytesDefault
+        segmentBytes: Int = WALWriter.segmentBytesDefault,
+        tailOnly: Bool = false
     ) throws(StorageError) -> RecoveredLog? {
         let files = try MemberFiles(disk)
         guard let segments = files.unbrokenRun else {
@@ -50,21 +52,24 @@ public enum Recovery {
             }
             return nil
         }
-        var survey = WALScan(LogMarks())
-        _ = try survey.read(segments, from: disk)
-        let choice = try SnapshotChoice(files, survey.sink, disk)
+        let newest = tailOnly ? files.snapshots.first?.index ?? 0 : 0
+        let first = segments.lastIndex { $0.index <= newest } ?? segments.startIndex
+        var (marks, choice) = try Self.survey(segments[first...], files, disk)
+        if first > segments.startIndex, choice.snapshot.metadata.index != newest {
+            (marks, choice) = try Self.survey(segments, files, disk)
+        }
         let start = WALSnapshot(choice.snapshot)
         let needed = try Self.segments(segments, from: start.index)
 
-        var scan = WALScan(LogReplay(start: start, commit: survey.sink.state.commit))
+        var scan = WALScan(LogReplay(start: start, commit: marks.state.commit))
         let end = try scan.read(needed, from: disk)
-        try Self.check(scan.sink, survey.sink)
+        try Self.check(scan.sink, marks)
 
         var writer = WALWriter(
             segments: Array(segments),
             lastIndex: end.lastIndex,
-            state: survey.sink.state,
-            offset: end.bytes.count,
+            state: marks.state,
+            offset: end.lastBatch + end.bytes.count,
             metadata: end.metadata,
             segmentBytes: segmentBytes,
             crc: end.crc
@@ -74,13 +79,23 @@ public enum Recovery {
         return RecoveredLog(
             metadata: try Self.metadata(end),
             snapshot: choice.snapshot,
-            state: survey.sink.state,
+            state: marks.state,
             entries: scan.sink.entries,
             receivedDatabase: choice.database,
             writer: writer,
             steps: steps,
             tornSegment: end.isTorn ? segments.last?.file : nil
         )
+    }
+
+    private static func survey<D: Disk>(
+        _ segments: ArraySlice<WALWriter.Segment>,
+        _ files: MemberFiles,
+        _ disk: borrowing D
+    ) throws(StorageError) -> (LogMarks, SnapshotChoice) {
+        var scan = WALScan(LogMarks())
+        _ = try scan.read(segments, from: disk)
+        return (scan.sink, try SnapshotChoice(files, scan.sink, disk))
     }
 
     /// The segments that hold what is behind `index`.
@@ -134,7 +149,7 @@ extension WALWriter {
             .write(
                 self.current.file,
                 offset: end.lastBatch,
-                bytes: Array(end.bytes[end.lastBatch...])
+                bytes: end.bytes
             )
         )
         // Before the cut: a sector that the file's end divides could not be told to be a tear's.

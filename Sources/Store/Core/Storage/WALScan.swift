@@ -6,9 +6,9 @@ protocol WALRecordSink {
 }
 
 struct WALEnd {
-    /// The last segment's bytes up to the end of the log.
+    /// The bytes of the last batch, with which the log ends.
     var bytes: [UInt8]
-    /// Where the last batch in it begins; everything before has been synced.
+    /// Where they begin in the last segment; everything before has been synced.
     var lastBatch: Int
     /// The running check there.
     var crc: UInt32
@@ -49,7 +49,7 @@ struct WALScan<Sink: WALRecordSink> {
             self.crc = last.crc
         }
         return WALEnd(
-            bytes: Array(last.bytes[..<last.position]),
+            bytes: Array(last.bytes[self.batchStart..<last.position]),
             lastBatch: self.batchStart,
             crc: last.crc ?? 0,
             lastIndex: self.lastIndex,
@@ -165,7 +165,10 @@ extension WALRecord {
         _ type: Message.Type,
         _ reader: borrowing WALSegmentReader
     ) throws(WALFault) -> Message {
-        do throws(WireError) { return try Message(decoding: reader.data(of: self)) } catch {
+        let bytes = reader.bytes
+        do throws(WireError) {
+            return try Message(decoding: bytes.span.extracting(self.data))
+        } catch {
             throw WALFault(offset: self.offset, reason: "the record's data is \(error)")
         }
     }

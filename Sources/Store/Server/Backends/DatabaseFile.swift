@@ -45,7 +45,7 @@ struct DatabaseFile {
                 // Closing alone would leave it with a child that is being forked at this moment, and the
                 // file would seem to be another process's.
                 defer { flock(descriptor, LOCK_UN) }
-                return try self.checkPages(descriptor, onlyIfShort: true)
+                return try self.checkPages(descriptor, onlyIfShort: true, skipsLargeRows: true)
             }
             if mark == 0xED0C_DAED {
                 throw LMDBError(
@@ -69,10 +69,14 @@ struct DatabaseFile {
     /// Looks for pages that are gone or damaged, in the file as it is open for this process alone.
     ///
     /// With `onlyIfShort` a file that has all its pages passes.
-    func checkPages(_ descriptor: Int32, onlyIfShort: Bool = false) throws(LMDBError) {
+    func checkPages(
+        _ descriptor: Int32,
+        onlyIfShort: Bool = false,
+        skipsLargeRows: Bool
+    ) throws(LMDBError) {
         let reason: String
         do throws(DatabasePages.Fault) {
-            let pages = try DatabasePages(descriptor)
+            let pages = try DatabasePages(descriptor, skipsLargeRows: skipsLargeRows)
             if !onlyIfShort || pages.isShort { try pages.check() }
             return
         } catch {
@@ -125,9 +129,11 @@ struct DatabaseFile {
     ///
     /// The lock file goes along: the environment that is open on this file keeps its readers there,
     /// and one that is opened later under the new name must not find another's.
-    func rename(to target: DatabaseFile) throws(LMDBError) {
-        let operation = "replacing \(target.path) with \(self.path)"
-        guard Glibc.rename(self.path, target.path) == 0 else {
+    /// `moved` is where the rows are, if they were moved away from their lock file.
+    func rename(to target: DatabaseFile, moved: String?) throws(LMDBError) {
+        let path = moved ?? self.path
+        let operation = "replacing \(target.path) with \(path)"
+        guard Glibc.rename(path, target.path) == 0 else {
             throw LMDBError(operation, code: errno)
         }
         // From here on there is no way back: which file has the name after a crash is open.

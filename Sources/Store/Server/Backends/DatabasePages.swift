@@ -1,11 +1,12 @@
+import CLMDB
 import Glibc
+import MVCC
 
 /// Whether LMDB can go through the file of a database without being led astray.
 ///
 /// LMDB maps the file and believes every number in it: a page that was damaged in place ends the process
 /// by a signal, hides rows, or has pages written over that are in use. So the two trees below the newest
-/// root, of the rows and of what is free, are walked before. That takes a hundredth of a start, which reads
-/// every row anyway. The rows have checksums (`RowFormat`).
+/// root, of the rows and of what is free, are walked before. The rows have checksums (`RowFormat`).
 ///
 /// Layouts are those of LMDB 0.9, whose numbers begin with their lowest byte:
 ///
@@ -57,6 +58,8 @@ final class DatabasePages {
     private let newest: UInt64
     private let endPage: UInt64
     private let trees: [Tree]
+    /// Whether the pages of large revisions stay unread; `canFree` checks their heads when they matter.
+    private let skipsLargeRows: Bool
 
     /// The page that is being looked at.
     private let page: UnsafeMutableRawBufferPointer
@@ -68,7 +71,7 @@ final class DatabasePages {
     private var floor: [UInt8]?
 
     /// Reads the two roots; the newer one counts.
-    init(_ descriptor: Int32) throws(Fault) {
+    init(_ descriptor: Int32, skipsLargeRows: Bool) throws(Fault) {
         var status = stat()
         guard fstat(descriptor, &status) == 0 else { throw .unreadable(errno) }
         var roots: [[UInt64]] = []
@@ -106,6 +109,7 @@ final class DatabasePages {
         self.newest = UInt64(newest)
         self.endPage = root[17] + 1
         self.trees = trees
+        self.skipsLargeRows = skipsLargeRows
         self.page = .allocate(byteCount: pageBytes, alignment: 8)
     }
 
@@ -147,6 +151,7 @@ final class DatabasePages {
             children.append((child, Array(key)))
         }
         guard used == self.pageBytes - start else { throw .damaged(page: number) }
+        self.prefetch(children.map(\.page))
         for (place, child) in children.enumerated() {
             // Whatever stands before the second is in the first, whose key says nothing.
             if place > 0 {
@@ -156,6 +161,17 @@ final class DatabasePages {
                 self.floor = child.floor
             }
             try self.walk(child.page, height: height - 1, tree)
+        }
+    }
+
+    /// Has the disk read these pages together, instead of one after the other.
+    private func prefetch(_ pages: [UInt64]) {
+        var rest = pages.filter { $0 < self.filePages }.map { Int($0) }.sorted()[...]
+        while let first = rest.popFirst() {
+            var end = first + 1
+            while rest.first == end { end = rest.removeFirst() + 1 }
+            let (offset, count) = (first * self.pageBytes, (end - first) * self.pageBytes)
+            posix_fadvise(self.descriptor, offset, count, POSIX_FADV_WILLNEED)
         }
     }
 
@@ -185,6 +201,10 @@ final class DatabasePages {
             self.rows += 1
             if flags == 1 {
                 let first = self.page.number(value, as: UInt64.self)
+                if self.skipsLargeRows, !tree.isOfNumbers, key.first == RowKey.mark(.key) {
+                    try self.take(first, Self.pages(for: length, self.pageBytes))
+                    continue
+                }
                 let words = try self.takeLarge(first, length, isList: tree.isOfNumbers)
                 if tree.isOfNumbers { try self.takeFree(words, number) }
             } else if tree.isOfNumbers {
@@ -247,6 +267,23 @@ final class DatabasePages {
 
     // Pages that are not walked.
 
+    /// Whether the head of a committed row's pages agrees with its leaf: LMDB frees the pages that it names.
+    static func canFree(_ row: MDB_val, key: MDB_val, pageBytes: Int) -> Bool {
+        guard row.isLarge(key: key) else { return true }
+        let head = UnsafeRawBufferPointer(
+            start: row.mv_data - Self.headBytes,
+            count: Self.headBytes
+        )
+        let first = key.mv_data.loadUnaligned(fromByteOffset: key.mv_size, as: UInt64.self)
+        return head.number(0, as: UInt64.self) == first
+            && head.number(10, as: UInt16.self) == Kind.large
+            && head.number(12, as: UInt32.self) == Self.pages(for: row.mv_size, pageBytes)
+    }
+
+    private static func pages(for length: Int, _ pageBytes: Int) -> UInt64 {
+        UInt64((Self.headBytes - 1 + length) / pageBytes + 1)
+    }
+
     /// Takes the pages that a large value has for itself, behind a head that counts them; returns what is
     /// in them when it is a list.
     private func takeLarge(
@@ -259,9 +296,8 @@ final class DatabasePages {
         let offset = Int(first) * self.pageBytes
         let head = try Self.words(2, of: self.descriptor, at: offset)
         let count = head[1] >> 32
-        let needed = (Self.headBytes - 1 + length) / self.pageBytes + 1
         guard head[0] == first, head[1] >> 16 & UInt64(Kind.all) == UInt64(Kind.large),
-            count >= UInt64(needed)
+            count >= Self.pages(for: length, self.pageBytes)
         else { throw .damaged(page: first) }
         try self.take(first, count)
         guard isList else { return [] }

@@ -159,6 +159,16 @@ public final class LMDBBackend: Backend {
         self.committedRows.walk(bucket, from: start) { overlay.merge(&$0, body) }
     }
 
+    public func scanRevisions(
+        from start: Span<UInt8>,
+        _ body: (_ key: Span<UInt8>, _ row: Span<UInt8>, _ rowBytes: Int) -> Bool
+    ) {
+        guard self.open.changes == 0, self.sealed.isEmpty else {
+            return self.scan(.key, from: start) { body($0, $1, $1.count) }
+        }
+        self.committedRows.scanRevisions(from: start, body)
+    }
+
     public func value(_ bucket: Bucket, _ key: [UInt8]) -> [UInt8]? {
         var copy: [UInt8]?
         _ = self.read(bucket, key.span) { value in

@@ -1,3 +1,5 @@
+import CLMDB
+import Glibc
 public import MVCC
 
 /// A whole database that is written aside, in constant memory, and counts once it is installed.
@@ -9,12 +11,15 @@ public import MVCC
 /// One thread at a time: whoever builds hands it on to the database thread.
 public final class LMDBBuild: @unchecked Sendable {
     /// How many bytes are gathered before they are written.
-    private static let chunkBytes = 16 << 20
+    ///
+    /// One chunk at a time is at the device, where the syncs of a WAL wait behind it.
+    private static let chunkBytes = 4 << 20
 
     let file: DatabaseFile
     /// Nil once it was installed: then it is the database's.
     private var environment: LMDBEnvironment?
     private var rows = Batch()
+    private var moved: String?
     private(set) var isFinished = false
 
     public init(beside path: String, _ options: LMDBOptions) throws(LMDBError) {
@@ -55,6 +60,33 @@ public final class LMDBBuild: @unchecked Sendable {
         self.isFinished = true
     }
 
+    /// Renames the finished file within its directory; the caller syncs that, and removes the file if unused.
+    package func move(to path: String) throws(LMDBError) {
+        precondition(self.isFinished, "a build is moved after it was finished")
+        guard rename(self.file.path, path) == 0 else {
+            throw LMDBError("renaming \(self.file.path)", code: errno)
+        }
+        self.moved = path
+    }
+
+    /// Whether its file was removed or replaced.
+    package var isUnlinked: Bool {
+        var status = stat()
+        return fstat(self.open.file, &status) != 0 || status.st_nlink == 0
+    }
+
+    /// A finished copy of the database at `source`, which nobody has open.
+    package convenience init(
+        copying source: String,
+        beside path: String,
+        _ options: LMDBOptions
+    ) throws(LMDBError) {
+        try self.init(beside: path, options)
+        defer { unlink(DatabaseFile(path: source).lockPath) }
+        try self.copy(try LMDBDatabase.open(inspected: source, options).snapshot())
+        try self.finish()
+    }
+
     /// Commits what a backend over this build has changed.
     package func amend(_ batch: SealedBatch) throws(LMDBError) {
         precondition(self.isFinished, "a build is amended after it was finished")
@@ -75,7 +107,7 @@ public final class LMDBBuild: @unchecked Sendable {
     func replace(_ target: DatabaseFile) throws(LMDBError) -> LMDBEnvironment {
         precondition(self.isFinished, "a build is installed after it was finished")
         let environment = self.open
-        try self.file.rename(to: target)
+        try self.file.rename(to: target, moved: self.moved)
         self.environment = nil
         return environment
     }
@@ -105,5 +137,7 @@ public final class LMDBBuild: @unchecked Sendable {
         guard self.rows.changes > 0 else { return }
         try self.open.commit(self.rows, path: self.file.path)
         self.rows.removeAll()
+        // LMDB syncs through a descriptor of its own, to which Linux reports a failed write too.
+        tern_write_behind(self.open.file)
     }
 }

@@ -1,3 +1,4 @@
+import MVCC
 import Synchronization
 
 /// A member's database on the disk.
@@ -45,10 +46,13 @@ public final class LMDBDatabase: Sendable {
     /// Opens the database at `path`, or makes an empty one when there is none.
     ///
     /// A file of an earlier format is rewritten in the current one, as by `defragment`, if `migrates`.
+    /// With `skipsLargeRows`, the caller verifies the large revisions: their keys by `scanRevisions` before
+    /// any other read, and their values by `scrub`.
     public static func open(
         _ path: String,
         _ options: LMDBOptions = LMDBOptions(),
-        migrates: Bool = true
+        migrates: Bool = true,
+        skipsLargeRows: Bool = false
     ) throws(LMDBError) -> LMDBDatabase {
         let file = DatabaseFile(path: path)
         try file.inspect()
@@ -59,7 +63,7 @@ public final class LMDBDatabase: Sendable {
             try build.finish()
             return LMDBDatabase(file, options, try build.replace(file))
         }
-        let database = try Self.open(inspected: path, options)
+        let database = try Self.open(inspected: path, options, skipsLargeRows: skipsLargeRows)
         if migrates, database.hasEarlierFormat { try database.defragment() }
         return database
     }
@@ -68,11 +72,16 @@ public final class LMDBDatabase: Sendable {
     /// a member that runs.
     package static func open(
         inspected path: String,
-        _ options: LMDBOptions = LMDBOptions()
+        _ options: LMDBOptions = LMDBOptions(),
+        skipsLargeRows: Bool = false
     ) throws(LMDBError) -> LMDBDatabase {
-        let environment = try LMDBEnvironment(path, mapBytes: options.mapBytes)
+        let environment = try LMDBEnvironment(
+            path,
+            mapBytes: options.mapBytes,
+            skipsLargeRows: skipsLargeRows
+        )
         environment.format = try Self.format(of: environment, path)
-        try environment.verifyRows("opening \(path)")
+        try environment.verifyRows("opening \(path)", skipsLargeRows: skipsLargeRows)
         return LMDBDatabase(DatabaseFile(path: path), options, environment)
     }
 
@@ -132,6 +141,26 @@ public final class LMDBDatabase: Sendable {
         try LMDBSnapshot(self.current.environment)
     }
 
+    /// Reads all revisions if opening skipped some, so that a damaged one stops the member.
+    ///
+    /// No transaction is open during `pause`, which is called after each mebibyte.
+    package func scrub(pause: () -> Void) throws(LMDBError) {
+        var next: [UInt8]? = []
+        while self.hasUnverifiedRows, let start = next.take() {
+            let snapshot = try self.snapshot()
+            var bytes = 0
+            snapshot.scan(.key, from: start.span) { key, value in
+                if bytes >= WalkedPages.bytesMax { next = key.withUnsafeBufferPointer(Array.init) }
+                bytes += value.count
+                return next == nil
+            }
+            snapshot.end()
+            try snapshot.confirm()
+            pause()
+        }
+    }
+
+    package var hasUnverifiedRows: Bool { self.current.environment.hasUnverifiedRows }
     package var hasEarlierFormat: Bool { self.current.environment.format != .current }
     public var committedNumber: UInt64 { self.current.committed }
     /// The size of the file in bytes, as of the last commit.

@@ -63,7 +63,19 @@ extension LMDBEnvironment {
         let opened = mdb_cursor_open(transaction, self.tree, &cursor)
         guard opened == 0, let cursor else { return opened }
         defer { mdb_cursor_close(cursor) }
-        var writer = RowWriter(cursor: cursor, bucket: bucket, format: self.format)
+        var summaries: OpaquePointer?
+        if bucket == .key, self.format == .checksummed {
+            let code = mdb_cursor_open(transaction, self.tree, &summaries)
+            guard code == 0 else { return code }
+        }
+        defer { mdb_cursor_close(summaries) }
+        var writer = RowWriter(
+            cursor: cursor,
+            summaries: summaries,
+            bucket: bucket,
+            format: self.format,
+            pageBytes: self.room.page
+        )
         var position = rows.strays.start
         while position != rows.strays.end {
             let row = rows.strayRows[Int(rows.strays.handle(at: position))]
@@ -98,42 +110,5 @@ extension LMDBEnvironment {
         }
         let room = self.room
         return room.used - free * room.page
-    }
-}
-
-/// Writes rows of one bucket through a cursor.
-private struct RowWriter {
-    let cursor: OpaquePointer
-    let bucket: Bucket
-    let format: RowFormat
-    /// Whether the next row may stand behind everything in the file.
-    var appends = false
-
-    mutating func write(_ row: BatchRows.Row, _ bytes: [UInt8]) -> Int32 {
-        RowKey.with(self.bucket, bytes.span.extracting(row.keyRange)) { key in
-            if row.isDeleted { return self.delete(&key) }
-            let value = bytes.span.extracting(row.valueRange)
-            if self.appends {
-                let code = self.put(key, value, flags: MDB_APPEND)
-                if code != MDB_KEYEXIST { return code }
-                self.appends = false
-            }
-            return self.put(key, value, flags: 0)
-        }
-    }
-
-    private func put(_ key: MDB_val, _ value: Span<UInt8>, flags: Int32) -> Int32 {
-        var sought = key
-        var row = MDB_val(mv_size: value.count + self.format.checksumBytes, mv_data: nil)
-        let code = mdb_cursor_put(self.cursor, &sought, &row, UInt32(flags | MDB_RESERVE))
-        if code == 0 { self.format.encode(value, key: key, into: row) }
-        return code
-    }
-
-    private func delete(_ key: inout MDB_val) -> Int32 {
-        var value = MDB_val()
-        let found = mdb_cursor_get(self.cursor, &key, &value, MDB_SET)
-        if found == MDB_NOTFOUND { return 0 }
-        return found == 0 ? mdb_cursor_del(self.cursor, 0) : found
     }
 }

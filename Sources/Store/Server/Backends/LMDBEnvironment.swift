@@ -8,8 +8,8 @@ import Synchronization
 /// Readers get slots that belong to transactions, not to threads (`MDB_NOTLS`), for snapshots move
 /// between threads. Commits sync data and meta page in order (no `MDB_NOSYNC`, no
 /// `MDB_NOMETASYNC`), pages are written by `pwrite` (no `MDB_WRITEMAP`, where a stray pointer of
-/// ours would become a damaged file). Read-ahead stays on: opening reads the whole file in order,
-/// and it is fetched again only when memory is short.
+/// ours would become a damaged file). Read-ahead stays on: scrubs and exports read the whole file
+/// in order.
 // The environment's own functions may be called by any thread; what may not be done at the same
 // time is kept apart by the gate and by the one writer.
 final class LMDBEnvironment: @unchecked Sendable {
@@ -20,6 +20,8 @@ final class LMDBEnvironment: @unchecked Sendable {
     private(set) var openings = 1
     /// Set from the file before the environment is shared.
     var format = RowFormat.current
+    /// Whether opening skipped large rows; set before the environment is shared.
+    var hasUnverifiedRows = false
     let gate = ReadGate()
     let pages = MappedPages()
     /// The writer's: how long the file was the last two times that it let go of pages, the earlier first.
@@ -34,10 +36,17 @@ final class LMDBEnvironment: @unchecked Sendable {
     /// Opens a file, making it when it is missing.
     ///
     /// With `isBuild` nothing is synced until `endBuild`: it is a file that does not count yet.
-    init(_ path: String, mapBytes: Int, isBuild: Bool = false) throws(LMDBError) {
+    init(
+        _ path: String,
+        mapBytes: Int,
+        isBuild: Bool = false,
+        skipsLargeRows: Bool = false
+    ) throws(LMDBError) {
         self.file = try Self.lock(path)
         do throws(LMDBError) {
-            if !isBuild { try DatabaseFile(path: path).checkPages(self.file) }
+            if !isBuild {
+                try DatabaseFile(path: path).checkPages(self.file, skipsLargeRows: skipsLargeRows)
+            }
             try Self.reserveReaders(path)
             (self.handle, self.tree) = try Self.open(path, mapBytes: mapBytes, isBuild: isBuild)
         } catch {

@@ -73,6 +73,11 @@ struct WalkedPages {
         if self.bytes >= Self.bytesMax { pages.letGo(self.low..<self.high) }
     }
 
+    /// The same however little was read: a few bytes of each of many pages map much.
+    func letGoOfStretch(_ pages: MappedPages) {
+        if self.bytes > 0 { pages.letGo(self.low..<self.high) }
+    }
+
     /// Takes the whole file off the map; false when the walk has read nothing by which to find it.
     func letGoOfAll(_ pages: MappedPages) -> Bool {
         guard self.bytes > 0, let map = pages.map(around: self.low) else { return false }

@@ -137,7 +137,7 @@ final class ReadTransaction {
         }
     }
 
-    private func withCursor<Result>(_ body: (OpaquePointer) -> Result) -> Result {
+    func withCursor<Result>(_ body: (OpaquePointer) -> Result) -> Result {
         self.begin()
         defer { self.end() }
         guard !self.cursorIsTaken else {

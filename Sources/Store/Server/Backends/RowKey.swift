@@ -5,6 +5,7 @@ import MVCC
 //
 //     0              "format" → the name of a `RowFormat`
 //     1 … 9   key    the rows of the buckets `meta` … `authRoles`, by the bucket's number
+//     'h'     key    the `RowSummary` of a large row of the bucket `key`
 //     'k'     key    the rows of the bucket `key`
 //
 // One tree instead of one per bucket: a read needs no look at a table of trees, and a commit
@@ -17,6 +18,7 @@ enum RowKey {
     static let countMax = 510
     /// Stands before the row that says what the file is.
     static let formatMark: UInt8 = 0
+    static let summaryMark = UInt8(ascii: "h")
 
     static func mark(_ bucket: Bucket) -> UInt8 {
         bucket == .key ? UInt8(ascii: "k") : bucket.rawValue
@@ -59,6 +61,9 @@ extension MDB_val {
     }
 
     var keyInBucket: UnsafeBufferPointer<UInt8> { UnsafeBufferPointer(rebasing: self.buffer[1...]) }
+
+    /// Whether a stored row has pages of its own, instead of following its stored key.
+    func isLarge(key: MDB_val) -> Bool { self.mv_data != key.mv_data + key.mv_size }
 
     func isIn(_ mark: UInt8) -> Bool { self.mv_size > 0 && self.buffer[0] == mark }
 

@@ -151,6 +151,18 @@ struct RefusalTests {
         }
     }
 
+    @Test func `a start reads old segments only if the newest snapshot is unusable`() throws {
+        func open(_ disk: SimulatedDisk) throws -> [UInt64]? {
+            try Recovery.open(disk, segmentBytes: 2048, tailOnly: true)?.entries.map(\.index)
+        }
+        var disk = try sampleDisk()
+        disk.corrupt(try segments(disk)[0]) { $0[300] ^= 0x10 }
+        #expect(try open(disk) == Array(41...60))
+        disk = try sampleDisk()
+        disk.corrupt(.snapshot(term: 1, index: 40)) { $0[$0.count - 1] ^= 1 }
+        #expect(try open(disk) == Array(21...60))
+    }
+
     @Test func `a last sector lost from an older segment shows in the next one's name`()
         throws
     {

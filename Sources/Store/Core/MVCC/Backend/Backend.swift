@@ -32,9 +32,22 @@ public protocol Backend {
         from start: Span<UInt8>,
         _ body: (_ key: Span<UInt8>, _ value: Span<UInt8>) -> Bool
     )
+
+    /// Scans the bucket `key`, but may leave the value out of a row's KeyValue; `rowBytes` includes it.
+    func scanRevisions(
+        from start: Span<UInt8>,
+        _ body: (_ key: Span<UInt8>, _ row: Span<UInt8>, _ rowBytes: Int) -> Bool
+    )
 }
 
 extension Backend {
+    public func scanRevisions(
+        from start: Span<UInt8>,
+        _ body: (_ key: Span<UInt8>, _ row: Span<UInt8>, _ rowBytes: Int) -> Bool
+    ) {
+        self.scan(.key, from: start) { body($0, $1, $1.count) }
+    }
+
     public func read(
         _ bucket: Bucket,
         keys: Span<UInt8>,

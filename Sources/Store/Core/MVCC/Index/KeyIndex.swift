@@ -158,7 +158,7 @@ struct KeyIndex: Sendable {
         self.keys.setCounted(handle, false)
     }
 
-    /// Notes a row of the database, which must come in the order of revisions.
+    /// Notes a row of the database, which must come in the order of revisions; returns its key's handle.
     ///
     /// A row tells what its key was, so that it does not matter which older rows compaction has
     /// deleted already.
@@ -169,7 +169,7 @@ struct KeyIndex: Sendable {
         version: Int64,
         isDeletion: Bool,
         rowBytes: Int
-    ) {
+    ) -> UInt32 {
         #if PlantedBugs
         let version = PlantedBug.versionForgotten.isAlive ? 1 : version
         #endif
@@ -182,7 +182,10 @@ struct KeyIndex: Sendable {
             history: Self.none,
             rowBytes: UInt32(exactly: rowBytes) ?? 0
         )
-        guard !isNew else { return self.setNew(handle, restored) }
+        guard !isNew else {
+            self.setNew(handle, restored)
+            return handle
+        }
         self.pushPast(handle)
         let before = self.records[handle]
         self.records[handle].main = restored.main
@@ -195,6 +198,7 @@ struct KeyIndex: Sendable {
             self.records[handle].version.negate()
         }
         self.keys.setCounted(handle, !isDeletion)
+        return handle
     }
 
     /// How many of `pasts` are not later than revision `main`.

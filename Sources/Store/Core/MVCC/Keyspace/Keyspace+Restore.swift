@@ -42,14 +42,14 @@ public struct KeyspaceImage<Store: Backend> {
         var next: [UInt8]?
         var fault: RowFault?
         let store = self.store
-        store.scan(.key, from: start.span) { key, value in
+        store.scanRevisions(from: start.span) { key, value, rowBytes in
             guard read < rows else {
                 next = key.copied
                 return false
             }
             read += 1
             do throws(RowFault) {
-                self.restore(try StoredRow(key, value), value)
+                self.restore(try StoredRow(key, value), value, rowBytes: rowBytes)
             } catch {
                 fault = error
             }
@@ -81,18 +81,17 @@ public struct KeyspaceImage<Store: Backend> {
         for row in rows { self.lessor.add(row) }
     }
 
-    private mutating func restore(_ row: StoredRow, _ value: Span<UInt8>) {
+    private mutating func restore(_ row: StoredRow, _ value: Span<UInt8>, rowBytes: Int) {
         let key = value.extracting(row.key)
         self.currentRevision = max(self.currentRevision, row.revision.main)
-        self.index.restore(
+        let handle = self.index.restore(
             key,
             row.revision,
             created: row.created,
             version: row.version,
             isDeletion: row.isDeletion,
-            rowBytes: value.count
+            rowBytes: rowBytes
         )
-        guard let handle = self.index.keys.find(key) else { return }
         #if PlantedBugs
         if PlantedBug.leaseKeysForgotten.isAlive { return }
         #endif

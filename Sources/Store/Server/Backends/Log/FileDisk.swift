@@ -32,9 +32,12 @@ package final class FileDisk: Disk, Sendable {
 
     package func contents(of file: StoredFile) throws(DiskError) -> [UInt8] {
         let path = self.directory.path(of: file)
-        do throws(PlatformError) { return try Files.read(path) } catch {
-            throw DiskError(operation: "\(error.operation) \(path)", error.code)
-        }
+        let descriptor = Glibc.open(path, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { throw DiskError(operation: "opening \(path)", errno) }
+        var bytes: [UInt8] = []
+        let code = OpenFile(descriptor: descriptor).read(into: &bytes)
+        guard code == 0 else { throw DiskError(operation: "reading \(path)", code) }
+        return bytes
     }
 
     package func perform(_ step: DiskStep) throws(DiskError) {

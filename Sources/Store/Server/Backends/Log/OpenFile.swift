@@ -9,6 +9,27 @@ final class OpenFile: Sendable {
 
     deinit { close(self.descriptor) }
 
+    /// Reads the whole file into one allocation; 0 or an error number.
+    func read(into bytes: inout [UInt8]) -> Int32 {
+        var status = stat()
+        guard fstat(self.descriptor, &status) == 0 else { return errno }
+        var code: Int32 = 0
+        bytes = [UInt8](unsafeUninitializedCapacity: status.st_size) { buffer, done in
+            guard let start = buffer.baseAddress else { return }
+            // Faults of small pages would cost more than the copy.
+            let page = UnsafeMutableRawPointer(
+                bitPattern: Int(bitPattern: start) & -Int(getpagesize())
+            )
+            if status.st_size >= 32 << 20 { madvise(page, status.st_size, MADV_HUGEPAGE) }
+            while done < status.st_size, code == 0 {
+                let count = pread(self.descriptor, start + done, status.st_size - done, done)
+                if count == 0 { return }
+                if count > 0 { done += count } else if errno != EINTR { code = errno }
+            }
+        }
+        return code
+    }
+
     /// Writes all of it at `offset`; 0 or an error number.
     func write(_ bytes: UnsafeRawBufferPointer, at offset: Int) -> Int32 {
         var written = 0

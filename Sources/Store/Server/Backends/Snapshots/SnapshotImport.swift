@@ -86,7 +86,7 @@ public struct SnapshotImport {
             &rows,
             { key, value in
                 do throws(SnapshotImportError) {
-                    try self.put(bucket, key, value)
+                    try self.build.put(bucket, key, value, from: self.path)
                 } catch {
                     failure = error
                 }
@@ -94,29 +94,6 @@ public struct SnapshotImport {
         ) {
             if let failure { throw failure }
         }
-    }
-
-    private func put(
-        _ bucket: Bucket,
-        _ key: Span<UInt8>,
-        _ value: Span<UInt8>
-    ) throws(SnapshotImportError) {
-        do throws(RowFault) { try bucket.check(key, value) } catch {
-            throw self.refusal(bucket, "\(error)")
-        }
-        guard key.count <= RowKey.countMax else {
-            let most = RowKey.countMax
-            throw self.refusal(bucket, "a key has \(key.count) bytes, and the maximum is \(most)")
-        }
-        do throws(LMDBError) {
-            try self.build.put(bucket, key, value)
-        } catch {
-            throw .database(error)
-        }
-    }
-
-    private func refusal(_ bucket: Bucket, _ reason: String) -> SnapshotImportError {
-        .refused(path: self.path, reason: "in its bucket \"\(bucket.name)\" \(reason)")
     }
 
     private func next(
@@ -128,5 +105,24 @@ public struct SnapshotImport {
         } catch {
             throw .unreadable(path: self.path, error)
         }
+    }
+}
+
+extension LMDBBuild {
+    /// Takes a row from outside, unless it would stop the member; errors name `path` as its source.
+    func put(
+        _ bucket: Bucket,
+        _ key: Span<UInt8>,
+        _ value: Span<UInt8>,
+        from path: String
+    ) throws(SnapshotImportError) {
+        func refusal(_ reason: String) -> SnapshotImportError {
+            .refused(path: path, reason: "in its bucket \"\(bucket.name)\" \(reason)")
+        }
+        do throws(RowFault) { try bucket.check(key, value) } catch { throw refusal("\(error)") }
+        guard key.count <= RowKey.countMax else {
+            throw refusal("a key has \(key.count) bytes, and the maximum is \(RowKey.countMax)")
+        }
+        do throws(LMDBError) { try self.put(bucket, key, value) } catch { throw .database(error) }
     }
 }

@@ -147,6 +147,7 @@ final class Member {
         self.scheduleTurn()
         self.awaitReadiness()
         self.startNotifying()
+        self.scrub()
     }
 
     // Time.

@@ -63,7 +63,7 @@ extension V2Ability {
 extension Member {
     var versionsForPeers: HTTPResponse {
         var response = HTTPResponse.json(self.versions.json)
-        response.headers = [V2Ability.header]
+        response.headers = [V2Ability.header, Self.snapshotHeader]
         return response
     }
 

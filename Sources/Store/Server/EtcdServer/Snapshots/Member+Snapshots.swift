@@ -1,5 +1,7 @@
 import Backends
+import Basics
 import EtcdAPI
+import HTTP
 import MVCC
 import NIOCore
 import PeerTransport
@@ -11,12 +13,25 @@ import Storage
 extension Member {
     /// How much of a database is made or sent at a time, in bytes.
     static let pieceBytes = 256 * 1024
+    /// In the answer to a peer's `/version`, names a format besides bbolt in which snapshots are accepted.
+    static let snapshotHeader = (name: "X-Tern-Snapshot", value: RowStream.format)
 
     /// Sends a follower the committed database behind its message.
     func sendSnapshot(_ message: Message) {
         self.logger.info("sending database snapshot", .id("remote-peer-id", message.to))
         self.counts.snapshots[message.to, default: .init()].sendBegan = MonotonicClock.now()
-        self.export(pieceBytes: Self.pieceBytes) { result in
+        // Asked each time, because the peer may have been replaced by another program.
+        HTTPClient.first(of: self.urls(of: message.to), on: self.loop) {
+            [tls = self.configuration.peerTLS, loop = self.loop] url in
+            HTTPClient.get(url, path: "/version", tls: tls, timeout: .seconds(5), on: loop)
+        }.hop(to: self.loop).assumeIsolated().whenComplete { result in
+            let format = try? result.get().header(Self.snapshotHeader.name)
+            self.sendSnapshot(message, asRows: format == Self.snapshotHeader.value)
+        }
+    }
+
+    private func sendSnapshot(_ message: Message, asRows: Bool) {
+        self.export(pieceBytes: Self.pieceBytes, asRows: asRows) { result in
             switch result {
             case .success(let outlet): self.transport?.sendSnapshot(message, body: outlet)
             case .failure(let error):
@@ -34,6 +49,7 @@ extension Member {
     /// Measures the committed database; `body` is called on the loop.
     func export(
         pieceBytes: Int,
+        asRows: Bool = false,
         _ body: @escaping (Result<SnapshotOutlet, any Error>) -> Void
     ) {
         let bound = NIOLoopBound(body, eventLoop: self.loop)
@@ -43,8 +59,10 @@ extension Member {
         // Exports may be long: none waits for another.
         let thread = WorkThread()
         thread.run {
-            let result = Result {
-                try SnapshotExport(try database.snapshot(), storageVersion: version)
+            let result = Result<any DatabaseExport, any Error> {
+                let snapshot = try database.snapshot()
+                if asRows { return RowStream(snapshot) }
+                return try SnapshotExport(snapshot, storageVersion: version)
             }
             loop.execute {
                 bound.value(
@@ -75,11 +93,11 @@ extension Member {
         let program = self.configuration.compatibility.serverVersion
         let began = MonotonicClock.now()
         let inlet = try SnapshotInlet(
-            path: database.path,
+            database,
             directory: self.directory.path(of: file.directory),
             on: WorkThread(),
             loop: self.loop,
-            building: { try database.build(for: snapshot, program: program) },
+            checking: { try ReceivedDatabase.check($0, for: snapshot, program: program) },
             built: {
                 self.receivedDatabases[file] = $0
                 self.counts.snapshots[message.from]?.endReceiving(began: began, succeeded: true)
@@ -99,13 +117,10 @@ extension Member {
             preconditionFailure("\(file.name) is to be installed, and was not received")
         }
         let database = self.database
-        let disk = self.disk
-        let logger = self.logger
         self.onDatabaseThread(
             "installing a received snapshot in",
             { () throws(LMDBError) in
                 try database.install(build)
-                DiskWork.perform([.remove(file), .syncDirectory(file.directory)], disk, logger)
             }
         ) {
             self.installed()

@@ -1,4 +1,5 @@
 import Backends
+import DataDirectories
 import Raft
 import ReplicaCore
 
@@ -13,13 +14,18 @@ struct ReceivedDatabase: Sendable {
     let options: LMDBOptions
 
     /// Takes its rows into a file of ours, which is still to be installed.
-    func build() throws(SnapshotImportError) -> LMDBBuild {
+    func build() throws -> LMDBBuild {
+        guard try Keeper(ofDatabase: self.path) == .ternd else { return try self.convert() }
+        return try LMDBBuild(copying: self.path, beside: self.databasePath, self.options)
+    }
+
+    /// The same for a bbolt file.
+    func convert() throws(SnapshotImportError) -> LMDBBuild {
         try SnapshotImport.build(from: self.path, beside: self.databasePath, self.options)
     }
 
-    /// Does that, and refuses what a member of version `program` could not go on with.
-    func build(for snapshot: Snapshot, program: String) throws -> LMDBBuild {
-        let build = try self.build()
+    /// Refuses what a member of version `program` could not go on with.
+    static func check(_ build: LMDBBuild, for snapshot: Snapshot, program: String) throws {
         let rows = try LMDBBackend(build)
         let index = MemberRows.consistentIndex(rows)
         guard index >= snapshot.metadata.index else {
@@ -30,6 +36,5 @@ struct ReceivedDatabase: Sendable {
         }
         try ClusterModel(rows: rows).check(program: program)
         if !snapshot.data.isEmpty { _ = try ClusterModel(v2Dump: snapshot.data) }
-        return build
     }
 }

@@ -2,17 +2,33 @@ import Backends
 import NIOCore
 import PeerTransport
 
+/// A snapshot of the database in one of the formats in which it is sent.
+protocol DatabaseExport: Sendable {
+    var byteCount: Int? { get }
+
+    func next(_ count: Int) throws(LMDBError) -> [UInt8]?
+    func end()
+}
+
+extension SnapshotExport: DatabaseExport {
+    var byteCount: Int? { self.fileBytes }
+}
+
+extension RowStream: DatabaseExport {
+    var byteCount: Int? { nil }
+}
+
 /// An export that is asked for piece by piece from the loop, and made on another thread.
 final class SnapshotOutlet: SnapshotSource {
-    private let export: SnapshotExport
+    private let export: any DatabaseExport
     private let thread: WorkThread
     private let loop: any EventLoop
     private let pieceBytes: Int
 
-    var byteCount: Int? { self.export.fileBytes }
+    var byteCount: Int? { self.export.byteCount }
 
     init(
-        _ export: SnapshotExport,
+        _ export: any DatabaseExport,
         pieceBytes: Int,
         on thread: WorkThread,
         loop: any EventLoop

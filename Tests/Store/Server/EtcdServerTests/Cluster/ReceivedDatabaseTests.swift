@@ -68,6 +68,23 @@ import Testing
         #expect(try await member.read("k") == "v")
     }
 
+    @Test func `one that a crash left uninstalled is installed by the next start`() async throws {
+        let fixture = try await ternd(flags: ["--snapshot-count=1"])
+        let member = fixture.members[0]
+        let snap = "\(member.dataDirectory)/member/snap"
+        _ = try await member.etcdctl.run(["put", "k", "v"])
+        try await member.awaitLog("saved snapshot")
+        _ = member.terminate()
+        // The WAL may not vouch for the newest snapshot file yet.
+        for name in try Files.list(snap) where name.hasSuffix(".snap") {
+            try Files.writeAtomically(Files.read("\(snap)/db"), to: "\(snap)/\(name.suffix(21)).db")
+        }
+        try Files.remove("\(snap)/db")
+        try await member.restart()
+        #expect(try await member.read("k") == "v")
+        #expect(try !Files.list(snap).contains { $0.contains(".snap.db") })
+    }
+
     @Test func `an attempt that ends takes nothing from the one that followed it`() async throws {
         // So long may a sender be silent.
         let fixture = try await ternd(flags: ["--raft-read-timeout=60s"])

@@ -202,7 +202,7 @@ struct MemberStart {
 
     private func restart(_ directory: MemberDirectory) throws -> MemberParts {
         let disk = FileDisk(directory)
-        guard let recovered = try Recovery.open(disk) else {
+        guard let recovered = try Recovery.open(disk, tailOnly: true) else {
             throw ProgramError("\(directory.path) has no readable WAL")
         }
         try self.checkDatabase(of: recovered, directory)
@@ -216,7 +216,12 @@ struct MemberStart {
         var log = ReplicaLog(recovered)
         let options = self.configuration.databaseOptions
         let database = try self.whenThereIsRoom {
-            try LMDBDatabase.open(directory.databasePath, options, migrates: false)
+            try LMDBDatabase.open(
+                directory.databasePath,
+                options,
+                migrates: false,
+                skipsLargeRows: true
+            )
         }
         try self.swapInReceived(log, directory, disk, database)
         let members = try log.members(over: try LMDBBackend(database))

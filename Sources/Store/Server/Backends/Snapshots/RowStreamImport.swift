@@ -1,0 +1,72 @@
+import MVCC
+import StoreBasics
+
+/// Builds a database from the pieces of a `RowStream`.
+package struct RowStreamImport: Sendable {
+    private let build: LMDBBuild
+    /// The beginning of a row whose rest is to come.
+    private var pending: [UInt8] = []
+    /// Nil before the name of the format.
+    private var checksum: UInt32?
+    private var isComplete = false
+
+    private static let source = "the received snapshot"
+
+    package init(into build: LMDBBuild) { self.build = build }
+
+    package mutating func take(_ piece: Span<UInt8>) throws(SnapshotImportError) {
+        var bytes: [UInt8] = []
+        swap(&bytes, &self.pending)
+        bytes.append(copying: piece)
+        var done = 0
+        while let count = try self.takeRecord(bytes.span.extracting(done...)) {
+            self.checksum = CRC32C.update(self.checksum ?? 0, bytes, done..<done + count)
+            done += count
+        }
+        bytes.removeFirst(done)
+        self.pending = bytes
+    }
+
+    /// The build, durable under its own name and still to be installed.
+    package func finish() throws(SnapshotImportError) -> LMDBBuild {
+        guard self.isComplete else { throw Self.refusal("it is truncated") }
+        do throws(LMDBError) { try self.build.finish() } catch { throw .database(error) }
+        return self.build
+    }
+
+    /// Takes the first record and returns its length; nil if it is incomplete.
+    private mutating func takeRecord(_ bytes: Span<UInt8>) throws(SnapshotImportError) -> Int? {
+        guard bytes.isEmpty || !self.isComplete else { throw Self.refusal("bytes follow its end") }
+        let start = RowStream.headBytes
+        guard bytes.count >= start else { return nil }
+        guard let checksum = self.checksum else {
+            guard bytes.withUnsafeBytes({ $0.starts(with: RowStream.format.utf8) }) else {
+                throw Self.refusal("its format is unknown")
+            }
+            return start
+        }
+        let head = UInt64(littleEndian: bytes.withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) })
+        if head & 0xFFFF_FFFF == RowStream.endMark {
+            guard head >> 32 == checksum else { throw Self.refusal("its checksum is wrong") }
+            self.isComplete = true
+            return start
+        }
+        let key = start..<start + Int(head >> 16 & 0xFFFF)
+        let value = key.upperBound..<key.upperBound + Int(head >> 32)
+        guard let bucket = UInt8(exactly: head & 0xFFFF).flatMap(Bucket.init), !key.isEmpty,
+            value.count < Int32.max
+        else { throw Self.refusal("a record has an invalid header") }
+        guard value.upperBound <= bytes.count else { return nil }
+        try self.build.put(
+            bucket,
+            bytes.extracting(key),
+            bytes.extracting(value),
+            from: Self.source
+        )
+        return value.upperBound
+    }
+
+    private static func refusal(_ reason: String) -> SnapshotImportError {
+        .refused(path: Self.source, reason: reason)
+    }
+}
