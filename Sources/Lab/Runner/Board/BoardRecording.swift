@@ -41,14 +41,17 @@ struct BoardRecording: Sendable {
         if cluster.lacks.contains(where: experiment.workload.features.contains) {
             experiment.workload.kind = .kubernetes
         }
+        if cluster.kubernetes != nil { experiment.workload.kind = .api }
         // Both need the final reads of a run.
         (experiment.expectations.agreement, experiment.expectations.lostAcks) = (false, nil)
         let (names, seed) = (cluster.members.map(\.name), UInt64.random(in: 0..<(1 << 53)))
+        var facts = RunSession.Facts(of: cluster, seed: seed, command: "", prefix: prefix)
+        facts.apiservers = cluster.apiserverNames
         let session = try RunSession(
             experiment,
             RunScript(experiment, members: names, seed: seed),
             in: RunDirectory.create(told: path, name: experiment.name),
-            facts: RunSession.Facts(of: cluster, seed: seed, command: "", prefix: prefix)
+            facts: facts
         )
         self.session = session
         self.history = BoardHistory(session)
@@ -68,13 +71,18 @@ struct BoardRecording: Sendable {
         return run.phase == "setup" && !run.endsEarly && !run.faults.contains(where: \.isOperation)
     }
 
+    /// The apiservers that take the load; nil without Kubernetes.
+    func apiservers() async throws -> APITarget? {
+        self.session.experiment.workload.kind == .api ? try await APITarget(self.supervision) : nil
+    }
+
     /// Runs and checks the load until `RunBoard.stopLoad`, a violation, a restore or its time limit.
-    func work() async {
+    func work(through api: APITarget?) async {
         let session = self.session
         session.enter(.load)
         let load = LoadGenerator(
             session.experiment,
-            target: self.roster,
+            target: api ?? self.roster,
             recorder: session.recorder
         )
         let initial = await BoardCheck(
@@ -94,6 +102,7 @@ struct BoardRecording: Sendable {
         session.enter(.idle)
         checking.cancel()
         await load.shutdown()
+        await api?.deleteNamespace()
         var check = await checking.value
         await check.check(isLast: true)
     }

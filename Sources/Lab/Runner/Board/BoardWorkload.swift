@@ -47,8 +47,10 @@ actor BoardWorkload {
             throw ControlError("the workload is \(self.state.rawValue)")
         }
         self.state = .starting
+        let api: APITarget?
         do {
             if !self.recording.isFresh { try await self.replaceRecording() }
+            api = try await self.recording.apiservers()
         } catch {
             self.state = .off
             throw error
@@ -57,7 +59,7 @@ actor BoardWorkload {
         self.state = .on
         self.loaded.append(recording.roster)
         self.load = Task {
-            await recording.work()
+            await recording.work(through: api)
             self.state = .stopping
             _ = await self.deleteKeys(through: recording.roster)
             self.state = .off

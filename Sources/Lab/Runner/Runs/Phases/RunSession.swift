@@ -36,7 +36,7 @@ package struct RunSession: Sendable {
         var hasPrivateData = false
         var extraTime = Duration.zero
         /// The apiservers, if the load goes to them.
-        var apiservers: [String] = []
+        package var apiservers: [String] = []
     }
 
     package let experiment: Experiment

@@ -117,6 +117,14 @@ actor RunEvents {
             event.time = origin
             self.take(event)
         }
+        if status.services?.contains(where: {
+            $0.member == ControlPlane.controllerManager && $0.state == .running
+        }) == true {
+            self.recorder.record(
+                ComponentEvent(.acquiredLease, of: ControlPlane.controllerManager),
+                at: 0
+            )
+        }
         for fault in status.activeFaults where fault.effectiveStart != nil { self.take(fault) }
     }
 

@@ -27,7 +27,7 @@ extension APIClient {
             request.rangeEnd.isEmpty
             ? "&fieldSelector=metadata.name%3D\(APIObject.name(of: request.key))" : ""
         let lines = ResponseLines.stream(
-            "\(Self.collection)?watch=true&resourceVersion=\(version)\(selector)",
+            "\(self.collection)?watch=true&resourceVersion=\(version)\(selector)",
             through: self
         )
         let head = Task { await lines.first { _ in true } }

@@ -13,13 +13,14 @@ import WorkloadMessages
 struct APIClient: Sendable {
     typealias Failure = LoadConnection.Failure
 
-    static let namespace = "tern-workload"
-    static let collection = "/api/v1/namespaces/\(Self.namespace)/podtemplates"
+    let namespace: String
 
     let url: MemberURL
     let tls: TLSContext
     let timeout: Duration
     let revisions: APIRevisions
+
+    var collection: String { "/api/v1/namespaces/\(self.namespace)/podtemplates" }
 
     func perform(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
         let epoch = self.revisions.with(\.epoch)
@@ -46,7 +47,7 @@ struct APIClient: Sendable {
     )
 
     func list(_ query: String, _ epoch: Int) async throws(Failure) -> RangeResponse {
-        let list = try await self.send("GET", Self.collection + query, epoch: epoch)
+        let list = try await self.send("GET", self.collection + query, epoch: epoch)
         return Self.response(
             (list?.items ?? []).map(\.keyValue).sorted { $0.key.lexicographicallyPrecedes($1.key) },
             at: list?.revision ?? 0
@@ -57,7 +58,7 @@ struct APIClient: Sendable {
         let (name, floor) = (APIObject.name(of: key), self.revisions.with(\.newest))
         if let object = try await self.send(
             "GET",
-            "\(Self.collection)/\(name)",
+            "\(self.collection)/\(name)",
             nilFor: [404],
             epoch: epoch
         ) {
@@ -121,7 +122,7 @@ struct APIClient: Sendable {
                 version == 0 ? ("POST", "") : ("PUT", "/\(APIObject.name(of: put.key))")
             return try await self.send(
                 method,
-                Self.collection + path,
+                self.collection + path,
                 APIObject.body(of: put, replacing: previous),
                 nilFor: version == 0 ? [409] : [404, 409],
                 epoch: epoch
@@ -133,7 +134,7 @@ struct APIClient: Sendable {
             do {
                 deleted = try await self.send(
                     "DELETE",
-                    "\(Self.collection)/\(APIObject.name(of: delete.key))",
+                    "\(self.collection)/\(APIObject.name(of: delete.key))",
                     ["preconditions": ["resourceVersion": "\(version)"]],
                     nilFor: [404, 409],
                     epoch: epoch

@@ -6,39 +6,43 @@ import Supervision
 import TLS
 
 /// The apiservers of a run's cluster, as the target of its load.
-struct APITarget: LoadTarget {
-    let version = 0
-    let routes: [LoadRoute]
+package struct APITarget: LoadTarget {
+    package let version = 0
+    package let routes: [LoadRoute]
+    private let clients: [APIClient]
 
     /// Creates the workload's namespace.
-    init(_ supervision: RunSupervision) async throws {
+    package init(_ supervision: RunSupervision) async throws {
+        let namespace = "tern-workload-\(String(UInt32.random(in: 0 ... .max), radix: 16))"
         let (roster, session) = (supervision.roster, supervision.session)
         let cluster = roster.access.cluster
         let tls = try TLSContext(KubernetesSecrets(cluster)?.client ?? TLSSettings())
         let clients = (cluster.kubernetes?.ports ?? []).map {
             APIClient(
+                namespace: namespace,
                 url: MemberURL(.https, "127.0.0.1", $0),
                 tls: tls,
                 timeout: session.experiment.timeout,
                 revisions: supervision.events.apiRevisions
             )
         }
+        self.clients = clients
         var problem: String?
         await pollUntil(within: .seconds(30), every: .milliseconds(200)) {
             do throws(LoadConnection.Failure) {
                 _ = try await clients[0].send(
                     "POST",
                     "/api/v1/namespaces",
-                    ["metadata": ["name": APIClient.namespace]],
+                    ["metadata": ["name": namespace]],
                     nilFor: [409],
-                    epoch: 0
+                    epoch: clients[0].revisions.with(\.epoch)
                 )
                 problem = nil
             } catch { problem = error.label }
             return problem == nil
         }
         if let problem {
-            throw ControlError("cannot create the namespace \(APIClient.namespace): \(problem)")
+            throw ControlError("cannot create the namespace \(namespace): \(problem)")
         }
         let member = roster.routes[0]
         self.routes = clients.enumerated().map { index, client in
@@ -50,6 +54,19 @@ struct APITarget: LoadTarget {
                 var connection = member.connect(nil, nil)
                 connection.api = client
                 return connection
+            }
+        }
+    }
+
+    /// Asks for the deletion of the workload's namespace, in a cluster that outlives the load.
+    package func deleteNamespace() async {
+        for client in self.clients {
+            if (try? await client.send(
+                "DELETE",
+                "/api/v1/namespaces/\(client.namespace)",
+                epoch: client.revisions.with(\.epoch)
+            )) != nil {
+                return
             }
         }
     }
