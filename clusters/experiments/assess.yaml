@@ -10,7 +10,7 @@ workload:
   kind: register
   keys: 32
   weights: {read: 1, write: 1, cas: 0, cas-revision: 0, list: 0, delete: 0, txn: 0}
-rate: 80
-clients: 90
+rate: 50
+clients: 54
 duration: 9m30s
 schedule: assessment

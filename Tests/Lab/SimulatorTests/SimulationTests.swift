@@ -144,7 +144,8 @@ import Workloads
         let drawn = (1...400).map { SwarmOptions(drawnFrom: UInt64($0)) }
         #expect(Set(drawn.map(\.voters)) == Set(1...7))
         // Seeds keep their meaning: `transactions` runs on request only, and `lock` never.
-        for kind in WorkloadOptions.Kind.allCases where kind != .transactions && kind != .lock {
+        for kind in WorkloadOptions.Kind.allCases
+        where ![.transactions, .lock, .api].contains(kind) {
             #expect(drawn.count { $0.workload.kind == kind } > 25, "\(kind)")
         }
         for kind in HazardKind.allCases.indices {

@@ -150,7 +150,7 @@ package enum ClusterText {
         }
         // The addresses alone let nobody in.
         let entrance = self.security(status).map {
-            "security: \($0)\nuse it:   tern exec -c \(status.name) -- ternctl put greeting hello"
+            "security: \($0)\n\(isVerbose ? "use it:   \(ClientSettings(of: status).greeting)" : "clients:  tern exec -c \(status.name) -- COMMAND")"
         }
         let alarms = Set(status.members.flatMap { $0.observation?.alarms ?? [] }).sorted()
         let places = status.members.map {

@@ -63,7 +63,8 @@ private func puts(_ operations: [WorkloadOperation]) -> [Symbol] {
         #expect(drive(options, rounds: 50, seed: 8).issued != one)
     }
 
-    @Test(arguments: Self.lockFree)
+    /// The workload api creates an object that it would update, if it is missing.
+    @Test(arguments: Self.lockFree.filter { $0 != .api })
     func `every action is drawn about as often as its weight says`(kind: WorkloadOptions.Kind) {
         let options = WorkloadOptions(kind: kind)
         let issued = drive(options, rounds: 1_000, seed: 2).issued.map(\.label)

@@ -25,7 +25,8 @@ import Testing
             "members.name": "members: [{name: other}]",
         ]
         let member = [
-            "unit": "unit: etcd", "host": "host: localhost", "address": "address: 127.0.0.2",
+            "zone": "zone: a", "unit": "unit: etcd", "host": "host: localhost",
+            "address": "address: 127.0.0.2",
             "dataDirectory": "dataDirectory: /elsewhere", "flags": "flags: {snapshot-count: 5}",
             "environment": "environment: {A: b}", "ports.client": "ports: {client: 24003}",
             "ports.peer": "ports: {peer: 24013}", "client.cacert": "client: {cacert: other}",
@@ -43,6 +44,10 @@ import Testing
         changes["store.profile"] =
             "store: {binary: /bin/true, profile: {name: x, arguments: ['{listenClient}']}}"
         changes["dependencies"] = "dependencies: [{name: db, command: [sleep, 1]}]"
+        changes["data"] = "data: 1MB"
+        changes["zones"] = "zones: {names: [a]}"
+        changes["syncTime"] = "syncTime: 1ms"
+        changes["kubernetes"] = "kubernetes: {}"
         let systemd = [
             "restart": "always", "restartDelay": "7s", "startLimitBurst": "7",
             "startLimitInterval": "7s", "timeoutStop": "7s", "killSignal": "SIGINT",
@@ -67,7 +72,8 @@ import Testing
     private static func keys(of shape: YAMLShape, at path: [String] = []) -> [String] {
         switch shape {
         // These are compared as a whole.
-        case _ where ["profile", "dependencies"].contains(path.last): [path.joined(separator: ".")]
+        case _ where ["profile", "dependencies", "zones", "kubernetes"].contains(path.last):
+            [path.joined(separator: ".")]
         case .object(let object):
             object.fields.flatMap { self.keys(of: $0.shape, at: path + [$0.key]) }
         case .list(let item, _): self.keys(of: item, at: path)
@@ -87,7 +93,8 @@ import Testing
         let keys = Set(Self.keys(of: ClusterDescription.cluster.shape))
         #expect(
             keys.symmetricDifference(Self.changes.keys) == [
-                "apiVersion", "kind", "members.store.profile",
+                "apiVersion", "kind", "members.store.profile", "store.terndFlags",
+                "members.store.terndFlags",
             ]
         )
     }
@@ -101,7 +108,10 @@ import Testing
             let options = ResolutionOptions(stateDirectory: changed.stateDirectory)
             #expect(try changed.difference(from: running, options) != nil)
         } catch let error as YAMLError {
-            let reasons = ["has data for", "/nowhere/etcd", "requires version", "rendered units"]
+            let reasons = [
+                "has data", "cannot be applied", "/nowhere/etcd", "requires version",
+                "rendered units",
+            ]
             #expect(reasons.contains { error.description.contains($0) }, "\(error)")
         }
     }

@@ -42,15 +42,15 @@ import Testing
             ]
         ),
         (
-            "nodes: 3",
-            ["f:4:1: unknown key \"nodes\" in cluster, which needs the key \"members\" instead"]
+            "size: 3",
+            ["f:4:1: unknown key \"size\" in cluster, which needs the key \"members\" instead"]
         ),
         (
-            "member:\nnodes: 3",
+            "member:\nsize: 3",
             [
                 "f:4:1: unknown key \"member\" in cluster; did you mean \"members\"?",
-                "f:5:1: unknown key \"nodes\" in cluster; valid keys: apiVersion, kind, name, token,"
-                    + " initialState, store, members, ports, links, launcher, copyBinary, scheme, tls, client, users, systemd, dependencies, stateDirectory",
+                "f:5:1: unknown key \"size\" in cluster; valid keys: apiVersion, kind, name, token,"
+                    + " initialState, store, members, ports, links, launcher, copyBinary, scheme, tls, client, users, systemd, dependencies, data, zones, syncTime, kubernetes, stateDirectory",
             ]
         ),
         (
@@ -146,7 +146,7 @@ import Testing
         (
             "members: 2\nports: {client: 4001, peer: 4002}",
             [
-                "f:5:17: port 4002 of 127.0.0.1 is used twice: for peers of n1 and for clients of n2"
+                "f:5:17: port 4002 of 127.0.0.1 is used twice: for peers of n1 and for clients of n2; each member adds 1, so keep the two apart, as in {client: 2379, peer: 2480}"
             ]
         ),
         (

@@ -82,7 +82,7 @@ import Verdicts
             )
             #expect(
                 result.status == status
-                    && result.errors.contains("TERN_ROOT_PASSWORD") == (status != 0),
+                    && result.errors.contains("the snapshot has users") == (status != 0),
                 "\(result.errors)"
             )
             #expect(

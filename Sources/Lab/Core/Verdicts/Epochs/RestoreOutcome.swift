@@ -35,7 +35,9 @@ package struct RestoreOutcome: Sendable, Hashable {
                 requestTime: request?.requestedStart,
                 restore: origin.restore,
                 lostWrites: Self.lostWrites(at: index, of: run),
-                timeToResume: writes.map(\.ret).min().map {
+                timeToResume: writes.filter { $0.process < History.firstFinalReadProcess }.map(
+                    \.ret
+                ).min().map {
                     $0 - (request?.requestedStart ?? epoch.start)
                 },
                 watchers: watchers.counts[index],

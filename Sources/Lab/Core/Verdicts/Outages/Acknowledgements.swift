@@ -31,6 +31,14 @@ extension History {
     package func acknowledges(_ operation: Operation, as wanted: OperationClass) -> Bool {
         guard operation.outcome == .ok else { return false }
         return self.operationClass(operation) == wanted
-            && (wanted != .write || self.wrote(operation))
+            && (wanted != .write || self.wrote(operation) && !self.isDeletionInFullStore(operation))
+    }
+
+    /// A store that has reached its quota still deletes.
+    private func isDeletionInFullStore(_ operation: Operation) -> Bool {
+        !self.steps[operation.succeeded ? operation.success : operation.failure].contains {
+            if case .put = $0 { true } else { false }
+        }
+            && self.labels.contains("etcdserver: mvcc: database space exceeded")
     }
 }

@@ -60,6 +60,8 @@ struct OutageTable {
             }
             func longest(_ own: [Outage]?, _ answers: Acknowledgements) -> Outage? {
                 let start = fault.isRestore ? window.upperBound : .min
+                // No client saw the cluster after a restore that outlasted the load.
+                guard start < answers.load.upperBound else { return nil }
                 return own?.map { $0.suffix(from: start) }.longest
                     ?? answers.noOutage(during: window)
             }

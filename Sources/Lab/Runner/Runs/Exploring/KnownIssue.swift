@@ -37,6 +37,18 @@ struct KnownIssue: Hashable, Sendable {
             $0.event.kind == .installedSnapshot
         }
         let hasCompaction = history.operations.contains { $0.kind == .compaction }
+        let deletions = Set(
+            history.operations.filter {
+                history.wrote($0)
+                    && history.steps[$0.success].allSatisfy {
+                        if case .delete = $0 { true } else { false }
+                    }
+            }.map(\.revision)
+        )
+        let hasCompactedDeletion =
+            history.operations.last {
+                $0.kind == .compaction && $0.outcome != .fail && $0.call < end
+            }.map { deletions.contains($0.argument) } ?? false
         let hasStall = faults.contains { [.pause, .slowDisk, .delay].contains($0.kind) }
         let isState =
             !["watch-", "lease-", "member-", "lock-"].contains(where: finding.kind.hasPrefix)
@@ -44,7 +56,9 @@ struct KnownIssue: Hashable, Sendable {
         let isBehind = ["stale-read", "write-in-the-past", "duplicate-revision", "lost-write"]
             .contains(finding.kind)
         let isGap =
-            ["watch-resumable", "watch-atomic", "watch-reliable"].contains(finding.kind)
+            ["watch-bookmarkable", "watch-resumable", "watch-atomic", "watch-reliable"].contains(
+                finding.kind
+            )
             && finding.detail.contains("the deletion of")
         let hasFailedRead = history.operations.contains {
             $0.outcome == .fail && history.operationClass($0) == .write
@@ -52,7 +66,7 @@ struct KnownIssue: Hashable, Sendable {
         }
         let rules: [(Bool, KnownIssue)] = [
             (
-                isState && hasFailedRead && !isBehind,
+                isState && hasFailedRead,
                 Self(18667, "a failed transaction takes effect on other members", fixes: [])
             ),
             (
@@ -64,7 +78,7 @@ struct KnownIssue: Hashable, Sendable {
                 )
             ),
             (
-                isBehind && hasCrash && hasCompaction,
+                isBehind && hasCrash && hasCompactedDeletion,
                 Self(
                     17780,
                     "the revision decreases after a crash during a compaction",
@@ -90,11 +104,12 @@ struct KnownIssue: Hashable, Sendable {
             (
                 ["watch-bookmarkable", "watch-revision"].contains(finding.kind)
                     && finding.detail.contains("progress")
-                    && !finding.detail.contains("the deletion of") && !hasSnapshot,
+                    && (!hasCompaction || !finding.detail.contains("the deletion of")),
                 Self(15220, "a progress notification is out of order with events", fixes: [25, 8])
             ),
             (
-                ["watch-unique", "watch-ordered"].contains(finding.kind) && hasSnapshot,
+                (["watch-unique", "watch-ordered"].contains(finding.kind)
+                    || finding.detail.contains("kept all of its pending events")) && hasSnapshot,
                 Self(15271, "a watch repeats events after a snapshot", fixes: [25, 8])
             ),
             (

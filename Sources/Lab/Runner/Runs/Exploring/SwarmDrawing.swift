@@ -64,8 +64,11 @@ struct SwarmDrawing {
         (experiment.seed, experiment.duration) = (self.seed, Self.duration)
         experiment.store = cluster.storeKind
         experiment.use(self.workload(on: cluster))
-        // Every watch records every value.
-        experiment.clients = self.one(of: experiment.expectations.watch ? [4, 6] : [6, 12, 24])
+        // Every watch records every value, and every user has a connection for each client.
+        experiment.clients = self.one(
+            of: experiment.expectations.watch || experiment.expectations.users
+                ? [4, 6] : [6, 12, 24]
+        )
         experiment.rate = self.one(of: [100, 200, 300])
         experiment.clientTimeout = self.time(1_000, 1_000, 8_000)
         let election = self.one(of: [300, 500, 1_000])

@@ -102,7 +102,7 @@ final class NemesisDriver: Sendable {
             guard await self.awaitRecovery() else {
                 if !self.board.endsEarly, !Task.isCancelled {
                     self.doubt(
-                        "The cluster did not recover from \"\(step.fault)\", so the later steps were not run."
+                        "The cluster did not recover from \"\(step.fault)\"."
                     )
                     for later in self.schedule.steps.dropFirst(index + 1) {
                         self.recorder.record(
@@ -210,6 +210,13 @@ final class NemesisDriver: Sendable {
     private func awaitEnd(of record: FaultRecord, after duration: Int64, start: Int64) async {
         let end = start + self.duration
         let begun = record.start - self.recorder.clock.origin
+        if record.fault.kind == .fullQuota, let full = record.effectiveStart,
+            full - self.recorder.clock.origin > end - duration
+        {
+            self.doubt(
+                "The load ends before \"full-quota\" does, because filling the database took time; set sequential: true."
+            )
+        }
         guard await self.waits(until: begun + min(duration, end - begun)) else { return }
         _ = await self.waits(until: end) {
             let active = (try? await self.client.status())?.activeFaults ?? []

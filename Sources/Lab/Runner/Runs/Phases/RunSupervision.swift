@@ -56,16 +56,23 @@ package struct RunSupervision: Sendable {
         _ body: (RunSupervision) async throws -> Void
     ) async throws {
         let directory = ClusterDirectory(path: session.directory.path)
-        let events = try await RunSession.doing {
-            let supervision = try await RunSupervision(session, of: cluster, in: directory)
-            defer { supervision.end() }
-            try await supervision.awaitCluster(cluster)
-            try await body(supervision)
-            return supervision.events
-        } cleanUp: {
-            await supervisor.end(isOrderly: $0 || cluster.isInstalled == true)
+        var events: RunEvents?
+        do {
+            try await RunSession.doing {
+                let supervision = try await RunSupervision(session, of: cluster, in: directory)
+                events = supervision.events
+                defer { supervision.end() }
+                try await supervision.awaitCluster(cluster)
+                try await body(supervision)
+            } cleanUp: {
+                await supervisor.end(isOrderly: $0 || cluster.isInstalled == true)
+            }
+        } catch {
+            // A panic may be the reason why the user has interrupted the run.
+            await events?.recordLogs(in: directory.logsPath)
+            throw error
         }
-        await events.recordLogs(in: directory.logsPath)
+        await events?.recordLogs(in: directory.logsPath)
     }
 
     private func awaitCluster(_ cluster: ResolvedCluster) async throws {

@@ -52,6 +52,13 @@ extension Experiment {
                 )
             )
         }
+        omitted.append(
+            UnsupportedEvent(
+                step: "power-loss @leader",
+                reason:
+                    "it needs intercepted writes, which would slow all other steps; the experiment power has it"
+            )
+        )
         let second: Int64 = 1_000_000_000
         let share =
             self.duration / Int64(faults.count + faults.count { !$0.isInstant } + 1) / second
@@ -75,7 +82,7 @@ extension Experiment {
 
     private static func assessedEvents(on cluster: ResolvedCluster) -> [String] {
         let sync = max(.milliseconds(100), (cluster.syncTime ?? .zero) * 3)
-        var events = ["kill", "stop", "pause", "power-loss", "isolate"].map { "\($0) @leader" }
+        var events = ["kill", "stop", "pause", "blackhole", "isolate"].map { "\($0) @leader" }
         events += cluster.zoneNames.map { "kill @zone:\($0)" }
         events.append("slow-disk @leader \(Quantity.text(of: sync))")
         events += cluster.members.map { "restart \($0.name)" }

@@ -69,6 +69,9 @@ actor RunEvents {
                 self.recorder.doubt("The clients could not follow a change of members: \(error).")
             }
         case .restore(let restore):
+            if let survivor = restore.survivor {
+                self.checkSurvivor(survivor, startsAt: restore.revision)
+            }
             self.apiRevisions.restore(at: restore.revision + restore.bump)
             let event = RestoreEvent(
                 revision: restore.revision,
@@ -80,6 +83,24 @@ actor RunEvents {
             self.recorder.record(
                 event,
                 at: restore.time - self.recorder.clock.origin
+            )
+        }
+    }
+
+    /// Only writes that had not reached the survivor of a `force-new-cluster` are excused.
+    ///
+    /// The loss of others is no violation either, because etcd need not sync its commit index.
+    private func checkSurvivor(_ name: String, startsAt revision: Int64) {
+        let served = self.recorder.inspect { history in
+            let since = history.events(of: RestoreEvent.self).last?.time ?? .min
+            let member = history.members.firstIndex(of: name)
+            return history.operations.lazy.filter {
+                $0.outcome == .ok && Int($0.member) == member && $0.call > since
+            }.map(\.revision).max() ?? 0
+        }
+        if served > revision {
+            self.recorder.doubt(
+                "\(name) had served revision \(served), but formed its new cluster at revision \(revision)."
             )
         }
     }

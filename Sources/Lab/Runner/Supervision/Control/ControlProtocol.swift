@@ -84,6 +84,7 @@ package enum SupervisorEvent: Codable, Hashable, Sendable {
         /// The store revision of the backup.
         package var revision: Int64
         package var bump: Int64
+        package var survivor: String?
     }
 }
 

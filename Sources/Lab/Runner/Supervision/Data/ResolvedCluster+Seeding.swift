@@ -58,7 +58,7 @@ extension ResolvedCluster {
                 )
             } catch let error as ClustersError {
                 throw ControlError(
-                    "cannot start from \(snapshot): \(error.reason.trimmingPrefix("Error: "))",
+                    "cannot start from the snapshot: \(error.reason.trimmingPrefix("Error: "))",
                     exitCode: 64
                 )
             }
@@ -79,7 +79,7 @@ extension ResolvedCluster {
         )
     }
 
-    /// Fills a store until its backend has this size, and returns the path of its snapshot.
+    /// Fills a store with objects of this total size, and returns the path of its snapshot.
     private func generate(_ bytes: Int, in directory: String) async throws -> String {
         try Files.remove(directory)
         try Files.makeDirectories(directory)
@@ -89,12 +89,11 @@ extension ResolvedCluster {
             cluster: self,
             arguments: [
                 "--data-dir=\(directory)/store", "--quota-backend-bytes=-1",
-                "--backend-batch-limit=100",
             ]
         )
         return try await store.run { client, _ in
             var objects = GeneratedObjects()
-            while try await client.status(timeout: .seconds(60)).dbSize < bytes {
+            while objects.bytes < bytes {
                 _ = try await client.txn(
                     TxnRequest(
                         success: (0..<100).map { _ in
@@ -122,11 +121,14 @@ private struct GeneratedObjects {
     private var random = SeededRandom(seed: 0)
     private let noise = Entropy.bytes(256).flatMap { _ in Entropy.bytes(256) }
     private var count = 0
+    /// The size of the objects so far, with about that of their keys and revisions.
+    private(set) var bytes = 0
 
     mutating func next() -> PutRequest {
         self.count += 1
         let (kind, usual) = Self.kinds[self.random.below(Self.kinds.count)]
         let size = usual / 2 + self.random.below(usual)
+        self.bytes += size + 100
         let start = self.random.below(self.noise.count - size)
         return PutRequest(
             key: Array(

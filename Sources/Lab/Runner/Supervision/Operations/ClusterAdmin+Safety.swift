@@ -70,6 +70,13 @@ extension ClusterAdmin {
     func requireHealth(of members: [String], _ reason: String = "") async throws {
         let healthy = await self.healthyMembers()
         guard let name = members.first(where: { !healthy.contains($0) }) else { return }
+        if let expiry = await self.injector.activeRecords.first(where: {
+            $0.fault.kind == .expireCertificate && $0.resolved.contains(name)
+        }) {
+            throw FaultNotReady(
+                "the certificate of \(name) has expired; tern heal \(expiry.id) renews it"
+            )
+        }
         throw FaultNotReady("\(name) is down, paused or partitioned\(reason)")
     }
 }

@@ -118,6 +118,7 @@ package struct ClusterReadiness: Sendable {
                 )
             }
             return ![.starting, .waiting].contains(process.state)
+                && (process.state != .stopped || process.lastExit != nil)
         }
         try Task.checkCancellation()
         guard isReady else {

@@ -23,7 +23,15 @@ extension Supervisor {
         let renderer = UnitRenderer(cluster, source: ResolvedCluster.recordName)
         for service in cluster.components {
             try await self.services.install(service, unit: renderer.service(forComponent: service))
-            try await self.services.start(service.name)
+            if service.name != ControlPlane.controllerManager {
+                try await self.services.start(service.name)
+            }
+        }
+        guard let first = cluster.apiserverNames.first else { return }
+        // The controller-manager exits unless its apiserver is healthy within ten seconds.
+        Task {
+            try? await self.services.wait(for: first, toBe: [.running], within: .seconds(180))
+            try? await self.services.start(ControlPlane.controllerManager)
         }
     }
 

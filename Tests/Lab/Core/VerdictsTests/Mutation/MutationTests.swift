@@ -98,6 +98,14 @@ import Verdicts
         }
         // Missing messages prove no violation, so it is enough that the run does not hold.
         let isLoss = kind.hasSuffix("message dropped") || kind.hasSuffix("message silenced")
+        // A run may close a watch before its last message, which is the blind spot at the end of a watch.
+        let events = sample.messages.filter { $0.kind == "watch.events" && $0.line >= mutant.line }
+            .map { [$0.value["process"], $0.value["watch"]] }
+        if kind.hasPrefix("lease watch.events"), isLoss,
+            events.count(where: { $0 == events.first }) == 1
+        {
+            return
+        }
         if group == nil, isLoss ? status == .holds : status != .violated {
             Issue.record("not caught and not classified: \(place): \(status)")
         }

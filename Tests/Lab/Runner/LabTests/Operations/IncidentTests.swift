@@ -26,6 +26,20 @@ import Verdicts
         #expect(history.events(of: RestoreEvent.self).count == 1)
     }
 
+    @Test func `deletions do not hide the outage of a full quota`() async throws {
+        let shell = try Shell(
+            experiment:
+                "flags: {quota-backend-bytes: 4000000}\nworkload: {keys: 200, weights: {delete: 30}}\nduration: 7s\nsequential: true\n"
+                + "schedule: [{at: 2s, fault: full-quota, for: 4s}]\nexpectations: {writeOutage: 3s}",
+            cluster: "one"
+        )
+        let result = try await shell.tern("run", "try.yaml", "--store", "tern")
+        #expect(
+            result.output.contains(/(FAIL|\? +) writeOutage/),
+            "\(result.output)\(result.errors)"
+        )
+    }
+
     @Test func `a downgrade lowers the version of every member`() async throws {
         let shell = try Shell(
             experiment:

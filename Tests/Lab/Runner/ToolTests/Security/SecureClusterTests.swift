@@ -33,7 +33,7 @@ import Testing
             #expect(open.status == 64 && open.errors.contains("keep users: auto"), "\(open.errors)")
             let sabotage = ["TERN_SABOTAGE": "cut"]
             #expect(try await shell.tern("up", "safe", with: sabotage).status == 0)
-            #expect(try await shell.paste(shell.tern("status")).output == "OK\n")
+            #expect(try await shell.paste(shell.tern("status", "-v")).output == "OK\n")
             let pretended = try await shell.tern(Self.faults[0])
             #expect(pretended.status == 2, "\(pretended.output)\(pretended.errors)")
         }

@@ -53,7 +53,11 @@ extension ClusterAdmin {
         }
         await self.clients.reconnect()
         self.roster.observer.reset()
-        self.roster.announce(.restore(.init(time: time, file: nil, revision: revision, bump: 0)))
+        self.roster.announce(
+            .restore(
+                .init(time: time, file: nil, revision: revision, bump: 0, survivor: survivor.name)
+            )
+        )
         _ = try await self.startAndCatchUp(survivor)
         let isWhole = revision >= served ?? 0
         return .result(
