@@ -14,6 +14,10 @@ import Testing
         }
         try await member.asking { client in
             let watch = try await client.watch(WatchCreateRequest(key: [1]))
+            let lease = try await client.leaseGrant(.init(ttl: 600)).id
+            let leader = try await client.campaign(.init(name: [2], lease: lease)).leader
+            var observed = try await client.observe(.init(name: [2])).makeAsyncIterator()
+            _ = try await observed.next(isolation: #isolation)
             other.kill()
             await expectRedirect { _ = try await watch.next() }
             await expectRedirect { _ = try await client.watch(WatchCreateRequest(key: [1])) }
@@ -27,7 +31,10 @@ import Testing
 
             try await other.restart()
             #expect(try await client.healthCheck(.init()).status == .serving)
-            #expect(try await client.range(RangeRequest(key: [0], rangeEnd: [0])).kvs.isEmpty)
+            #expect(try await client.range(RangeRequest(key: [1], rangeEnd: [2])).kvs.isEmpty)
+            _ = try await client.proclaim(.init(leader: leader, value: [3]))
+            let proclaimed = try await observed.next(isolation: #isolation)
+            #expect(proclaimed?.kv?.value == [3])
         }
     }
 }
