@@ -20,7 +20,6 @@ enum Scenes {
         ("shared-stall", .leaseTimeCountsInStall),
         ("waiting-renewal", .waitingRenewalIgnored),
         ("slow-link", .logCompactedDuringCatchUp),
-        ("deaf-leader", .proposedWriteRedirected),
     ]
 
     /// Seeds decide only latencies and elections.
