@@ -4,17 +4,19 @@ import GRPCTransport
 import NIOCore
 import Platform
 
-/// Writes keys in order, as many in a transaction as etcd allows by default.
+/// Writes keys in order, several in a transaction.
 final class Filling: Sendable {
-    private static let operationsMax = 128
-
+    private let batch: Int
+    private let value: [UInt8]
     private let connections: Connections
     private let end: Int
     private let nextKey: NIOLoopBoundBox<Int>
     private let open: NIOLoopBoundBox<Int>
     private let done: EventLoopPromise<Void>
 
-    init(_ connections: Connections, first: Int, count: Int) {
+    init(_ connections: Connections, first: Int, count: Int, bytes: Int, batch: Int) {
+        self.batch = batch
+        self.value = [UInt8](repeating: 0x76, count: bytes)
         self.connections = connections
         self.end = first + count
         self.nextKey = .makeBoxSendingValue(first, eventLoop: connections.loop)
@@ -32,17 +34,15 @@ final class Filling: Sendable {
 
     private func next(_ connection: GRPCConnection) {
         let first = self.nextKey.value
-        let last = min(first + Self.operationsMax, self.end)
+        let last = min(first + self.batch, self.end)
         guard first < last else {
             self.open.value -= 1
             if self.open.value == 0 { self.done.succeed() }
             return
         }
         self.nextKey.value = last
-        let bytes = first < LoadKind.firstLargeKey ? valueBytes : LoadKind.largeValueBytes
-        let value = [UInt8](repeating: 0x76, count: bytes)
         let operations = (first..<last).map {
-            RequestOp(request: .requestPut(PutRequest(key: keyName($0), value: value)))
+            RequestOp(request: .requestPut(PutRequest(key: keyName($0), value: self.value)))
         }
         connection.unary(
             "/etcdserverpb.KV/Txn",

@@ -4,13 +4,20 @@ import NIOCore
 
 enum LoadKind: String, Sendable {
     case puts, linearizable, serializable, transactions, steady, lists, pages, renewals, events
+    case churn
 
     /// The number of the first key with a large value, and the size of such a value.
     static let firstLargeKey = 900_000_000
     static let largeValueBytes = 2_048
     private static let pageKeys = 500
 
-    var pacing: Load.Pacing { self == .steady ? .open(interval: .microseconds(400)) : .closed }
+    var pacing: Load.Pacing {
+        switch self {
+        case .steady: .open(interval: .microseconds(400))
+        case .churn: .open(interval: .milliseconds(25))
+        default: .closed
+        }
+    }
 
     func workload(_ connections: Connections, clients: Int, keys: Int) async throws -> any Workload
     {
@@ -36,6 +43,7 @@ enum LoadKind: String, Sendable {
                 of: self == .lists ? keys : min(keys, Self.pageKeys),
                 among: keys
             )
+        case .churn: Self.churn(connections, keys: keys)
         case .renewals: try await Renewals(connections, leases: clients)
         case .events: try await Events(connections, watchers: clients)
         }
@@ -43,6 +51,22 @@ enum LoadKind: String, Sendable {
 
     private static func put(_ key: Int, bytes: Int) -> PutRequest {
         PutRequest(key: keyName(key), value: [UInt8](repeating: 0x76, count: bytes))
+    }
+
+    /// Each transaction creates ten keys with new names, and deletes the ten that are `keys` older.
+    private static func churn(_ connections: Connections, keys: Int) -> any Workload {
+        let next = NIOLoopBoundBox.makeBoxSendingValue(keys, eventLoop: connections.loop)
+        return Calls(connections, RPC.txn, check: Self.checkTransaction) { _ in
+            let numbers = next.value..<next.value + 10
+            next.value = numbers.upperBound
+            let operations = numbers.flatMap { number -> [RequestOp.Request] in
+                [
+                    .requestPut(Self.put(number, bytes: Self.largeValueBytes)),
+                    .requestDeleteRange(DeleteRangeRequest(key: keyName(number - keys))),
+                ]
+            }
+            return TxnRequest(success: operations.map { RequestOp(request: $0) })
+        }
     }
 
     private static func ranges(

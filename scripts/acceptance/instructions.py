@@ -1,8 +1,10 @@
 """Counts the instructions that a member of ternd takes for a request, with valgrind's callgrind."""
+import contextlib
 import re
 import subprocess
 import tempfile
 import urllib.request
+from collections.abc import Iterator
 
 from cluster import AcceptanceError, Cluster, Member, eventually
 
@@ -44,13 +46,18 @@ def metric(member: Member, name: str) -> float:
     return float(found.group(1))
 
 
-def counted(member: Member, method: str, message: bytes, count: int, in_flight: int = 100) -> int:
-    """The instructions of all threads for `count` requests, after a warm-up."""
-    load(member, method, message, max(in_flight, count // 20), in_flight)
-    run("callgrind_control", "--zero", member.pid)
-    load(member, method, message, count, in_flight)
+def counted(members: list[Member], method: str, message: bytes, count: int, in_flight: int = 100) -> int:
+    """The instructions of all threads of the members for `count` requests to the first, after a warm-up."""
+    load(members[0], method, message, max(in_flight, count // 20), in_flight)
+    for member in members:
+        run("callgrind_control", "--zero", member.pid)
+    load(members[0], method, message, count, in_flight)
+    return sum(dumped(member) for member in members)
+
+
+def dumped(member: Member) -> int:
     run("callgrind_control", "--dump", member.pid)
-    (dump,) = member.directory.glob("counts.*")
+    (dump,) = member.directory.glob(f"{member.name}.counts.*")
     total = re.search(r"^totals: (\d+)", dump.read_text(), re.MULTILINE)
     dump.unlink()
     if not total:
@@ -67,7 +74,7 @@ def per_event(member: Member, events: int) -> float:
         try:
             eventually("the watchers open", lambda: metric(member, "etcd_debugging_mvcc_watcher_total") == WATCHERS)
             puts = max(1, events // WATCHERS)
-            total = counted(member, "Put", PUT, puts, in_flight=1)
+            total = counted([member], "Put", PUT, puts, in_flight=1)
             if metric(member, "etcd_debugging_mvcc_events_total") < puts * WATCHERS:
                 raise AcceptanceError("not every watcher got every event")
             return total / (puts * WATCHERS)
@@ -75,15 +82,26 @@ def per_event(member: Member, events: int) -> float:
             watchers.kill()
 
 
-def measure(binary: str, count: int) -> dict[str, float]:
-    """The instructions for one request of each load."""
+@contextlib.contextmanager
+def under_callgrind(binary: str, size: int, *flags: str) -> Iterator[list[Member]]:
+    """The members of a new cluster, the leader first."""
     with tempfile.TemporaryDirectory(prefix="instructions-") as directory, \
-            Cluster(f"{directory}/ternd", directory, flags=["--log-level=error"]) as cluster:
+            Cluster(f"{directory}/ternd", directory, size, flags=["--log-level=error", *flags]) as cluster:
         # Debian 12's valgrind gives up on the debugging information that Swift writes.
         run("objcopy", "--strip-debug", binary, cluster.binary)
-        member = cluster.members[0]
-        valgrind = ["valgrind", "--tool=callgrind", f"--callgrind-out-file={directory}/counts"]
-        member.start(valgrind + member.command(cluster.binary, cluster.initial, cluster.token, cluster.flags))
+        for member in cluster.members:
+            valgrind = ["valgrind", "--tool=callgrind", f"--callgrind-out-file={directory}/{member.name}.counts"]
+            member.start(valgrind + member.command(cluster.binary, cluster.initial, cluster.token, cluster.flags))
         cluster.wait(180)
-        figures = {name: counted(member, *request, count) / count for name, request in REQUESTS.items()}
-        return {**figures, "watch event": per_event(member, 2 * count)}
+        yield sorted(cluster.members, key=lambda member: -metric(member, "etcd_server_is_leader"))
+
+
+def measure(binary: str, count: int) -> dict[str, float]:
+    """The instructions for one request of each load."""
+    with under_callgrind(binary, 1) as members:
+        figures = {name: counted(members, *request, count) / count for name, request in REQUESTS.items()}
+        figures["watch event"] = per_event(members[0], 2 * count)
+    # With one request in flight and few heartbeats, the count depends little on the machine's speed.
+    with under_callgrind(binary, 3, "--heartbeat-interval=1000", "--election-timeout=10000") as members:
+        puts = max(1, count // 20)
+        return {**figures, "replicated put": counted(members, "Put", PUT, puts, in_flight=1) / puts}

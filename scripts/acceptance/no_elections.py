@@ -46,7 +46,7 @@ def maintain(member: Member) -> None:
 
 
 def trial(cluster: Cluster, seconds: float) -> None:
-    bench("fill", cluster.endpoints, 0, WORKING_SET)
+    bench("fill", cluster.endpoints, 0, WORKING_SET, 256, 128)
     fill_large(cluster)
     pairs = list(itertools.combinations(LOADS, 2))
     random.Random(1).shuffle(pairs)

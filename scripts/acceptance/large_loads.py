@@ -1,0 +1,143 @@
+"""The loads of `scripts/bench-store` that take much space or time: recovery of a large database, and key churn."""
+import argparse
+import concurrent.futures
+import json
+import os
+import shutil
+import statistics
+import sys
+import time
+import urllib.request
+from typing import Any
+
+from cluster import AcceptanceError, Cluster, Member, free_ports
+from figures import Figures
+from store_loads import bench, memory, run_load, start
+
+VALUE_BYTES = 3_900
+BATCH = 32
+SLICE = 16_000
+# etcd 3.6's default. With the 100,000 of 3.5, etcd would keep the whole load in its Raft log.
+SNAPSHOT_COUNT = 10_000
+CATCH_UP_SECONDS_MAX = 900
+
+
+def call(member: Member, path: str, **request: object) -> Any:
+    with urllib.request.urlopen(f"{member.client}/v3/{path}", json.dumps(request).encode(), timeout=60) as response:
+        return json.load(response)
+
+
+def fill(cluster: Cluster, first: int, count: int, value_bytes: int, batch: int) -> None:
+    """Writes keys in slices, and repeats a slice in which a slow disk made a request time out."""
+    for key in range(first, first + count, SLICE):
+        for attempts_left in (2, 1, 0):
+            try:
+                bench("fill", cluster.endpoints, key, min(SLICE, first + count - key), value_bytes, batch)
+                break
+            except AcceptanceError as error:
+                print(f"{cluster.binary}: writing from key {key}: {error}", file=sys.stderr)
+                if not attempts_left or "timed out" not in str(error):
+                    raise
+
+
+def set_page_cache(member: Member, is_warm: bool) -> None:
+    """Reads a stopped member's files into the page cache, or evicts them."""
+    for path in member.data.rglob("*"):
+        if path.is_file():
+            with path.open("rb", buffering=0) as file:
+                os.fsync(file.fileno())
+                if not is_warm:
+                    os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+                while is_warm and file.read(1 << 20):
+                    pass
+
+
+def copy_seconds(member: Member) -> float:
+    """The time of a plain copy and sync of the member's backend."""
+    copy = member.directory / "copy"
+    began = time.monotonic()
+    shutil.copyfile(member.data / "member/snap/db", copy)
+    with copy.open("rb") as file:
+        os.fsync(file.fileno())
+    seconds = time.monotonic() - began
+    copy.unlink()
+    return seconds
+
+
+def serves(member: Member, revision: int) -> bool:
+    try:
+        return int(call(member, "kv/range", key="AA==", serializable=True)["header"]["revision"]) >= revision
+    except OSError:
+        return False
+
+
+def catch_up(figures: Figures, cluster: Cluster) -> None:
+    """Adds a learner, and times it until it serves the leader's revision, while one client puts every 10 ms."""
+    leader = cluster.members[0]
+    learner = Member("learner", leader.directory, *free_ports(2))
+    call(leader, "cluster/member/add", peerURLs=[learner.peer], isLearner=True)
+    cluster.members.append(learner)
+    revision = int(call(leader, "kv/put", key="AA==")["header"]["revision"])
+    began = time.monotonic()
+    cluster.start_member(learner, "existing", f"{cluster.initial},learner={learner.peer}")
+
+    def wait() -> float:
+        while not serves(learner, revision):
+            if not learner.running or time.monotonic() - began > CATCH_UP_SECONDS_MAX:
+                raise AcceptanceError(f"the learner did not catch up; the end of its log:\n{learner.tail()}")
+            time.sleep(0.05)
+        return time.monotonic() - began
+
+    slowest = 0.0
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        waiting = pool.submit(wait)
+        while not waiting.done():
+            sent = time.monotonic()
+            try:
+                call(leader, "kv/put", key="AA==")
+            except OSError as error:
+                print(f"{cluster.binary}: a put failed during the catch-up: {error}", file=sys.stderr)
+            slowest = max(slowest, time.monotonic() - sent)
+            time.sleep(0.01)
+    figures.add("catch-up of a new member", waiting.result(), "less", "s")
+    figures.add("slowest put during the catch-up", slowest * 1000, "less", "ms")
+
+
+def recovery(figures: Figures, store: str, directory: str, options: argparse.Namespace) -> None:
+    """Loads one member, restarts it in four ways, and adds a second one."""
+    flags = [f"--quota-backend-bytes={(1 << 30) + 2 * VALUE_BYTES * options.keys}",
+             f"--snapshot-count={SNAPSHOT_COUNT}", *options.flag]
+    with Cluster(store, directory, flags=flags) as cluster:
+        (member,) = cluster.start().members
+        fill(cluster, 0, options.keys, VALUE_BYTES, BATCH)
+        figures.add("heap after the load", memory(cluster)[0], "less", "MiB")
+        # Every store takes a snapshot after the load, so that none replays it.
+        fill(cluster, options.keys, SNAPSHOT_COUNT, 256, 1)
+        for ending, end in (("a kill", member.kill), ("a graceful stop", lambda: member.stop(120))):
+            for cache in ("cold", "warm"):
+                fill(cluster, 0, 1_000, VALUE_BYTES, 1)
+                end()
+                set_page_cache(member, cache == "warm")
+                figures.add(f"restart after {ending}, {cache} cache", start(cluster)[0], "less", "s")
+        figures.add("heap after a restart", memory(cluster)[0], "less", "MiB")
+        catch_up(figures, cluster)
+        cluster.kill()
+        shutil.rmtree(cluster.members[1].data)
+        figures.add("plain copy and sync of the backend", copy_seconds(member), "less", "s")
+        figures.add("load average of the machine", os.getloadavg()[0], "less", "")
+
+
+def churn(figures: Figures, store: str, directory: str, options: argparse.Namespace) -> None:
+    """The mean heap of three members in each sixth of a run that creates and deletes 400 keys a second."""
+    flags = ["--auto-compaction-retention=30s", *options.flag]
+    with concurrent.futures.ThreadPoolExecutor() as pool, Cluster(store, directory, size=3, flags=flags) as cluster:
+        load = pool.submit(run_load, cluster.start(), "churn", [cluster.endpoints], 3, options.seconds)
+        for sixth in range(1, 7):
+            samples = []
+            for _ in range(100):
+                if concurrent.futures.wait([load], options.seconds / 600).done:
+                    load.result()
+                samples.append(memory(cluster)[0] / 3)
+            figures.add(f"heap under churn, part {sixth} of 6", statistics.mean(samples), "less", "MiB")
+            print(f"{store}: part {sixth} of 6: {min(samples):.1f} to {max(samples):.1f} MiB", file=sys.stderr)
+        load.result()
