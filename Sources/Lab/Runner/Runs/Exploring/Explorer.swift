@@ -73,7 +73,7 @@ package struct Explorer: Sendable {
             ]
         }
         self.printer.say(
-            "search \(self.directory.id): seeds from \(self.limits.seeds.lowerBound), \(self.limits.jobs) at a time"
+            "search \(self.directory.id): first seed \(self.limits.seeds.lowerBound), \(self.limits.jobs) at a time"
         )
         try await withThrowingTaskGroup(of: Result?.self) { group in
             var started = 0
@@ -98,7 +98,7 @@ package struct Explorer: Sendable {
                     self.limits.time.map { " | \(SetRunner.text(ofTimeLeft: $0 - clock.now)) left" }
                     ?? ""
                 self.printer.say(
-                    "seed \(result.seed): \(result.symptoms.first?.name ?? result.sample.verdict.rawValue) | \(Figures.quantity(set.findings?.count ?? 0, "finding"))\(left)"
+                    "seed \(result.seed): \(result.symptoms.first.map { ($0.issue == nil ? "" : "like ") + $0.name } ?? result.sample.verdict.rawValue) | \(Figures.quantity(set.findings?.count ?? 0, "finding"))\(left)"
                 )
                 if set.runs.suffix(SetRunner.failuresMax).count(where: \.experiment.isEmpty)
                     == SetRunner.failuresMax

@@ -1,3 +1,5 @@
+import Basics
+import Workloads
 import Histories
 import ClusterModel
 import ClusterCommands
@@ -28,11 +30,11 @@ struct FindingFolder {
 
     /// Replaces its contents with those of a run.
     func fill(from run: String) throws {
-        try Files.remove(self.folder.path)
         try Files.makeDirectories(self.folder.path)
         // The members may have logged keys of the user's snapshot.
         let logs = try ClusterDirectory(path: run).cluster()?.hasPrivateData == true ? [] : ["logs"]
         for name in ["history.jsonl", "verdict.json", "report.html", RunFiles.experiment] + logs {
+            try Files.remove(self.folder.file(name))
             try FileManager.default.copyItem(
                 atPath: "\(run)/\(name)",
                 toPath: self.folder.file(name)
@@ -61,8 +63,13 @@ struct FindingFolder {
             )
             shrinker.symptom = self.finding.symptom
             if let run = try await shrinker.run(budget: time, attempts: 1).run {
-                reduced.finding.shrunkTo = try RecordedRun(named: run).experiment.size
-                try self.fill(from: run)
+                let small = try RecordedRun(named: run).experiment
+                reduced.finding.shrunkTo = small.size
+                try LocalFiles().move(
+                    self.folder.file("experiment.yaml"),
+                    to: self.folder.file("original.yaml")
+                )
+                _ = try small.writeMovable(to: self.folder.file("experiment.yaml"))
             }
         }
         for _ in 0..<replays {
@@ -78,6 +85,7 @@ struct FindingFolder {
                 $0.name == self.finding.symptom
             }) {
                 reduced.finding.reproduced += 1
+                if reduced.finding.reproduced == 1 { try self.fill(from: child.path) }
             }
             printer.say(
                 "\(self.finding.symptom): reproduced in \(reduced.finding.reproduced) of \(Figures.quantity(reduced.finding.replays, "replay"))"
@@ -97,7 +105,7 @@ struct FindingFolder {
         let recorded = try RecordedRun(named: self.folder.path)
         let flags = recorded.experiment.flags.map { $0.chosen(seed: 0).argument }
         let parts: [String?] = [
-            "# A violation in \(recorded.store)",
+            "# \(recorded.store): \(self.finding.kinds.joined(separator: ", "))",
             block(
                 [self.finding.title, self.finding.sentence]
                     + report.judgement.outcome.findings.prefix(2).map(\.detail)
@@ -106,13 +114,24 @@ struct FindingFolder {
                 "The symptom resembles https://github.com/etcd-io/etcd/issues/\($0); the cause may differ."
             },
             "## Configuration",
-            block(["\(Figures.quantity(report.history.members.count, "member"))"] + flags),
+            block(
+                [
+                    "\(Figures.quantity(report.history.members.count, "member")), \(Figures.quantity(recorded.experiment.clients, "client")) with the actions \(recorded.experiment.workload.requestActions.joined(separator: ", "))"
+                ] + flags
+            ),
             "## Faults",
             block(
                 recorded.experiment.steps.isEmpty
                     ? ["none"] : recorded.experiment.steps.map(\.description)
             ),
-            "## Reproduction", block(["tern run experiment.yaml --repeat 5"]), self.finding.counts,
+            "## Reproduction", "With \(Release.text):",
+            block([
+                "\(recorded.experiment.store == .etcd ? "TERN_ETCD=/path/to/etcd " : "")tern run experiment.yaml --repeat 5"
+            ]),
+            self.finding.shrunkTo == nil
+                ? nil
+                : "`original.yaml` is the experiment before shrinking, which may fail more often.",
+            self.finding.counts,
             "`report.html` shows the violation, and `history.jsonl` has every request and response.",
         ]
         try Files.writeAtomically(

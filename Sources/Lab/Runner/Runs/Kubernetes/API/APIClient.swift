@@ -19,10 +19,18 @@ struct APIClient: Sendable {
     let tls: TLSContext
     let timeout: Duration
     let revisions: APIRevisions
+    /// The end of the current operation, which may take several requests.
+    var deadline: ContinuousClock.Instant?
 
     var collection: String { "/api/v1/namespaces/\(self.namespace)/podtemplates" }
 
     func perform(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
+        var client = self
+        client.deadline = .now + self.timeout
+        return try await client.translate(request)
+    }
+
+    private func translate(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
         let epoch = self.revisions.with(\.epoch)
         switch request {
         case .range(let range) where range.countOnly:
@@ -171,7 +179,9 @@ struct APIClient: Sendable {
                 headers: [("Content-Type", "application/json")],
                 body: body.map { Array(try JSONSerialization.data(withJSONObject: $0)) } ?? [],
                 tls: self.tls,
-                timeout: TimeAmount(self.timeout),
+                timeout: TimeAmount(
+                    self.deadline.map { max(.milliseconds(1), $0 - .now) } ?? self.timeout
+                ),
                 on: MultiThreadedEventLoopGroup.singleton.any()
             ).get()
         } catch {
