@@ -267,6 +267,8 @@ final class DatabasePages {
 
     // Pages that are not walked.
 
+    static let damagedHead = "the first page of a large record is damaged"
+
     /// Whether the head of a committed row's pages agrees with its leaf: LMDB frees the pages that it names.
     static func canFree(_ row: MDB_val, key: MDB_val, pageBytes: Int) -> Bool {
         guard row.isLarge(key: key) else { return true }

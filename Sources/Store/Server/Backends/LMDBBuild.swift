@@ -37,8 +37,16 @@ public final class LMDBBuild: @unchecked Sendable {
         }
     }
 
+    /// Verifies a build that an earlier process has finished and moved; its file stays unless it is installed.
+    package init(moved path: String, _ options: LMDBOptions) throws(LMDBError) {
+        self.file = DatabaseFile(path: path)
+        self.moved = path
+        self.isFinished = true
+        self.environment = try LMDBDatabase.open(inspected: path, options).current.environment
+    }
+
     deinit {
-        if self.environment != nil { self.file.remove() }
+        if self.environment != nil, self.moved != self.file.path { self.file.remove() }
     }
 
     public func put(
@@ -73,18 +81,6 @@ public final class LMDBBuild: @unchecked Sendable {
     package var isUnlinked: Bool {
         var status = stat()
         return fstat(self.open.file, &status) != 0 || status.st_nlink == 0
-    }
-
-    /// A finished copy of the database at `source`, which nobody has open.
-    package convenience init(
-        copying source: String,
-        beside path: String,
-        _ options: LMDBOptions
-    ) throws(LMDBError) {
-        try self.init(beside: path, options)
-        defer { unlink(DatabaseFile(path: source).lockPath) }
-        try self.copy(try LMDBDatabase.open(inspected: source, options).snapshot())
-        try self.finish()
     }
 
     /// Commits what a backend over this build has changed.

@@ -1,4 +1,3 @@
-import MVCC
 import Synchronization
 
 /// A member's database on the disk.
@@ -139,25 +138,6 @@ public final class LMDBDatabase: Sendable {
     /// Any thread may ask for it.
     public func snapshot() throws(LMDBError) -> LMDBSnapshot {
         try LMDBSnapshot(self.current.environment)
-    }
-
-    /// Reads all revisions if opening skipped some, so that a damaged one stops the member.
-    ///
-    /// No transaction is open during `pause`, which is called after each mebibyte.
-    package func scrub(pause: () -> Void) throws(LMDBError) {
-        var next: [UInt8]? = []
-        while self.hasUnverifiedRows, let start = next.take() {
-            let snapshot = try self.snapshot()
-            var bytes = 0
-            snapshot.scan(.key, from: start.span) { key, value in
-                if bytes >= WalkedPages.bytesMax { next = key.withUnsafeBufferPointer(Array.init) }
-                bytes += value.count
-                return next == nil
-            }
-            snapshot.end()
-            try snapshot.confirm()
-            pause()
-        }
     }
 
     package var hasUnverifiedRows: Bool { self.current.environment.hasUnverifiedRows }

@@ -44,6 +44,7 @@ extension ReadTransaction {
     /// Scans the bucket `key` as `Backend` specifies, with summaries in place of the rows that have one.
     ///
     /// A row whose key or length is damaged matches no summary, so it is read and fails its checksum.
+    /// The exception is a key that has become that of a summary without a row, which only a scrub finds.
     func scanRevisions(
         from start: Span<UInt8>,
         _ body: (_ key: Span<UInt8>, _ row: Span<UInt8>, _ rowBytes: Int) -> Bool

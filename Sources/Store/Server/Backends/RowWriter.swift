@@ -62,7 +62,7 @@ struct RowWriter {
         let found = mdb_cursor_get(cursor, &key, &row, MDB_SET_KEY)
         guard found == 0 else { return found == MDB_NOTFOUND ? 0 : found }
         guard DatabasePages.canFree(row, key: key, pageBytes: self.pageBytes) else {
-            stopMember("the first page of a large record is damaged")
+            stopMember(DatabasePages.damagedHead)
         }
         return mdb_cursor_del(cursor, 0)
     }

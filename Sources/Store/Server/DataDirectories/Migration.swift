@@ -101,6 +101,14 @@ package struct Migration {
         defer { self.directory.returnToOwner() }
         let recovered = try self.recover()
         try ReplicaLog(recovered).check(belongsTo: rows)
+        // The received database is in ternd's format too.
+        if rows.database != nil, recovered.receivedDatabase != nil,
+            MemberRows.consistentIndex(rows) < ReplicaLog(recovered).snapshotIndex
+        {
+            throw DataError(
+                "the member stopped while it installed a snapshot; start it once, and try again"
+            )
+        }
         let stored = MemberRows.storageVersion(rows)
         let cluster = try ClusterModel(rows: rows)
         let versions = [try ReplicaLog(recovered).newestVersion(), cluster.version]

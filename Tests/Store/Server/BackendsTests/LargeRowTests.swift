@@ -59,8 +59,25 @@ extension LMDBStore {
         #expect(store.database.sizeInUse < 50_000)
     }
 
+    /// `a` and `b` were put with summaries; d7cf727 then deleted `b`, put `c` and compacted.
+    @Test func `a stored file with a summary, an orphan and a row without one is read`() throws {
+        let directory = try TemporaryDirectory()
+        let path = "\(directory.path)/db"
+        let sample = "\(BuiltTool.repository())/Tests/Store/Samples/format-2.db"
+        try Files.writeAtomically(Files.read(sample), to: path)
+        let store = try LMDBBackend(try LMDBDatabase.open(path, skipsLargeRows: true))
+        var rows: [KeyValue] = []
+        let start: [UInt8] = []
+        store.scanRevisions(from: start.span) { _, row, _ in
+            if let found = try? KeyValue(decoding: row) { rows.append(found) }
+            return true
+        }
+        #expect(rows.flatMap(\.key) == Array("ac".utf8))
+        #expect(rows.map(\.value.count) == [0, 3_000])
+    }
+
     enum Use: String, CaseIterable, Codable {
-        case read, scrub, index, delete
+        case read, scrub, scrubHead, index, delete
     }
 
     @Test(arguments: Use.allCases)
@@ -80,7 +97,7 @@ extension LMDBStore {
         switch use {
         case .read, .scrub: bytes[head + 1_000] ^= 1
         case .index: bytes[try #require(bytes.firstRange(of: key)).upperBound - 1] ^= 1
-        case .delete: bytes[head + 12] ^= 1
+        case .delete, .scrubHead: bytes[head + 12] ^= 1
         }
         let path = "\(store.path).damaged"
         try Files.writeAtomically(bytes, to: path)
@@ -94,7 +111,7 @@ extension LMDBStore {
             var store = try LMDBBackend(database)
             switch use {
             case .read: _ = store.get(.key, RevisionKey.encode(Revision(8)))
-            case .scrub: try database.scrub {}
+            case .scrub, .scrubHead: try database.scrub {}
             case .index: _ = try Keyspace(checking: store)
             case .delete:
                 store.delete(.key, RevisionKey.encode(Revision(8)))

@@ -18,7 +18,6 @@ extension Member {
 
     /// Sends a follower the committed database behind its message.
     func sendSnapshot(_ message: Message) {
-        self.logger.info("sending database snapshot", .id("remote-peer-id", message.to))
         self.counts.snapshots[message.to, default: .init()].sendBegan = MonotonicClock.now()
         // Asked each time, because the peer may have been replaced by another program.
         HTTPClient.first(of: self.urls(of: message.to), on: self.loop) {
@@ -31,6 +30,11 @@ extension Member {
     }
 
     private func sendSnapshot(_ message: Message, asRows: Bool) {
+        self.logger.info(
+            "sending database snapshot",
+            .id("remote-peer-id", message.to),
+            .text("format", asRows ? RowStream.format : "bbolt")
+        )
         self.export(pieceBytes: Self.pieceBytes, asRows: asRows) { result in
             switch result {
             case .success(let outlet): self.transport?.sendSnapshot(message, body: outlet)
@@ -117,10 +121,14 @@ extension Member {
             preconditionFailure("\(file.name) is to be installed, and was not received")
         }
         let database = self.database
+        let disk = self.disk
+        let logger = self.logger
         self.onDatabaseThread(
             "installing a received snapshot in",
             { () throws(LMDBError) in
                 try database.install(build)
+                // The name is gone, but the disk still has the file open under it.
+                DiskWork.perform([.remove(file)], disk, logger)
             }
         ) {
             self.installed()

@@ -13,10 +13,10 @@ struct ReceivedDatabase: Sendable {
     let databasePath: String
     let options: LMDBOptions
 
-    /// Takes its rows into a file of ours, which is still to be installed.
+    /// Its rows in a file of ours, which is still to be installed.
     func build() throws -> LMDBBuild {
         guard try Keeper(ofDatabase: self.path) == .ternd else { return try self.convert() }
-        return try LMDBBuild(copying: self.path, beside: self.databasePath, self.options)
+        return try LMDBBuild(moved: self.path, self.options)
     }
 
     /// The same for a bbolt file.

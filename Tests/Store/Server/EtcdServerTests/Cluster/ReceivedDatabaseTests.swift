@@ -1,3 +1,4 @@
+import Backends
 import Basics
 import EtcdAPI
 import NIOCore
@@ -80,9 +81,42 @@ import Testing
             try Files.writeAtomically(Files.read("\(snap)/db"), to: "\(snap)/\(name.suffix(21)).db")
         }
         try Files.remove("\(snap)/db")
+        _ = try LMDBDatabase.open("\(snap)/db")
+        let migration = try await BuiltTool.run(
+            try BuiltTool.path("ternctl"),
+            ["util", "migrate", "--to=etcd", "--data-dir=\(member.dataDirectory)"]
+        )
+        #expect(migration.errors.contains("start it once"))
         try await member.restart()
         #expect(try await member.read("k") == "v")
         #expect(try !Files.list(snap).contains { $0.contains(".snap.db") })
+    }
+
+    @Test func `members send each other rows, and a start scrubs the large ones`() async throws {
+        let fixture = try await ternd(
+            3,
+            flags: ["--snapshot-count=1", "--snapshot-catchup-entries=1"]
+        )
+        let leader = try await EtcdMember.leader(of: fixture.members)
+        let follower = fixture.members.filter { $0 !== leader }[0]
+        follower.kill()
+        let value = String(repeating: "v", count: 3_000)
+        let before = try Self.snapshots(of: leader)
+        let hasCompacted = try await eventually {
+            _ = try? await leader.etcdctl.run(["put", "k", value])
+            return try Self.snapshots(of: leader) > before + 5
+        }
+        try #require(hasCompacted)
+        try await follower.restart()
+        #expect(try await follower.read("k") == value)
+        let logs = try fixture.members.map { try Files.readText($0.logPath) }
+        #expect(logs.joined().contains("ternrow1"))
+        try await follower.restart()
+        try await follower.awaitLog("verified the backend's checksums")
+    }
+
+    private static func snapshots(of member: EtcdMember) throws -> Int {
+        try Files.readText(member.logPath).ranges(of: "saved snapshot").count
     }
 
     @Test func `an attempt that ends takes nothing from the one that followed it`() async throws {

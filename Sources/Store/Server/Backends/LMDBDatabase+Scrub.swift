@@ -1,0 +1,41 @@
+import CLMDB
+import MVCC
+
+extension LMDBDatabase {
+    /// Reads all revisions if opening skipped some, so that a damaged one stops the member.
+    ///
+    /// No transaction is open during `pause`, which is called after each mebibyte.
+    package func scrub(pause: () -> Void) throws(LMDBError) {
+        var next: [UInt8]? = []
+        while self.hasUnverifiedRows, let start = next {
+            next = try ReadTransaction(self.current.environment).verifyRevisions(from: start.span)
+            pause()
+        }
+    }
+}
+
+extension ReadTransaction {
+    /// Verifies a mebibyte of rows and the heads of their pages; returns the key to go on with.
+    fileprivate func verifyRevisions(from start: Span<UInt8>) -> [UInt8]? {
+        self.withCursor { cursor -> [UInt8]? in
+            let pageBytes = self.environment.room.page
+            var (key, row) = (MDB_val(), MDB_val())
+            var code = RowKey.with(.key, start) {
+                key = $0
+                return mdb_cursor_get(cursor, &key, &row, MDB_SET_RANGE)
+            }
+            var walked = WalkedPages()
+            defer { walked.letGoOfStretch(self.environment.pages) }
+            while code == 0 {
+                if walked.bytes >= WalkedPages.bytesMax { return Array(key.keyInBucket) }
+                walked.add(self.environment.format.value(of: row, key: key))
+                guard DatabasePages.canFree(row, key: key, pageBytes: pageBytes) else {
+                    stopMember(DatabasePages.damagedHead)
+                }
+                code = mdb_cursor_get(cursor, &key, &row, MDB_NEXT)
+            }
+            guard code == MDB_NOTFOUND else { Self.fail(code) }
+            return nil
+        }
+    }
+}
