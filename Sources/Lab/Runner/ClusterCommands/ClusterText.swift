@@ -137,7 +137,7 @@ package enum ClusterText {
         let faults = status.activeFaults.map { fault in
             fault.fault.operation == nil
                 ? "fault \(fault.id): \(fault.title)\(fault.requestedEnd == nil ? "" : ", healing")"
-                : "in progress: \(fault.fault)" + (status.progress.map { " (\($0))" } ?? "")
+                : "in progress: \(fault.fault)" + (status.progress.map { "\n  \($0)" } ?? "")
         }
         let heading =
             self.warnings(status)

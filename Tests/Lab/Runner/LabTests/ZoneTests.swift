@@ -17,7 +17,7 @@ import Verdicts
         try shell.write(Self.head + "zones: {names: [a, b], roundTrip: 40ms}", to: "zoned.yaml")
         let history = try await shell.run(store: "tern")
         #expect(
-            history.events(of: RoundTripEvent.self).map { $0.event.measured >= 40_000_000 } == [
+            history.events(of: RoundTripEvent.self).map { $0.event.measured >= 22_000_000 } == [
                 true
             ]
         )

@@ -14,7 +14,9 @@ import Testing
                 printsFile || help.contains("SUBCOMMANDS:")
                 || ["exec", "shrink"].contains(words.last)
             #expect(isExempt || help.contains("-o, --output"), "\(words)")
-            if help.contains("--seed"), words.count == 1, !["run", "sim"].contains(words[0]) {
+            if help.contains("--seed"), words.count == 1,
+                !["run", "sim", "explore"].contains(words[0])
+            {
                 self.expectOwnOptions(of: words[0], in: help)
             }
             seen.append(words)
@@ -43,7 +45,9 @@ import Testing
             "add": ["--learner", "--force"], "promote": ["--force"], "remove": ["--force"],
             "replace": ["--force"], "upgrade": ["--store", "--binary", "--force"],
             "restore": ["--bump-revision", "--mark-compacted"],
-            "lossy": ["--one-way"],
+            "lossy": ["--one-way"], "downgrade": ["--store", "--binary", "--force"],
+            "force-new-cluster": ["--force"], "delay": ["--at"], "slow-disk": ["--file"],
+            "full-disk": ["--file"], "failed-sync": ["--file"],
         ]
         let common: Set<Substring> = [
             "--for", "--seed", "--yes", "--cluster", "--output", "--version", "--help",

@@ -220,7 +220,7 @@ import Testing
             #expect(word.status == 64)
             #expect(
                 word.errors.hasPrefix(
-                    "tern: \"nowhere\" is neither a file nor a cluster (known: controllers, five,"
+                    "tern: \"nowhere\" is neither a file nor a cluster (known: control-plane, controllers, five,"
                 )
             )
 

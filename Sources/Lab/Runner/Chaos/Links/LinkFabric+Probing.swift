@@ -56,17 +56,22 @@ extension LinkFabric {
         }
     }
 
-    /// The shortest of five round trips between two members; nil if none was answered.
+    /// The network's part of the shortest of ten round trips between two members; nil if none was answered.
+    ///
+    /// The member's own time, such as that of a TLS handshake, is measured past the proxy and subtracted.
     package func roundTrip(from one: String, to other: String) async -> Duration? {
-        var trips: [Duration] = []
-        for _ in 0..<5 {
+        guard let proxy = self.proxy(of: other, .peer) else { return nil }
+        var (trips, direct) = ([Duration](), [Duration]())
+        for _ in 0..<10 {
             if let answer = await self.probe(from: .member(one), to: other, limit: .seconds(1)),
                 answer.answered
             {
                 trips.append(answer.elapsed)
             }
+            let answer = await VersionProbe.ask(proxy.target, tls: proxy.tls, limit: .seconds(1))
+            if answer.answered { direct.append(answer.elapsed) }
         }
-        return trips.min()
+        return trips.min().map { max(.zero, $0 - (direct.min() ?? .zero)) }
     }
 
     /// Asks a member for its version directly, past every proxy.

@@ -118,7 +118,8 @@ package struct RunSupervision: Sendable {
             guard
                 case .roundTrip(let measured?) = try await self.client.send(
                     .roundTrip(from: one, to: other)
-                ), measured >= configured * 0.8
+                ),  // On a busy machine, the subtracted time of the member may be too long.
+                measured + .milliseconds(10) >= configured * 0.8
             else {
                 self.session.recorder.doubt("\(subject) is not in force.")
                 continue

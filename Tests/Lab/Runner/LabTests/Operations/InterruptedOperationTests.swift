@@ -119,6 +119,8 @@ import Testing
         ),
         Case(operation: "move-leader @followers"),
         Case(operation: "compact"),
+        Case(operation: "downgrade"), Case(operation: "old-disk n3"),
+        Case(operation: "force-new-cluster n1"),
         Case(operation: "defrag @all"),
         Case(operation: "backup first.db"),
         Case(operation: "restore first.db", preparation: ["backup first.db"]),
@@ -127,7 +129,8 @@ import Testing
 
     @Test func `every operation has a case`() throws {
         let kinds = try Self.cases.map { try Fault(parsing: $0.operation).kind }
-        #expect(Set(kinds).isSuperset(of: FaultKind.operations))
+        // A rotation replaces one file atomically, and leaves nothing to resume.
+        #expect(Set(kinds + [.rotateCertificate]).isSuperset(of: FaultKind.operations))
     }
 
     /// The supervisor is killed after the first visible step, in a new cluster after the second, and so on.

@@ -70,7 +70,7 @@ import Testing
             exits 0 kill n3
             await is n3 ActiveState active
             exits 0 status -v
-            shows '^n3 +http.* 1$'
+            shows '^n3 +http.* 1 +[0-9.]+ kB$'
             exits 0 kill n3
             await is n3 ActiveState failed
             await grep -q 'n3 failed: start limit reached' state/tern/clusters/lab/supervisor.log
