@@ -2,7 +2,9 @@ import Faults
 import Histories
 import Verdicts
 
-/// An issue of etcd whose symptom a violation resembles. It labels findings, and never steers a search.
+/// An issue of etcd whose symptom a violation resembles.
+///
+/// It labels findings, and never steers a search.
 struct KnownIssue: Hashable, Sendable {
     let number: Int
     let title: String
