@@ -179,10 +179,11 @@ description: >-
 rate: 30
 clients: 12
 clientTimeout: 5s
-duration: 60s
+duration: 70s
 schedule:
-  - {at: 3s, fault: "backup backup.db"}
-  - {at: 15s, fault: "restore backup.db"}
+  # kube-apiserver 1.34 panics after the restore of a backup from before its first compaction.
+  - {at: 22s, fault: "backup backup.db"}
+  - {at: 35s, fault: "restore backup.db"}
 
 """##,
 "experiments/control-plane.yaml": ##"""
