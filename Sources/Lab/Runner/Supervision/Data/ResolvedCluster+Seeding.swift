@@ -39,7 +39,7 @@ extension ResolvedCluster {
     }
 
     private func load(_ data: InitialData, progress: (String) -> Void) async throws {
-        let scratch = "\(self.stateDirectory)/tern-generated"
+        let scratch = "\(self.stateDirectory)/tern-generated-\(UInt64.random(in: .min ... .max))"
         defer { try? Files.remove(scratch) }
         var snapshot = data.argument
         if case .generated(let bytes) = data {
@@ -81,7 +81,6 @@ extension ResolvedCluster {
 
     /// Fills a store with objects of this total size, and returns the path of its snapshot.
     private func generate(_ bytes: Int, in directory: String) async throws -> String {
-        try Files.remove(directory)
         try Files.makeDirectories(directory)
         defer { try? Files.remove("\(directory)/store") }
         let store = StandaloneStore(

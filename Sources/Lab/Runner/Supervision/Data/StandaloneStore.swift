@@ -19,7 +19,8 @@ struct StandaloneStore {
         let reservation = try PortReservation(count: 2, for: "\(self.cluster.name)/standalone")
         defer { withExtendedLifetime(reservation) {} }
         let port = reservation.ports.lowerBound
-        let log = "\(self.cluster.stateDirectory)/tern-standalone.log"
+        let log =
+            "\(self.cluster.stateDirectory)/tern-standalone-\(UInt64.random(in: .min ... .max)).log"
         let output = try Files.openForAppending(log)
         defer {
             Files.close(output)
