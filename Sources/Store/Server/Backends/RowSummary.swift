@@ -44,14 +44,16 @@ extension ReadTransaction {
     /// Scans the bucket `key` as `Backend` specifies, with summaries in place of the rows that have one.
     ///
     /// A row whose key or length is damaged matches no summary, so it is read and fails its checksum.
-    /// The exception is a key that has become that of a summary without a row, which only a scrub finds.
+    /// A damaged key may match a summary that an older release left behind, but then its own summary has no row,
+    /// so the rows on both sides of such a summary are verified.
     func scanRevisions(
         from start: Span<UInt8>,
         _ body: (_ key: Span<UInt8>, _ row: Span<UInt8>, _ rowBytes: Int) -> Bool
     ) {
         let (format, pages) = (self.environment.format, self.environment.pages)
         self.withCursor { rows in
-            self.withCursor { summaries in
+            self.withCursor { cursor in
+                var summaries = SummaryCursor(cursor, from: start, format)
                 var (key, row) = (MDB_val(), MDB_val())
                 var code = RowKey.with(.key, start) {
                     key = $0
@@ -61,33 +63,66 @@ extension ReadTransaction {
                 defer { walked.letGoOfStretch(pages) }
                 while code == 0, key.isIn(RowKey.mark(.key)) {
                     let (name, bytes) = (key.keyInBucket, row.mv_size - format.checksumBytes)
-                    let found =
-                        self.summary(of: name.span, rowBytes: bytes, summaries)
-                        ?? format.value(of: row, key: key)
+                    let summary = summaries.take(name, rowBytes: bytes)
+                    var (nextKey, nextRow) = (MDB_val(), MDB_val())
+                    code = mdb_cursor_get(rows, &nextKey, &nextRow, MDB_NEXT)
+                    let hasNext = code == 0 && nextKey.isIn(RowKey.mark(.key))
+                    let isBesideOrphan = summaries.precedes(hasNext ? nextKey.keyInBucket : nil)
+                    let found = (isBesideOrphan ? nil : summary) ?? format.value(of: row, key: key)
                     walked.add(name)
                     walked.add(found)
                     guard body(name.span, found.span, bytes) else { return }
-                    code = mdb_cursor_get(rows, &key, &row, MDB_NEXT)
+                    (key, row) = (nextKey, nextRow)
                 }
                 guard code == 0 || code == MDB_NOTFOUND else { Self.fail(code) }
             }
         }
     }
 
-    private func summary(
-        of key: Span<UInt8>,
-        rowBytes: Int,
-        _ cursor: OpaquePointer
-    ) -> UnsafeBufferPointer<UInt8>? {
-        guard rowBytes >= RowSummary.rowBytesMin else { return nil }
-        return RowKey.with(mark: RowKey.summaryMark, key) { key in
-            var row = MDB_val()
-            guard mdb_cursor_get(cursor, &key, &row, MDB_SET) == 0 else { return nil }
-            let summary = self.environment.format.value(of: row, key: key)
-            guard summary.count >= RowSummary.headBytes,
-                UInt32(littleEndian: row.mv_data.loadUnaligned(as: UInt32.self)) == rowBytes
-            else { return nil }
-            return UnsafeBufferPointer(rebasing: summary[RowSummary.headBytes...])
+}
+
+/// Walks the summaries beside their rows.
+private struct SummaryCursor {
+    private let cursor: OpaquePointer
+    private let format: RowFormat
+    private var key = MDB_val()
+    private var row = MDB_val()
+    /// The key of the current summary's row; nil after the last.
+    private var name: UnsafeBufferPointer<UInt8>?
+
+    init(_ cursor: OpaquePointer, from start: Span<UInt8>, _ format: RowFormat) {
+        (self.cursor, self.format) = (cursor, format)
+        RowKey.with(mark: RowKey.summaryMark, start) {
+            self.key = $0
+            self.move(MDB_SET_RANGE)
         }
+    }
+
+    private mutating func move(_ operation: MDB_cursor_op) {
+        let code = mdb_cursor_get(self.cursor, &self.key, &self.row, operation)
+        guard code == 0 || code == MDB_NOTFOUND else { ReadTransaction.fail(code) }
+        self.name = code == 0 && self.key.isIn(RowKey.summaryMark) ? self.key.keyInBucket : nil
+    }
+
+    /// Whether a summary is left before a key, or with nil at all.
+    func precedes(_ key: UnsafeBufferPointer<UInt8>?) -> Bool {
+        guard let name = self.name else { return false }
+        return key.map(name.lexicographicallyPrecedes) ?? true
+    }
+
+    /// Moves past a row's summary, and returns it unless it follows one without a row.
+    mutating func take(
+        _ key: UnsafeBufferPointer<UInt8>,
+        rowBytes: Int
+    ) -> UnsafeBufferPointer<UInt8>? {
+        let followsOrphan = self.precedes(key)
+        while self.precedes(key) { self.move(MDB_NEXT) }
+        guard self.name?.elementsEqual(key) == true else { return nil }
+        defer { self.move(MDB_NEXT) }
+        let summary = self.format.value(of: self.row, key: self.key)
+        guard !followsOrphan, summary.count >= RowSummary.headBytes,
+            UInt32(littleEndian: self.row.mv_data.loadUnaligned(as: UInt32.self)) == rowBytes
+        else { return nil }
+        return UnsafeBufferPointer(rebasing: summary[RowSummary.headBytes...])
     }
 }

@@ -60,7 +60,9 @@ extension LMDBStore {
     }
 
     /// `a` and `b` were put with summaries; d7cf727 then deleted `b`, put `c` and compacted.
-    @Test func `a stored file with a summary, an orphan and a row without one is read`() throws {
+    @Test func `a stored file with a summary, an orphan and a row without one is read`()
+        async throws
+    {
         let directory = try TemporaryDirectory()
         let path = "\(directory.path)/db"
         let sample = "\(BuiltTool.repository())/Tests/Store/Samples/format-2.db"
@@ -73,7 +75,21 @@ extension LMDBStore {
             return true
         }
         #expect(rows.flatMap(\.key) == Array("ac".utf8))
-        #expect(rows.map(\.value.count) == [0, 3_000])
+        // The row before the orphan is read too.
+        #expect(rows.map(\.value.count) == [3_000, 3_000])
+
+        // The key of `a` becomes that of the orphan.
+        var bytes = try Files.read(sample)
+        for range in bytes.ranges(of: [UInt8(ascii: "k")] + RevisionKey.encode(Revision(2))) {
+            bytes[range.lowerBound + 8] ^= 1
+        }
+        try Files.writeAtomically(bytes, to: "\(path).damaged")
+        await #expect(processExitsWith: .exitCode(1)) { [path = path as String] in
+            _ = try Keyspace(
+                checking: LMDBBackend(LMDBDatabase.open("\(path).damaged", skipsLargeRows: true))
+            )
+        }
+        withExtendedLifetime(directory) {}
     }
 
     enum Use: String, CaseIterable, Codable {

@@ -37,11 +37,16 @@ import Testing
 
     @Test func `the format is stable, and any change to a stream is refused`() throws {
         var store = try LMDBStore()
-        store.store.put(.alarm, [1], [2, 3])
+        store.store.put(.alarm, [1], [2, 3, 4])
         let bytes = try self.stream(of: &store, pieceBytes: 100)
-        let row: [UInt8] = [3, 0, 1, 0, 2, 0, 0, 0, 1, 2, 3]
-        let end: [UInt8] = [255, 255, 0, 0, 86, 207, 202, 58]
-        #expect(bytes == Array("ternrow1".utf8) + row + end)
+        let row: [UInt8] = [3, 1, 1, 0, 3, 0, 0, 0, 1, 2, 3, 4]
+        let end: [UInt8] = [255, 255, 0, 0, 243, 241, 98, 109]
+        #expect(bytes == Array("ternrow2".utf8) + row + end)
+        var (rows, tooLong) = (
+            RowStreamImport(into: try LMDBBuild(beside: store.path, store.options)), bytes
+        )
+        tooLong[15] ^= 0x40
+        #expect(throws: SnapshotImportError.self) { try rows.take(tooLong.span) }
         var variants = [bytes + [0]]
         for place in bytes.indices {
             var flipped = bytes

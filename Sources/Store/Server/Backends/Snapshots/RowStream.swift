@@ -4,8 +4,8 @@ import Synchronization
 
 // A database as one `ternd` sends it to another; numbers are little endian:
 //
-//     "ternrow1"
-//     for each row   0 its bucket   2 bytes of the key   4 bytes of the value   8 the key, then the value
+//     "ternrow2"
+//     for each row   0 its bucket   1 a check byte   2 bytes of the key   4 bytes of the value   8 the key, then the value
 //     at the end     0 0xFFFF       2 zero               4 the CRC-32C of everything before the end
 
 /// A snapshot's rows in the order of the file, so that the receiver writes its database once, as they arrive.
@@ -13,7 +13,7 @@ import Synchronization
 /// A bbolt file has to be stored before it can be read, and has no checksum.
 package final class RowStream: Sendable {
     /// The name of the format, and its first bytes; a bbolt file begins with a zero.
-    package static let format = "ternrow1"
+    package static let format = "ternrow2"
     static let headBytes = 8
     static let endMark: UInt64 = 0xFFFF
 
@@ -72,13 +72,17 @@ package final class RowStream: Sendable {
                 return false
             }
             let lengths = UInt64(key.count) << 16 | UInt64(value.count) << 32
-            Self.append(head: UInt64(bucket.rawValue) | lengths, to: &bytes)
+            let head = UInt64(bucket.rawValue) | lengths
+            Self.append(head: head | UInt64(Self.parity(of: head)) << 8, to: &bytes)
             bytes.append(copying: key)
             bytes.append(copying: value)
             return true
         }
         return next
     }
+
+    /// Zero for an intact head of a row; without this check, a damaged length would buffer gigabytes.
+    static func parity(of head: UInt64) -> UInt8 { withUnsafeBytes(of: head) { $0.reduce(0, ^) } }
 
     private static func append(head: UInt64, to bytes: inout [UInt8]) {
         withUnsafeBytes(of: head.littleEndian) { bytes.append(contentsOf: $0) }

@@ -53,7 +53,8 @@ package struct RowStreamImport: Sendable {
         }
         let key = start..<start + Int(head >> 16 & 0xFFFF)
         let value = key.upperBound..<key.upperBound + Int(head >> 32)
-        guard let bucket = UInt8(exactly: head & 0xFFFF).flatMap(Bucket.init), !key.isEmpty,
+        guard RowStream.parity(of: head) == 0, let bucket = Bucket(rawValue: UInt8(head & 0xFF)),
+            !key.isEmpty,
             value.count < Int32.max
         else { throw Self.refusal("a record has an invalid header") }
         guard value.upperBound <= bytes.count else { return nil }

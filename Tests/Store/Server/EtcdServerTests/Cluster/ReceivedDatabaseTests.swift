@@ -110,7 +110,7 @@ import Testing
         try await follower.restart()
         #expect(try await follower.read("k") == value)
         let logs = try fixture.members.map { try Files.readText($0.logPath) }
-        #expect(logs.joined().contains("ternrow1"))
+        #expect(logs.joined().contains("ternrow2"))
         try await follower.restart()
         try await follower.awaitLog("verified the backend's checksums")
     }
