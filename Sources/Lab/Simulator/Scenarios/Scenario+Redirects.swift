@@ -16,11 +16,16 @@ extension Scenario {
         stage.run(for: Stage.second + Stage.second / 100)
         for other in others { stage.world.cut(other, leader) }
         stage.have(leader, .write("once"))
-        if case .answered(let answer) = stage.have(others[0], .read("once")),
-            answer.results.first?.keyValues.first?.version ?? 0 > 1
-        {
-            stage.world.fail(.linearizability, "one write was applied twice")
+        // The first reads may fail while the others elect a leader.
+        var version: Int64?
+        for _ in 0..<5 where version == nil {
+            guard case .answered(let answer) = stage.have(others[0], .read("once")) else {
+                continue
+            }
+            version = answer.results.first?.keyValues.first?.version ?? 0
         }
+        if version == nil { stage.world.fail(.progress, "the majority answered no read") }
+        if version ?? 0 > 1 { stage.world.fail(.linearizability, "one write was applied twice") }
         if stage.revision(stage.have(leader, .write("resent"))) == nil {
             stage.world.fail(.progress, "a client of a member without a leader was not redirected")
         }
