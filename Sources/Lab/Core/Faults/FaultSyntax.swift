@@ -41,7 +41,12 @@ package struct FaultOption: Sendable {
     package var letter: Character?
     package let help: String
 
-    var usage: String { "[--\(self.name)\(self.value.map { " " + $0.uppercased() } ?? "")]" }
+    package var isRequired = false
+
+    var usage: String {
+        let text = "--\(self.name)\(self.value.map { " " + $0.uppercased() } ?? "")"
+        return self.isRequired ? text : "[\(text)]"
+    }
 
     static let force = Self(
         name: "force",

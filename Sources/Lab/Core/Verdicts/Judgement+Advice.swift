@@ -81,7 +81,8 @@ extension Judgement {
 
     private var busyMachine: [String] {
         guard self.status == .inconclusive, let delay = self.course.delay,
-            delay.length >= 100_000_000
+            delay.length >= 100_000_000,
+            delay.complaint != nil || !self.course.faults.contains(where: \.missedItsPoint)
         else { return [] }
         return [
             "\(delay.complaint == nil ? "Possible cause" : "Cause"): this machine was busy, and the lab ran up to"

@@ -128,7 +128,9 @@ public struct WatchWorkload: Workload {
         switch self.clients[client].random.below(10) {
         case ..<3: return 0
         case ..<8: return max(1, self.newest - Int64(self.clients[client].random.below(150)))
-        default: return self.newest + 1 + Int64(self.clients[client].random.below(20))
+        default:
+            return self.newest + 1
+                + Int64(self.clients[client].random.below(self.options.watchAhead ?? 20))
         }
     }
 

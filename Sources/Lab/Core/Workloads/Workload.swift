@@ -91,6 +91,8 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
     public var mix: [Kind]?
     /// Whether `watch` always compacts at the newest revision.
     public var compactsNewest: Bool?
+    /// The most revisions by which a watch of `watch` starts in the future; nil for 20.
+    public var watchAhead: Int?
     /// Whether the watches of a client share one stream.
     public var sharesStream: Bool?
     /// The wait of a slow reader after each message of a watch, in nanoseconds.

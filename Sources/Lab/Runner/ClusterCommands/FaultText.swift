@@ -72,7 +72,10 @@ package enum FaultText {
         guard record.outcome == .effective else {
             return record.outcome == .ineffective ? "DID NOT TAKE EFFECT" : "DID NOT HEAL"
         }
-        if record.missedItsPoint { return "took effect, but missed its crash point" }
+        if record.missedItsPoint {
+            return record.fault.threadDelay == nil
+                ? "took effect, but missed its crash point" : "held no thread"
+        }
         let during = record.probes.filter { $0.phase == .during }
         let silent = during.filter { !$0.wasAsked }
         guard let reason = silent.first?.hindrance else { return "took effect" }

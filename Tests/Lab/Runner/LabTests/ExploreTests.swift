@@ -63,15 +63,15 @@ import Verdicts
         let shell = try Shell(
             experiment: """
                 flags: {strict-reconfig-check: false}
-                workload: {kind: watch, mix: [register], sharedStream: true, readDelay: 10ms, compactNewest: true, membership: true}
+                workload: {kind: watch, mix: [register], sharedStream: true, readDelay: 10ms, compactNewest: true, watchAhead: 200, membership: true}
                 rate: 100
                 duration: 10s
                 schedule:
-                - {at: 0s, when: defragmenting, fault: 'pause @trigger', for: 200ms}
+                - {at: 0s, when: defragmenting, fault: 'pause @trigger', for: 200ms, optional: true}
                 - {at: 1s, fault: defrag n2}
                 - {at: 3s, when: after cas, fault: 'delay @trigger 20ms --at sync:*.wal', for: 1s}
                 - {at: 4s, fault: 'slow-disk n1 10ms --file *.wal', for: 1s}
-                - {at: 4s, when: campaigning, fault: 'slow @trigger @clients 10ms', for: 200ms}
+                - {at: 4s, when: campaigning, fault: 'slow @trigger @clients 10ms', for: 200ms, optional: true}
                 - {at: 5s, fault: move-leader @followers}
                 """
         )

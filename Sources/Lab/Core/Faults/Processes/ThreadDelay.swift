@@ -40,7 +40,14 @@ extension FaultKind {
     public static let delay: FaultKind = FaultKind(
         "delay",
         operands: .member.then("LATENCY", "a time such as 200ms"),
-        options: [.point],
+        options: [
+            FaultOption(
+                name: "at",
+                value: "point",
+                help: "The crash point at which threads are held, as for kill.",
+                isRequired: true
+            )
+        ],
         example: "n1 200ms --at @apply --for 5s",
         summary: "Delay one thread of a member at a function or a system call.",
         details:

@@ -47,16 +47,27 @@ package actor ThreadDelayDriver: FaultDriver {
 
     package func apply(_ fault: ActiveFault) {
         var random = SeededRandom(seed: ~fault.seed)
-        let (point, arm) = self.candidates[random.below(self.candidates.count)]
-        self.point = point
-        self.holding = Task { while !Task.isCancelled, await self.hold(in: arm()) {} }
+        var index = random.below(self.candidates.count)
+        self.holding = Task {
+            while !Task.isCancelled {
+                let (point, arm) = self.candidates[index % self.candidates.count]
+                self.point = point
+                guard await self.hold(in: arm()) else { return }
+                if self.holds == 0 { index += 1 }
+            }
+        }
     }
 
     /// False if the process cannot reach the point any more.
+    ///
+    /// Until the first hold, each point of a group gets only a short wait.
     private func hold(in trap: any ThreadTrap) async -> Bool {
-        while [.arming, .armed].contains(trap.state),
+        var polls = self.holds == 0 && self.candidates.count > 1 ? 200 : .max
+        while [.arming, .armed].contains(trap.state), polls > 0,
             (try? await Task.sleep(for: .milliseconds(2))) != nil
-        {}
+        {
+            if trap.state == .armed { polls -= 1 }
+        }
         let state = trap.state
         if case .failed(let error) = state { self.failure = "\(error)" }
         if state == .holding {
@@ -65,7 +76,7 @@ package actor ThreadDelayDriver: FaultDriver {
         }
         // The release waits for the tracer, also after a heal.
         await Task { await trap.release() }.value
-        return state == .holding
+        return [.holding, .armed].contains(state)
     }
 
     package func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {

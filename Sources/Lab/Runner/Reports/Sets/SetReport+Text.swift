@@ -71,7 +71,7 @@ extension SetReport {
     package var remarks: [String] {
         guard self.set.findings == nil else {
             let undecided = self.set.runs.filter { $0.verdict == .inconclusive }.prefix(5).map {
-                "\($0.directory ?? "a run"): \($0.sentence)"
+                ($0.directory.map { "\($0): " } ?? "") + $0.sentence
             }
             return self.set.sortedFindings.flatMap {
                 [$0.title, "  \($0.sentence)", "  \($0.counts)", "  \($0.directory)"]

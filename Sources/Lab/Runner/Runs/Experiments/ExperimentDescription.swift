@@ -238,6 +238,13 @@ package enum ExperimentDescription {
             write: { $0.compactsNewest.map(JSONText.boolean) }
         )
         keys.add(
+            "watchAhead",
+            .integer(1...1_000_000),
+            "The most revisions by which a watch of the workload watch starts in the future. Default: 20.",
+            read: { $0.watchAhead = $1.integer },
+            write: { $0.watchAhead.map { .integer($0) } }
+        )
+        keys.add(
             "sharedStream",
             .boolean,
             "Whether all watches of a client share one stream. Default: false.",

@@ -132,13 +132,14 @@ package struct Explorer: Sendable {
         child.keepsOverdue = true
         let finished = try await child.run(within: Self.runLimit)
         guard finished != nil || !Task.isCancelled else { return nil }
-        let sample =
+        var sample =
             finished
             ?? RunSample(
                 verdict: .inconclusive,
                 sentence:
-                    "\(ChildRun.failurePrefix)seed \(seed) took more than \(SpanText.print(Self.runLimit))"
+                    "\(ChildRun.failurePrefix)it took more than \(SpanText.print(Self.runLimit))"
             )
+        if sample.directory == nil { sample.sentence += " (seed \(seed))" }
         try FindingFolder.deleteData(ofRun: child.path)
         return Result(
             seed: seed,

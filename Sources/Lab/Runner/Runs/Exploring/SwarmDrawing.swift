@@ -16,26 +16,22 @@ struct SwarmDrawing {
     static let flags: KeyValuePairs = [
         "snapshot-count": ["10", "50", "300"],
         "experimental-snapshot-catchup-entries": ["10", "100"],
-        "backend-batch-interval": ["1ms", "10ms", "2s", "60s"],
+        "backend-batch-interval": ["1ms", "2s", "60s"],
         "backend-batch-limit": ["1", "20", "1000000"],
-        "experimental-compaction-batch-limit": ["2", "10", "50"],
+        "experimental-compaction-batch-limit": ["1", "2", "10", "50"],
         "experimental-watch-progress-notify-interval": ["100ms", "500ms"],
         "experimental-enable-lease-checkpoint": ["true"], "pre-vote": ["true", "false"],
         "max-wals": ["1"],
     ]
-    private static let faults: [[FaultKind]] = [
-        [.kill], [.kill], [.kill], [.kill], [.pause], [.pause], [.stop, .restart], [.delay],
-        [.delay], [.isolate], [.isolate, .cut, .blackhole], [.slow],
-        [.slowDisk], [.powerLoss], [.powerLoss], [.failedSync], [.slowCPU], [.compact], [.defrag],
-        [.moveLeader], [.add, .promote, .remove], [.replace],
-    ]
 
     private var random: SeededRandom
     private let seed: UInt64
+    private var focus = SearchFocus.broad
 
     init(seed: UInt64) {
         self.seed = seed
         self.random = SeededRandom(seed: ~seed)
+        if self.random.chance(0.75) { self.focus = .on(self.one(of: CrashPointGroup.allCases)) }
     }
 
     private mutating func one<Value>(of values: [Value]) -> Value {
@@ -48,9 +44,10 @@ struct SwarmDrawing {
 
     /// The name of a shipped cluster.
     mutating func cluster() -> String {
-        self.one(of: [
-            "one", "one", "three", "three", "three", "three", "three", "three", "five", "secure",
-        ])
+        self.one(
+            of: ["three", "three", "three", "three", "three", "five", "secure"]
+                + (self.focus.needsPeers ? [] : ["one", "one", "one"])
+        )
     }
 
     /// `flags` are the names of those that the store accepts.
@@ -69,8 +66,11 @@ struct SwarmDrawing {
             of: experiment.expectations.watch || experiment.expectations.users
                 ? [4, 6] : [6, 12, 24]
         )
-        experiment.rate = self.one(of: [100, 200, 300])
-        experiment.clientTimeout = self.time(1_000, 1_000, 8_000)
+        // Some states last only while no request arrives. Locks and users have few successful requests.
+        experiment.rate =
+            [.users, .lock].contains(experiment.workload.kind)
+            ? 300 : self.one(of: [cluster.members.count == 1 ? 100 : 60, 150, 300])
+        experiment.clientTimeout = self.time(300, 1_000, 8_000)
         let election = self.one(of: [300, 500, 1_000])
         var settings = [
             ("election-timeout", "\(election)"), ("heartbeat-interval", "\(election / 10)"),
@@ -78,11 +78,14 @@ struct SwarmDrawing {
         ]
         for (name, values) in Self.flags {
             let value = self.one(of: values)
-            if self.random.chance(0.5), flags.contains(name) { settings.append((name, value)) }
+            if self.random.chance(0.4) || self.focus.flags.contains(name), flags.contains(name) {
+                settings.append((name, value))
+            }
         }
         experiment.flags = settings.map { .init($0, values: [$1]) }
         // A small cluster may allow none of the drawn faults.
-        for _ in 0..<10 where experiment.steps.isEmpty {
+        for attempt in 0..<20 where experiment.steps.isEmpty {
+            if attempt == 10 { self.focus = .broad }
             experiment.steps = self.steps(of: experiment, on: cluster).filter {
                 capabilities.obstacle(to: $0.fault) == nil
             }
@@ -99,15 +102,14 @@ struct SwarmDrawing {
 
     private mutating func workload(on cluster: ResolvedCluster) -> WorkloadOptions {
         let isShared = cluster.data != nil || cluster.kubernetes != nil
-        let kinds: [WorkloadOptions.Kind] =
-            [.register, .register, .kubernetes, .watch, .watch, .watch, .watch, .lease, .lease]
-            + (isShared ? [] : [.transactions])
+        let isAllowed = { (kind: WorkloadOptions.Kind) in !isShared || kind != .transactions }
+        let kinds = WorkloadOptions.Kind.mixable.filter(isAllowed)
         var workload = WorkloadOptions(
-            kind: cluster.users != nil && !isShared && self.random.chance(0.7)
-                ? .users : self.one(of: kinds + [.lock])
+            kind: cluster.users != nil && !isShared && self.random.chance(0.5)
+                ? .users : self.one(of: self.focus.workloads.filter(isAllowed))
         )
-        if kinds.contains(workload.kind), self.random.chance(0.3) {
-            workload.mix = [self.one(of: kinds)]
+        if kinds.contains(workload.kind), self.random.chance(0.2) {
+            workload.mix = [self.one(of: kinds.filter { [first = workload.kind] in $0 != first })]
         }
         (workload.keys, workload.valueSize) = (
             workload.kind == .lock ? 2 : self.one(of: [2, 4, 10, 40]),
@@ -119,6 +121,9 @@ struct SwarmDrawing {
             workload.parts.flatMap { $0.resolvedWeights.filter { $0.weight >= 20 }.map(\.action) }
             + ["grant", "watch", "write"]
         workload.weights = workload.resolvedWeights.map { usual in
+            if self.focus.actions.contains(usual.action) {
+                return .init(usual.action, usual.weight + self.one(of: [10, 30, 90]))
+            }
             let mayLack = kinds.contains(workload.kind) && !needed.contains(usual.action)
             return .init(
                 usual.action,
@@ -126,9 +131,13 @@ struct SwarmDrawing {
             )
         }
         guard workload.kinds.contains(where: \.hasWatches) else { return workload }
-        if self.random.chance(0.4) { workload.compactsNewest = true }
+        if self.random.chance(0.6) { workload.compactsNewest = true }
+        if self.random.chance(0.5) { workload.watchAhead = self.one(of: [200, 1_000]) }
         if self.random.chance(0.4) { workload.sharesStream = true }
-        if self.random.chance(0.25) { workload.readDelay = self.time(20, 200) }
+        // Without timely events, the checker cannot place the expiry of many leases.
+        if self.random.chance(0.25), !workload.kinds.contains(.lease) {
+            workload.readDelay = self.time(20, 200)
+        }
         return workload
     }
 
@@ -136,20 +145,18 @@ struct SwarmDrawing {
         of experiment: Experiment,
         on cluster: ResolvedCluster
     ) -> [ScheduledFault] {
-        let kinds = (0...self.random.below(3)).flatMap { _ in self.one(of: Self.faults) }
-        let longest = self.time(400, 400, 2_000, 6_000)
-        var nemesis = Nemesis(
-            choices: kinds.map { .init($0, weight: self.one(of: [1, 4])) },
-            interval: 500 * Self.millisecond...1_500 * Self.millisecond,
-            duration: longest / 2...longest,
-            overlap: self.one(of: [1, 1, 2]),
-            quiet: 2_000 * Self.millisecond
-        )
-        if kinds.contains(.delay) || self.random.chance(0.6) {
-            let groups = self.groups(of: experiment, on: cluster)
-            nemesis.crashPoints = (0..<2).map { _ in .group(self.one(of: groups)) }
+        var kinds = self.one(of: self.focus.faults)
+        while kinds.count < 4, self.random.chance(self.focus.group == nil ? 0.6 : 0.25) {
+            kinds += self.one(of: SearchFocus.broad.faults)
         }
-        var steps = nemesis.schedule(
+        if cluster.members.count >= 3, self.focus.group == .snapshot, self.random.chance(0.7) {
+            // It needs the other members, so it replaces the drawn faults.
+            return self.step("isolate @any --until snapshot", at: 1_500, for: nil)
+                + self.conditionalSteps(among: [
+                    .activity(.sendingSnapshot), .activity(.receivingSnapshot),
+                ])
+        }
+        var steps = self.nemesis(of: kinds, for: experiment, on: cluster).schedule(
             members: cluster.members.map(\.name),
             length: Self.duration,
             seed: self.random.next()
@@ -166,36 +173,61 @@ struct SwarmDrawing {
             steps[index].at += 1_000 * Self.millisecond
             if let file { steps[index].fault = steps[index].fault.limited(to: file) }
         }
-        var conditions = experiment.workload.requestActions.map(FaultCondition.after)
-        conditions = [self.one(of: conditions), .activity(.campaigning)]
-        if kinds.contains(.compact) || experiment.workload.requestActions.contains("compact") {
-            conditions += [.activity(.compacting), .activity(.compacting)]
-        }
-        if kinds.contains(.defrag) { conditions.append(.activity(.defragmenting)) }
-        if cluster.members.count >= 3,
-            experiment.flags.contains(where: { $0.name == "snapshot-count" }),
-            self.random.chance(0.35)
-        {
-            // It needs the other members, so it replaces the drawn faults.
-            steps = self.step("isolate @any --until snapshot", at: 1_000, for: nil)
-            conditions = [.activity(.sendingSnapshot), .activity(.receivingSnapshot)]
-        }
-        guard !steps.isEmpty, self.random.chance(0.4) else { return steps }
-        let (condition, fault) = (
-            self.one(of: conditions),
-            self.one(of: [
-                "kill @trigger", "kill @trigger", "pause @trigger", "defrag @trigger", "compact",
-            ])
-        )
+        guard !steps.isEmpty else { return [] }
+        let request = FaultCondition.after(action: self.one(of: experiment.workload.requestActions))
         return steps
-            + [1_000, 4_000, 7_000].flatMap {
-                self.step(
-                    fault,
-                    at: $0,
-                    for: min(longest, 2_000 * Self.millisecond),
-                    when: condition
-                )
-            }
+            + self.conditionalSteps(among: [request] + self.focus.activities.map { .activity($0) })
+    }
+
+    private mutating func nemesis(
+        of kinds: [FaultKind],
+        for experiment: Experiment,
+        on cluster: ResolvedCluster
+    ) -> Nemesis {
+        let choices = kinds.map { kind in
+            // Short crashes leave time for many. A stall must outlast timeouts, and a delay must meet its point.
+            let longest: Int64 =
+                switch kind {
+                case .delay, .slowDisk, .failedSync:
+                    self.time(2_000, cluster.members.count == 1 ? 2_000 : 6_000)
+                case _ where cluster.members.count == 1: self.time(200)
+                case .kill, .powerLoss, .stop: self.time(200, 200, 2_000)
+                default: self.time(400, 3_000, 6_000)
+                }
+            return Nemesis.Choice(
+                kind,
+                weight: self.one(of: [1, 3]),
+                duration: longest / 2...longest
+            )
+        }
+        // A single member serves nobody until it has elected itself again.
+        let interval = self.time(cluster.members.count == 1 ? 2_400 : 1_200)
+        var nemesis = Nemesis(
+            choices: choices,
+            interval: interval / 2...interval,
+            overlap: self.one(of: [1, 2]),
+            quiet: 2_000 * Self.millisecond
+        )
+        if kinds.contains(.delay) || self.random.chance(0.6) {
+            let groups = self.groups(of: experiment, on: cluster)
+            nemesis.crashPoints =
+                groups.first { $0 == self.focus.group }.map { [.group($0)] }
+                ?? (0..<2).map { _ in .group(self.one(of: groups)) }
+        }
+        return nemesis
+    }
+
+    /// In some runs, one fault on one of the conditions, three times.
+    private mutating func conditionalSteps(among conditions: [FaultCondition]) -> [ScheduledFault] {
+        guard self.random.chance(0.4) else { return [] }
+        let condition = self.one(of: conditions)
+        let fault = self.one(of: [
+            "kill @trigger", "kill @trigger", "pause @trigger", "defrag @trigger", "compact",
+        ])
+        let duration = self.time(200, 200, 1_500)
+        return [2_000, 5_000, 8_000].flatMap {
+            self.step(fault, at: $0, for: duration, when: condition)
+        }
     }
 
     /// The groups of crash points that this experiment reaches.
@@ -204,7 +236,8 @@ struct SwarmDrawing {
         var groups: [CrashPointGroup] = [.wal, .apply, .defrag]
         guard cluster.storeKind == .etcd else { return groups }
         if !experiment.flags.contains(where: { $0.values == ["60s"] }) { groups.append(.backend) }
-        if experiment.flags.contains(where: { $0.name == "snapshot-count" }) {
+        if experiment.flags.contains(where: { $0.name == "snapshot-count" && $0.values != ["300"] })
+        {
             groups.append(.snapshot)
         }
         return groups + [.compaction, .read] + (experiment.expectations.watch ? [.watch] : [])

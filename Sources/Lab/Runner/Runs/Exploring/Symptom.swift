@@ -4,7 +4,7 @@ import Reports
 import Verdicts
 
 /// A failure of a run, reduced to the features by which a search groups its findings.
-struct Symptom: Hashable, Sendable {
+struct Symptom: Sendable {
     let kind: String
     let sentence: String
     /// The message and the place of a crash, without numbers and arguments.
@@ -17,8 +17,9 @@ struct Symptom: Hashable, Sendable {
             ?? self.kind
     }
 
-    /// The first crash and the first other violation of a run, since later ones may follow from them.
+    /// The first crash of a run, and the first violation of its data or else of each other guarantee.
     ///
+    /// Later violations may follow from those, so they count only if they resemble another known issue.
     /// A cluster that hangs violates nothing, but has a symptom too.
     static func all(ofRun path: String, _ sample: RunSample) throws -> [Symptom] {
         guard sample.verdict != .holds, sample.directory != nil else { return [] }
@@ -27,14 +28,19 @@ struct Symptom: Hashable, Sendable {
         var symptoms = findings.filter { $0.kind == "member-crash" }.prefix(1).map {
             Symptom(kind: $0.kind, sentence: $0.sentence, crash: Self.signature(of: $0))
         }
-        if let other = findings.first(where: { $0.kind != "member-crash" }) {
-            symptoms.append(
-                Symptom(
-                    kind: other.kind,
-                    sentence: other.sentence,
-                    issue: KnownIssue(resembling: other, in: judgement.course)
-                )
+        let others = findings.filter { $0.kind != "member-crash" }
+        var subjects: Set<String> = []
+        for other in others.first(where: { $0.subject == "data" }).map({ [$0] }) ?? others {
+            let symptom = Symptom(
+                kind: other.kind,
+                sentence: other.sentence,
+                issue: KnownIssue(resembling: other, in: judgement.course)
             )
+            if subjects.insert(other.subject).inserted || symptom.issue != nil,
+                !symptoms.contains(where: { $0.name == symptom.name })
+            {
+                symptoms.append(symptom)
+            }
         }
         guard symptoms.isEmpty else { return symptoms }
         if let result = judgement.results.first(where: { $0.status == .violated }) {
@@ -65,5 +71,14 @@ struct Symptom: Hashable, Sendable {
             .first
         return String(message)
             + (line.contains("runtime error") ? frame.map { " in \($0)" } ?? "" : "")
+    }
+}
+
+extension Finding {
+    /// The part of the store's guarantees that it violates.
+    var subject: String {
+        ["watch", "lease", "member", "lock"].first {
+            self.kind.hasPrefix("\($0)-") && self.kind != "watch-differs"
+        } ?? "data"
     }
 }

@@ -9,6 +9,8 @@ struct ConditionWatcher {
     /// The length of each log that was read.
     private var offsets: [String: UInt64] = [:]
     private var since: Int64
+    /// The lines after the start of the activity that was found last.
+    private var rest = Data()
 
     init(_ condition: FaultCondition, in session: RunSession) {
         self.condition = condition
@@ -32,14 +34,27 @@ struct ConditionWatcher {
             var found: String?
             for member in self.session.script.members {
                 let lines = self.newLines(of: member)
-                if Self.marks(of: activity).contains(where: {
-                    lines.range(of: Data($0.utf8)) != nil
-                }) {
-                    found = member
+                if let start = Self.end(ofLast: Self.marks(of: activity).start, in: lines) {
+                    (found, self.rest) = (member, lines[start...])
                 }
             }
             return found
         }
+    }
+
+    /// The time at which a member was seen to end its activity; nil if the task is cancelled first.
+    func endOfActivity(of member: String) async -> Int64? {
+        guard case .activity(let activity) = self.condition else { return nil }
+        var watcher = self
+        while Self.end(ofLast: Self.marks(of: activity).end, in: watcher.rest) == nil {
+            guard (try? await Task.sleep(for: .milliseconds(1))) != nil else { return nil }
+            watcher.rest = watcher.newLines(of: member)
+        }
+        return self.session.recorder.clock.origin + self.session.recorder.clock.now
+    }
+
+    private static func end(ofLast marks: [String], in lines: Data) -> Int? {
+        marks.compactMap { lines.range(of: Data($0.utf8), options: .backwards)?.upperBound }.max()
     }
 
     private mutating func newLines(of member: String) -> Data {
@@ -58,15 +73,29 @@ struct ConditionWatcher {
         return lines
     }
 
-    /// The words with which `ternd`, etcd 3.5 and later, and etcd 3.4 log the start of an activity.
-    private static func marks(of activity: FaultCondition.Activity) -> [String] {
+    /// The words with which `ternd`, etcd 3.5 and later, and etcd 3.4 log the start and the end of an activity.
+    private static func marks(
+        of activity: FaultCondition.Activity
+    ) -> (start: [String], end: [String]) {
         switch activity {
-        case .sendingSnapshot: ["sending database snapshot", "start to send database snapshot"]
-        case .receivingSnapshot: ["receiving database snapshot"]
-        case .compacting: ["compact tree index", "store.index: compact"]
-        case .defragmenting: ["starting defragment", "starting to defragment"]
+        case .sendingSnapshot:
+            (
+                ["sending database snapshot", "start to send database snapshot"],
+                ["sent database snapshot", "sent out successfully"]
+            )
+        case .receivingSnapshot:
+            (["receiving database snapshot"], ["received and saved database snapshot"])
+        case .compacting:
+            (["compact tree index", "store.index: compact"], ["finished scheduled compaction"])
+        case .defragmenting:
+            (["starting defragment", "starting to defragment"], ["finished defragment"])
         case .campaigning:
-            ["starting pre-vote", "starting election", "became pre-candidate", "became candidate"]
+            (
+                [
+                    "starting pre-vote", "starting election", "became pre-candidate",
+                    "became candidate",
+                ], ["elected leader", "changed leader"]
+            )
         }
     }
 }

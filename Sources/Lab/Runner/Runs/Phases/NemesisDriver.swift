@@ -80,8 +80,16 @@ final class NemesisDriver: Sendable {
             else { return }
             guard let member = watcher.member(), self.queue.enterIfClear(index) else { continue }
             self.recorder.note("\(member) met the condition \"\(condition)\"")
-            if let record = await self.inject(index, trigger: member), let duration = step.duration
-            {
+            let ending = Task { [watcher] in await watcher.endOfActivity(of: member) }
+            let record = await self.inject(index, trigger: member)
+            ending.cancel()
+            guard let record else { return }
+            if let end = await ending.value, let begun = record.effectiveStart, end < begun {
+                let sentence =
+                    "The fault \"\(record.fault)\" took effect after \(member) had finished \(condition); use more data, or a crash point."
+                if step.isOptional { self.recorder.note(sentence) } else { self.doubt(sentence) }
+            }
+            if let duration = step.duration {
                 await self.awaitEnd(of: record, after: duration, start: start)
             }
             return

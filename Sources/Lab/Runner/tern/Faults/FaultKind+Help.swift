@@ -4,7 +4,10 @@ import Faults
 extension FaultKind {
     /// The command's line under USAGE.
     var synopsis: String {
-        (["tern", self.rawValue] + self.placeholders + ["[<options>]"]).joined(separator: " ")
+        (["tern", self.rawValue] + self.placeholders
+            + self.options.filter(\.isRequired).map { "--\($0.name) <\($0.value ?? "")>" } + [
+                "[<options>]"
+            ]).joined(separator: " ")
     }
 
     /// The command's entry under ARGUMENTS; hidden if it takes none.

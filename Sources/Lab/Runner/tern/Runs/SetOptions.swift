@@ -49,8 +49,10 @@ extension OutputFormat {
             report.remarks.map(Screen.output.prose),
             [
                 "report  \(Screen.shortened(path: directory.report))",
+                report.set.findings?.isEmpty == false
+                    ? "folders \(Screen.shortened(path: directory.file("findings")))" : nil,
                 "rerun   \(report.set.reproduce)", "",
-            ],
+            ].compactMap(\.self),
         ]
         let text = blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(
             separator: "\n\n"

@@ -1,0 +1,63 @@
+import Faults
+import Histories
+import Verdicts
+
+/// The features of a violation and its run by which known issues are told apart.
+struct ViolationContext {
+    let finding: Finding
+    let history: History
+    /// The end of the witness, and the faults before it.
+    private let end: Int64
+    private let faults: [Fault]
+
+    init(of finding: Finding, in course: RunCourse) {
+        let end = finding.witness.map { course.history.operations[$0].ret }.max() ?? .max
+        (self.finding, self.history, self.end) = (finding, course.history, end)
+        self.faults = course.faults.filter { $0.requestedStart <= end }.map(\.fault)
+    }
+
+    func isKind(_ kinds: String...) -> Bool { kinds.contains(self.finding.kind) }
+    func mentions(_ words: String) -> Bool { self.finding.detail.contains(words) }
+
+    var isInData: Bool { self.finding.subject == "data" }
+    var isBehind: Bool {
+        self.isKind("stale-read", "write-in-the-past", "duplicate-revision", "lost-write")
+    }
+    var isGap: Bool {
+        self.isKind("watch-bookmarkable", "watch-resumable", "watch-atomic", "watch-reliable")
+    }
+    var missesDeletion: Bool {
+        self.isGap && self.mentions("the deletion of") && self.hasCompaction
+    }
+
+    var hasCrash: Bool { self.faults.contains { $0.signal != nil || $0.kind == .failedSync } }
+    var hasStall: Bool { self.faults.contains { [.pause, .slowDisk, .delay].contains($0.kind) } }
+    var hasDefrag: Bool {
+        self.faults.contains { $0.kind == .defrag || $0.crashPoint?.group == .defrag }
+    }
+    var hasCompaction: Bool { self.history.operations.contains { $0.kind == .compaction } }
+    var hasSnapshot: Bool {
+        self.history.events(of: SymptomEvent.self).contains { $0.event.kind == .installedSnapshot }
+    }
+
+    /// Whether the last compaction was at a revision that only deleted keys.
+    var hasCompactedDeletion: Bool {
+        let compaction = self.history.operations.last {
+            $0.kind == .compaction && $0.outcome != .fail && $0.call < self.end
+        }
+        return self.history.operations.contains {
+            $0.revision == compaction?.argument && self.history.wrote($0)
+                && self.history.steps[$0.success].allSatisfy {
+                    if case .delete = $0 { true } else { false }
+                }
+        }
+    }
+
+    /// Whether a transaction that writes was rejected for the revision of one of its reads.
+    var hasFailedRead: Bool {
+        self.history.operations.contains {
+            $0.outcome == .fail && self.history.operationClass($0) == .write
+                && self.history.labels[Int($0.error)].contains("required revision")
+        }
+    }
+}
