@@ -57,6 +57,11 @@ extension Experiment {
                     + " correct the name, or use a group such as @wal"
             )
         }
+        try self.checkOperations(of: schedule, on: cluster)
+        try self.checkWorkload(under: schedule, on: cluster)
+    }
+
+    private func checkOperations(of schedule: FaultSchedule, on cluster: ResolvedCluster) throws {
         if self.workload.kind == .lock,
             schedule.steps.contains(where: \.fault.startsEpoch)
         {
@@ -94,15 +99,6 @@ extension Experiment {
                     "a restore repeats the revisions by which \"exclusive\" may order claims; add --bump-revision N --mark-compacted"
             )
         }
-        if self.workload.kind == .api,
-            self.pinning != nil || self.workload.sharesStream == true
-                || self.workload.readDelay != nil
-        {
-            throw UnfitExperiment(
-                description:
-                    "clientPinning, sharedStream and readDelay do not apply to the workload \"api\""
-            )
-        }
         if self.isSequential,
             let (_, next) = zip(schedule.steps, schedule.steps.dropFirst()).first(where: {
                 $0.end ?? 0 > $1.at
@@ -111,6 +107,18 @@ extension Experiment {
             throw UnfitExperiment(
                 description:
                     "\"\(next)\" overlaps the step before it, which a sequential schedule cannot do"
+            )
+        }
+    }
+
+    private func checkWorkload(under schedule: FaultSchedule, on cluster: ResolvedCluster) throws {
+        if self.workload.kind == .api,
+            self.pinning != nil || self.workload.sharesStream == true
+                || self.workload.readDelay != nil
+        {
+            throw UnfitExperiment(
+                description:
+                    "clientPinning, sharedStream and readDelay do not apply to the workload \"api\""
             )
         }
         if self.clients < self.workload.kinds.count {
