@@ -49,6 +49,8 @@ public struct WALRecordEncoder: Sendable {
         self.crc = crc
     }
 
+    mutating func reserve(_ count: Int) { self.bytes.reserveCapacity(self.bytes.count + count) }
+
     public mutating func take() -> [UInt8] {
         let taken = self.bytes
         self.bytes = []

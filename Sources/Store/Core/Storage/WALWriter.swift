@@ -81,6 +81,8 @@ public struct WALWriter: Sendable {
     var spareBytes = 0
     private var pending: [Entry] = []
     private var pendingState: HardState
+    /// Reused for each state record.
+    private var scratch = WireWriter()
 
     init(
         segments: [Segment],
@@ -169,6 +171,7 @@ public struct WALWriter: Sendable {
         var bound = 128
         for entry in self.pending { bound += 96 + entry.data.count }
         self.makeRoom(bound, &steps)
+        self.encoder.reserve(bound)
         for entry in self.pending {
             self.encoder.append(
                 entry: entry.type.rawValue,
@@ -204,9 +207,14 @@ public struct WALWriter: Sendable {
     /// Ends the batch with the state and hands it over.
     private mutating func write(_ steps: inout [DiskStep]) {
         self.state = self.pendingState
-        if self.state != HardState() { self.encoder.append(.state, self.state.encode()) }
+        if self.state != HardState() {
+            self.scratch.removeAll()
+            self.state.write(to: &self.scratch)
+            self.encoder.append(.state, self.scratch.bytes)
+        }
         let bytes = self.encoder.take()
         let file = self.current.file
+        steps.reserveCapacity(2)
         steps.append(.write(file, offset: self.offset, bytes: bytes))
         #if PlantedBugs
         if !PlantedBug.syncSkipped.isAlive { steps.append(.sync(file)) }
