@@ -31,7 +31,7 @@ package struct SearchFinding: Sendable, Codable {
     }
 
     package var counts: String {
-        "In \(Figures.quantity(self.seeds.count, "run")), first with seed \(self.seeds.first ?? 0) after \(self.foundAfter / 1_000_000_000) s\(self.issue == nil ? "" : ", as \(self.kinds.joined(separator: ", "))")."
+        "In \(Figures.quantity(self.seeds.count, "run")), first with seed \(self.seeds.first ?? 0) after \(self.foundAfter / 1_000_000_000) s\(self.kinds == [self.symptom] ? "" : ", as \(self.kinds.joined(separator: ", "))")."
             + (self.shrunkTo.map { " Shrunk to \($0)." } ?? "")
             + (self.replays == 0
                 ? ""

@@ -1,5 +1,4 @@
 import Histories
-import Verdicts
 
 /// An issue of etcd whose symptom a violation resembles.
 ///
@@ -23,10 +22,9 @@ struct KnownIssue: Sendable {
         self.matches = matches
     }
 
-    init?(resembling finding: Finding, in course: RunCourse) {
-        let context = ViolationContext(of: finding, in: course)
+    init?(resembling context: ViolationContext) {
         guard
-            let store = course.history.header.first(where: { $0.name == "store" })?.value
+            let store = context.history.header.first(where: { $0.name == "store" })?.value
                 .wholeMatch(of: /etcd 3\.(\d+)\.(\d+)/),
             let minor = Int(store.1), let patch = Int(store.2),
             let issue = Self.all.first(where: {
@@ -46,7 +44,10 @@ struct KnownIssue: Sendable {
             14685,
             "entries are applied twice after a crash around a defragmentation",
             fixes: [0, 6]
-        ) { $0.isInData && $0.hasCrash && $0.hasDefrag && !$0.isBehind },
+        ) {
+            $0.isInData && $0.hasCrash && $0.hasDefrag && !$0.history.hasUsers
+                && (!$0.isBehind || $0.history.members.count > 1)
+        },
         Self(17780, "the revision decreases after a crash during a compaction", fixes: [32, 14]) {
             $0.isBehind && $0.hasCrash && $0.hasCompactedDeletion
         },

@@ -9,9 +9,12 @@ struct SearchFocus {
     var workloads: [WorkloadOptions.Kind] = [
         .register, .register, .kubernetes, .watch, .lease,
     ]
-    /// The actions that are frequent, and the flags that are always set.
+    /// The actions that are frequent.
     var actions: [String] = []
-    var flags: [String] = []
+    /// The flags that are always set, with the values that stress this part most.
+    var flags: [String: [String]] = [:]
+    /// Some states of background work last only until the next write.
+    var rates: [Double] = [60, 150, 300]
     var faults: [[FaultKind]]
     var activities: [FaultCondition.Activity] = []
     var needsPeers = false
@@ -39,18 +42,25 @@ struct SearchFocus {
                     faults: [[.kill], [.kill], [.kill, .delay]]
                 )
             case .backend:
-                Self(flags: ["backend-batch-limit"], faults: [[.kill], [.powerLoss], [.delay]])
+                Self(
+                    flags: ["backend-batch-limit": ["1", "20", "1000000"]],
+                    faults: [[.kill], [.powerLoss], [.delay]]
+                )
             case .compaction:
                 Self(
                     workloads: [.watch],
                     actions: ["compact", "delete"],
-                    flags: ["experimental-compaction-batch-limit", "backend-batch-interval"],
+                    flags: [
+                        "experimental-compaction-batch-limit": ["1", "1", "2", "10"],
+                        "backend-batch-interval": ["2s", "60s"], "backend-batch-limit": ["1000000"],
+                    ],
+                    rates: [30, 30, 150],
                     faults: [[.kill], [.kill], [.kill, .delay]],
                     activities: [.compacting]
                 )
             case .defrag:
                 Self(
-                    flags: ["backend-batch-interval"],
+                    flags: ["backend-batch-interval": ["1ms", "2s", "60s"]],
                     faults: [[.kill, .defrag], [.kill, .defrag], [.delay, .defrag]],
                     activities: [.defragmenting]
                 )
@@ -58,7 +68,10 @@ struct SearchFocus {
                 Self(
                     workloads: [.watch, .watch, .watch, .lease, .register],
                     actions: ["watch"],
-                    flags: ["snapshot-count", "experimental-snapshot-catchup-entries"],
+                    flags: [
+                        "snapshot-count": ["10", "50", "300"],
+                        "experimental-snapshot-catchup-entries": ["10", "100"],
+                    ],
                     faults: [[.kill], [.powerLoss], [.replace]],
                     needsPeers: true
                 )

@@ -66,10 +66,10 @@ struct SwarmDrawing {
             of: experiment.expectations.watch || experiment.expectations.users
                 ? [4, 6] : [6, 12, 24]
         )
-        // Some states last only while no request arrives. Locks and users have few successful requests.
+        // Locks, users and a crashing single member have few successful requests.
         experiment.rate =
             [.users, .lock].contains(experiment.workload.kind)
-            ? 300 : self.one(of: [cluster.members.count == 1 ? 100 : 60, 150, 300])
+            ? 300 : max(cluster.members.count == 1 ? 60 : 0, self.one(of: self.focus.rates))
         experiment.clientTimeout = self.time(300, 1_000, 8_000)
         let election = self.one(of: [300, 500, 1_000])
         var settings = [
@@ -77,8 +77,8 @@ struct SwarmDrawing {
             ("strict-reconfig-check", "false"),
         ]
         for (name, values) in Self.flags {
-            let value = self.one(of: values)
-            if self.random.chance(0.4) || self.focus.flags.contains(name), flags.contains(name) {
+            let value = self.one(of: self.focus.flags[name] ?? values)
+            if self.random.chance(0.4) || self.focus.flags[name] != nil, flags.contains(name) {
                 settings.append((name, value))
             }
         }
@@ -116,15 +116,15 @@ struct SwarmDrawing {
             self.one(of: [16, 16, 16, 300, 2_000])
         )
         (workload.watchers, workload.ttl) = (self.one(of: [2, 3, 6]), self.one(of: [2, 3]))
-        // The checks need the most frequent actions as evidence, and the actions of locks and users need each other.
+        // The checks need the most frequent actions as evidence, and the actions of locks need each other.
         let needed =
             workload.parts.flatMap { $0.resolvedWeights.filter { $0.weight >= 20 }.map(\.action) }
-            + ["grant", "watch", "write"]
+            + ["grant", "watch", "write", "change"]
         workload.weights = workload.resolvedWeights.map { usual in
             if self.focus.actions.contains(usual.action) {
                 return .init(usual.action, usual.weight + self.one(of: [10, 30, 90]))
             }
-            let mayLack = kinds.contains(workload.kind) && !needed.contains(usual.action)
+            let mayLack = workload.kind != .lock && !needed.contains(usual.action)
             return .init(
                 usual.action,
                 usual.weight * self.one(of: mayLack ? [0, 0, 0, 1, 3, 12] : [1, 3])

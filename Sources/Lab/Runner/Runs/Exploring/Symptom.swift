@@ -7,13 +7,13 @@ import Verdicts
 struct Symptom: Sendable {
     let kind: String
     let sentence: String
-    /// The message and the place of a crash, without numbers and arguments.
-    private(set) var crash: String?
+    /// A name other than the kind, such as the message of a crash without its numbers.
+    private(set) var signature: String?
     private(set) var issue: KnownIssue?
 
     /// A known issue may show as several kinds of violation.
     var name: String {
-        self.issue.map { "etcd issue \($0.number)" } ?? self.crash.map { "crash: \($0)" }
+        self.issue.map { "etcd issue \($0.number)" } ?? self.signature
             ?? self.kind
     }
 
@@ -26,15 +26,22 @@ struct Symptom: Sendable {
         let judgement = try RunFiles(path: path).report().judgement
         let findings = judgement.outcome.findings
         var symptoms = findings.filter { $0.kind == "member-crash" }.prefix(1).map {
-            Symptom(kind: $0.kind, sentence: $0.sentence, crash: Self.signature(of: $0))
+            Symptom(
+                kind: $0.kind,
+                sentence: $0.sentence,
+                signature: "crash: \(Self.signature(of: $0))"
+            )
         }
         let others = findings.filter { $0.kind != "member-crash" }
         var subjects: Set<String> = []
         for other in others.first(where: { $0.subject == "data" }).map({ [$0] }) ?? others {
+            let context = ViolationContext(of: other, in: judgement.course)
             let symptom = Symptom(
                 kind: other.kind,
                 sentence: other.sentence,
-                issue: KnownIssue(resembling: other, in: judgement.course)
+                signature: context.isDivergence && context.history.hasUsers
+                    ? "inconsistent data under the workload users" : nil,
+                issue: KnownIssue(resembling: context)
             )
             if subjects.insert(other.subject).inserted || symptom.issue != nil,
                 !symptoms.contains(where: { $0.name == symptom.name })

@@ -6,14 +6,16 @@ import Verdicts
 struct ViolationContext {
     let finding: Finding
     let history: History
-    /// The end of the witness, and the faults before it.
-    private let end: Int64
+    /// The faults before the end of the witness, and the times of the crashes among them.
     private let faults: [Fault]
+    private let crashes: [Int64]
 
     init(of finding: Finding, in course: RunCourse) {
         let end = finding.witness.map { course.history.operations[$0].ret }.max() ?? .max
-        (self.finding, self.history, self.end) = (finding, course.history, end)
-        self.faults = course.faults.filter { $0.requestedStart <= end }.map(\.fault)
+        let records = course.faults.filter { $0.requestedStart <= end }
+        (self.finding, self.history, self.faults) = (finding, course.history, records.map(\.fault))
+        self.crashes = records.filter { $0.fault.signal != nil || $0.fault.kind == .failedSync }.map
+        { $0.effectiveStart ?? $0.requestedStart }
     }
 
     func isKind(_ kinds: String...) -> Bool { kinds.contains(self.finding.kind) }
@@ -23,6 +25,10 @@ struct ViolationContext {
     var isBehind: Bool {
         self.isKind("stale-read", "write-in-the-past", "duplicate-revision", "lost-write")
     }
+    /// Members with different data give any of these, depending on the next request.
+    var isDivergence: Bool {
+        self.isBehind || self.isKind("failed-took-effect", "unexplained-revision")
+    }
     var isGap: Bool {
         self.isKind("watch-bookmarkable", "watch-resumable", "watch-atomic", "watch-reliable")
     }
@@ -30,7 +36,7 @@ struct ViolationContext {
         self.isGap && self.mentions("the deletion of") && self.hasCompaction
     }
 
-    var hasCrash: Bool { self.faults.contains { $0.signal != nil || $0.kind == .failedSync } }
+    var hasCrash: Bool { !self.crashes.isEmpty }
     var hasStall: Bool { self.faults.contains { [.pause, .slowDisk, .delay].contains($0.kind) } }
     var hasDefrag: Bool {
         self.faults.contains { $0.kind == .defrag || $0.crashPoint?.group == .defrag }
@@ -40,13 +46,15 @@ struct ViolationContext {
         self.history.events(of: SymptomEvent.self).contains { $0.event.kind == .installedSnapshot }
     }
 
-    /// Whether the last compaction was at a revision that only deleted keys.
+    /// Whether the last compaction before a crash was at a revision that only deleted keys.
     var hasCompactedDeletion: Bool {
-        let compaction = self.history.operations.last {
-            $0.kind == .compaction && $0.outcome != .fail && $0.call < self.end
+        let revisions = self.crashes.compactMap { time in
+            self.history.operations.last {
+                $0.kind == .compaction && $0.outcome == .ok && $0.call < time
+            }?.argument
         }
         return self.history.operations.contains {
-            $0.revision == compaction?.argument && self.history.wrote($0)
+            revisions.contains($0.revision) && self.history.wrote($0)
                 && self.history.steps[$0.success].allSatisfy {
                     if case .delete = $0 { true } else { false }
                 }
