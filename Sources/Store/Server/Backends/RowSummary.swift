@@ -45,7 +45,7 @@ extension ReadTransaction {
     ///
     /// A row whose key or length is damaged matches no summary, so it is read and fails its checksum.
     /// A damaged key may match a summary that an older release left behind, but then its own summary has no row,
-    /// so the rows on both sides of such a summary are verified.
+    /// so the rows on both sides of such a summary are verified. For a row that never had a summary, only a scrub finds that.
     func scanRevisions(
         from start: Span<UInt8>,
         _ body: (_ key: Span<UInt8>, _ row: Span<UInt8>, _ rowBytes: Int) -> Bool

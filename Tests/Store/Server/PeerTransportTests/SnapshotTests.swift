@@ -128,13 +128,13 @@ struct SnapshotTests {
             )
             return sum + (limits.last.flatMap { Int($0) } ?? 0)
         }
-        let piecesMax = (buffered + 10 << 20) / (256 << 10)
+        let piecesMax = (buffered + 14 << 20) / (256 << 10)
         let source = try await transfer.send(pieces: piecesMax + 20, pieceBytes: 256 << 10)
-        #expect(try await eventually { try await transfer.sink(\.byteCount) > 4 << 20 })
+        #expect(try await eventually { try await transfer.sink(\.byteCount) > 8 << 20 })
         // Longer than a sender may be silent, and a third that had just begun: it is not its fault.
         try await Task.sleep(for: Duration(readTimeout) + .milliseconds(700))
         // What the receiver has in memory, and what both sockets take on top.
-        #expect(try await transfer.sink(\.byteCount) < 6 << 20)
+        #expect(try await transfer.sink(\.byteCount) < 10 << 20)
         #expect(try await transfer.sender.on { _, _ in source.value.given } < piecesMax)
         try await transfer.receiver.on { _, _ in transfer.sink.value.release() }
         #expect(try await transfer.ended(succeeded: true))

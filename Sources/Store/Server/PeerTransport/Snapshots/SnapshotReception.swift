@@ -17,8 +17,8 @@ final class SnapshotReception {
     private(set) var isHeldBack = false
     private var isEnded = false
 
-    /// Reading stops above this and goes on below a quarter of it.
-    private static let waitingBytesMax = 4 << 20
+    /// Reading stops above this and goes on below three quarters of it, before the sink runs out of work.
+    private static let waitingBytesMax = 8 << 20
 
     init(connection: PeerServerHandler) {
         self.connection = connection
@@ -109,7 +109,7 @@ final class SnapshotReception {
     private func regulate() {
         if !self.isHeldBack, self.waitingBytes > Self.waitingBytesMax {
             self.hold(true)
-        } else if self.isHeldBack, self.waitingBytes < Self.waitingBytesMax / 4 {
+        } else if self.isHeldBack, self.waitingBytes < Self.waitingBytesMax / 4 * 3 {
             self.hold(false)
         }
     }
