@@ -83,6 +83,10 @@ import Verdicts
         .enabled(if: TestMachine.hasRecentKernel),
         arguments: [
             ("when: receiving-snapshot, fault: kill n1", "was not met"),
+            (
+                "when: defragmenting, fault: 'delay n1 1ms --at sync:*.wal#20', for: 30s}, {at: 200ms, fault: defrag n1",
+                "had finished defragmenting"
+            ),
             ("fault: slow-disk n1 1ms --file absent, for: 1s", "no sync was affected"),
         ]
     )
@@ -94,6 +98,41 @@ import Verdicts
             experiment: "duration: 2s\nschedule: [{at: 0s, \(step)}]",
             cluster: "one"
         ).tern("run", "try.yaml", "--store", "tern")
-        #expect(result.status == 2 && result.output.contains(words), "\(result.output)")
+        #expect(
+            result.status == 2
+                && (result.output + result.errors).split(whereSeparator: \.isWhitespace).joined(
+                    separator: " "
+                ).contains(words),
+            "\(result.output)"
+        )
+    }
+
+    @Test func `a fault during an election meets its condition`() async throws {
+        // An isolated member campaigns until it is healed.
+        let shell = try Shell(
+            experiment: """
+                duration: 7s
+                schedule:
+                  - {at: 0s, when: campaigning, fault: 'pause @trigger', for: 200ms}
+                  - {at: 1s, fault: 'split n1/n2/n3', for: 5s}
+                """
+        )
+        #expect(try await shell.run(store: "tern").faults.count == 2)
+    }
+
+    /// The histories are of etcd 3.5.1 and 3.5.16.
+    @Test(arguments: [(17780, "stale-read"), (19179, "watch-resumable")])
+    func `a symptom is labelled only in a release that has the issue`(
+        _ issue: Int,
+        _ kind: String
+    ) throws {
+        let (run, shell) = ("\(BuiltTool.repository())/Tests/Lab/KnownIssues/\(issue)", try Shell())
+        #expect(try Symptom.all(ofRun: run).map(\.name) == ["etcd issue \(issue)"])
+        let history = String(decoding: try Files.read("\(run)/history.jsonl"), as: UTF8.self)
+        try shell.write(
+            history.replacing(/etcd 3\.5\.\d+/, with: "etcd 3.7.1"),
+            to: "history.jsonl"
+        )
+        #expect(try Symptom.all(ofRun: shell.scratch.path).map(\.name) == [kind])
     }
 }

@@ -38,6 +38,12 @@ package actor ThreadDelayDriver: FaultDriver {
             in: member,
             units: self.injector.units
         )
+        // Any commit would reach the file call of a compaction.
+        if self.delay.point.group == .compaction,
+            self.candidates.contains(where: { $0.point.fileCall == nil })
+        {
+            self.candidates.removeAll { $0.point.fileCall != nil }
+        }
         if let other = await self.injector.active.first(where: {
             $0.record.fault.crashPoint != nil && $0.targets(member)
         }) {
@@ -106,7 +112,7 @@ package actor ThreadDelayDriver: FaultDriver {
         )
         result.detail =
             self.failure
-            ?? "\(result.passed ? ProbeResult.notAsked : "")\(self.point) was not reached"
+            ?? "\(result.passed ? ProbeResult.notAsked : "")\(self.delay.point) was not reached"
         return [result]
     }
 

@@ -4,7 +4,7 @@ import Reports
 import Verdicts
 
 /// A failure of a run, reduced to the features by which a search groups its findings.
-struct Symptom: Sendable {
+package struct Symptom: Sendable {
     let kind: String
     let sentence: String
     /// A name other than the kind, such as the message of a crash without its numbers.
@@ -12,17 +12,16 @@ struct Symptom: Sendable {
     private(set) var issue: KnownIssue?
 
     /// A known issue may show as several kinds of violation.
-    var name: String {
+    package var name: String {
         self.issue.map { "etcd issue \($0.number)" } ?? self.signature
             ?? self.kind
     }
 
-    /// The first crash of a run, and the first violation of its data or else of each other guarantee.
+    /// The first crash of a run, and the first violation of each subject and of each known issue.
     ///
-    /// Later violations may follow from those, so they count only if they resemble another known issue.
+    /// Later violations may follow from those, as may those of watches, leases and locks from wrong data.
     /// A cluster that hangs violates nothing, but has a symptom too.
-    static func all(ofRun path: String, _ sample: RunSample) throws -> [Symptom] {
-        guard sample.verdict != .holds, sample.directory != nil else { return [] }
+    package static func all(ofRun path: String) throws -> [Symptom] {
         let judgement = try RunFiles(path: path).report().judgement
         let findings = judgement.outcome.findings
         var symptoms = findings.filter { $0.kind == "member-crash" }.prefix(1).map {
@@ -33,8 +32,11 @@ struct Symptom: Sendable {
             )
         }
         let others = findings.filter { $0.kind != "member-crash" }
-        var subjects: Set<String> = []
-        for other in others.first(where: { $0.subject == "data" }).map({ [$0] }) ?? others {
+        let independent = others.filter { [.members, .permissions].contains($0.subject) }
+        var subjects: Set<Finding.Subject> = []
+        for other in others.first(where: { $0.subject == .data }).map({ [$0] + independent })
+            ?? others
+        {
             let context = ViolationContext(of: other, in: judgement.course)
             let symptom = Symptom(
                 kind: other.kind,
@@ -43,7 +45,7 @@ struct Symptom: Sendable {
                     ? "inconsistent data under the workload users" : nil,
                 issue: KnownIssue(resembling: context)
             )
-            if subjects.insert(other.subject).inserted || symptom.issue != nil,
+            if symptom.issue != nil || subjects.insert(other.subject).inserted,
                 !symptoms.contains(where: { $0.name == symptom.name })
             {
                 symptoms.append(symptom)
@@ -57,6 +59,10 @@ struct Symptom: Sendable {
         return judgement.results.filter {
             isHealed && $0.name == "progress" && $0.status == .inconclusive
         }.map { Symptom(kind: "no-progress", sentence: $0.sentence) }
+    }
+
+    static func all(ofRun path: String, _ sample: RunSample) throws -> [Symptom] {
+        sample.verdict == .holds || sample.directory == nil ? [] : try Self.all(ofRun: path)
     }
 
     private static func signature(of crash: Finding) -> String {
@@ -83,9 +89,15 @@ struct Symptom: Sendable {
 
 extension Finding {
     /// The part of the store's guarantees that it violates.
-    var subject: String {
-        ["watch", "lease", "member", "lock"].first {
-            self.kind.hasPrefix("\($0)-") && self.kind != "watch-differs"
-        } ?? "data"
+    enum Subject { case data, watches, leases, locks, members, permissions }
+
+    var subject: Subject {
+        switch self.kind.prefix(while: { $0 != "-" }) {
+        case "watch" where self.kind != "watch-differs": .watches
+        case "lease": .leases
+        case "lock": .locks
+        case "member": .members
+        default: self.kind.hasSuffix("-right") ? .permissions : .data
+        }
     }
 }

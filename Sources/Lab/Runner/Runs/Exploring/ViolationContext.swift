@@ -6,7 +6,7 @@ import Verdicts
 struct ViolationContext {
     let finding: Finding
     let history: History
-    /// The faults before the end of the witness, and the times of the crashes among them.
+    /// The faults before the end of the witness, and the time of each member's last crash among them.
     private let faults: [Fault]
     private let crashes: [Int64]
 
@@ -14,26 +14,41 @@ struct ViolationContext {
         let end = finding.witness.map { course.history.operations[$0].ret }.max() ?? .max
         let records = course.faults.filter { $0.requestedStart <= end }
         (self.finding, self.history, self.faults) = (finding, course.history, records.map(\.fault))
-        self.crashes = records.filter { $0.fault.signal != nil || $0.fault.kind == .failedSync }.map
-        { $0.effectiveStart ?? $0.requestedStart }
+        self.crashes = course.history.members.compactMap { member in
+            records.last {
+                ($0.fault.signal != nil || $0.fault.kind == .failedSync) && $0.hit.contains(member)
+            }.map { $0.effectiveStart ?? $0.requestedStart }
+        }
     }
 
     func isKind(_ kinds: String...) -> Bool { kinds.contains(self.finding.kind) }
     func mentions(_ words: String) -> Bool { self.finding.detail.contains(words) }
 
-    var isInData: Bool { self.finding.subject == "data" }
+    var isInData: Bool { self.finding.subject == .data }
     var isBehind: Bool {
         self.isKind("stale-read", "write-in-the-past", "duplicate-revision", "lost-write")
     }
     /// Members with different data give any of these, depending on the next request.
     var isDivergence: Bool {
-        self.isBehind || self.isKind("failed-took-effect", "unexplained-revision")
+        self.isBehind
+            || self.isKind(
+                "failed-took-effect",
+                "unexplained-revision",
+                "members-differ",
+                "wrong-answer"
+            )
     }
     var isGap: Bool {
         self.isKind("watch-bookmarkable", "watch-resumable", "watch-atomic", "watch-reliable")
     }
+    /// Whether a watch skipped a deletion at the revision of a compaction.
     var missesDeletion: Bool {
-        self.isGap && self.mentions("the deletion of") && self.hasCompaction
+        guard self.isGap,
+            let match = self.finding.detail.firstMatch(of: /the deletion of .*? at revision (\d+)/)
+        else { return false }
+        return self.history.operations.contains {
+            $0.kind == .compaction && $0.outcome != .fail && $0.argument == Int64(match.1)
+        }
     }
 
     var hasCrash: Bool { !self.crashes.isEmpty }
@@ -41,17 +56,19 @@ struct ViolationContext {
     var hasDefrag: Bool {
         self.faults.contains { $0.kind == .defrag || $0.crashPoint?.group == .defrag }
     }
-    var hasCompaction: Bool { self.history.operations.contains { $0.kind == .compaction } }
     var hasSnapshot: Bool {
         self.history.events(of: SymptomEvent.self).contains { $0.event.kind == .installedSnapshot }
     }
 
-    /// Whether the last compaction before a crash was at a revision that only deleted keys.
+    /// Whether one of the last compactions before a crash, in small batches, was at a revision that only deleted keys.
     var hasCompactedDeletion: Bool {
-        let revisions = self.crashes.compactMap { time in
-            self.history.operations.last {
-                $0.kind == .compaction && $0.outcome == .ok && $0.call < time
-            }?.argument
+        guard self.history.header.contains(where: { $0.name.hasSuffix("compaction-batch-limit") })
+        else { return false }
+        // The last one may not have reached the member.
+        let revisions = self.crashes.flatMap { time in
+            self.history.operations.filter {
+                $0.kind == .compaction && $0.outcome != .fail && $0.call < time
+            }.suffix(2).map(\.argument)
         }
         return self.history.operations.contains {
             revisions.contains($0.revision) && self.history.wrote($0)

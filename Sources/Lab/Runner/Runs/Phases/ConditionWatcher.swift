@@ -42,15 +42,21 @@ struct ConditionWatcher {
         }
     }
 
-    /// The time at which a member was seen to end its activity; nil if the task is cancelled first.
-    func endOfActivity(of member: String) async -> Int64? {
-        guard case .activity(let activity) = self.condition else { return nil }
-        var watcher = self
+    /// The last time at which a member's log did not yet show the end of its activity.
+    ///
+    /// It returns at that end, or after one more look when the task is cancelled.
+    func lastActivity(of member: String) async -> Int64 {
+        guard case .activity(let activity) = self.condition else { return .max }
+        let clock = self.session.recorder.clock
+        var (watcher, active, looked, isLast) = (self, Int64.min, Int64.min, false)
         while Self.end(ofLast: Self.marks(of: activity).end, in: watcher.rest) == nil {
-            guard (try? await Task.sleep(for: .milliseconds(1))) != nil else { return nil }
+            active = looked
+            if isLast { return .max }
+            isLast = (try? await Task.sleep(for: .milliseconds(1))) == nil
+            looked = clock.origin + clock.now
             watcher.rest = watcher.newLines(of: member)
         }
-        return self.session.recorder.clock.origin + self.session.recorder.clock.now
+        return active
     }
 
     private static func end(ofLast marks: [String], in lines: Data) -> Int? {

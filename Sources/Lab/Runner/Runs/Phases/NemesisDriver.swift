@@ -80,13 +80,16 @@ final class NemesisDriver: Sendable {
             else { return }
             guard let member = watcher.member(), self.queue.enterIfClear(index) else { continue }
             self.recorder.note("\(member) met the condition \"\(condition)\"")
-            let ending = Task { [watcher] in await watcher.endOfActivity(of: member) }
+            let ending = Task { [watcher] in await watcher.lastActivity(of: member) }
             let record = await self.inject(index, trigger: member)
             ending.cancel()
             guard let record else { return }
-            if let end = await ending.value, let begun = record.effectiveStart, end < begun {
+            // A delay begins with its first hold, for which the injection waits.
+            if let begun = record.fault.threadDelay == nil ? record.effectiveStart : .max,
+                await ending.value < begun
+            {
                 let sentence =
-                    "The fault \"\(record.fault)\" took effect after \(member) had finished \(condition); use more data, or a crash point."
+                    "The fault \"\(record.fault)\" may have taken effect only after \(member) had finished \(condition); use more data, or a crash point."
                 if step.isOptional { self.recorder.note(sentence) } else { self.doubt(sentence) }
             }
             if let duration = step.duration {
