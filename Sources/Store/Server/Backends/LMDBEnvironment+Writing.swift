@@ -39,7 +39,7 @@ extension LMDBEnvironment {
         return code == 0 ? Array(value.buffer) : nil
     }
 
-    private static var formatKey: [UInt8] { Array("format".utf8) }
+    static var formatKey: [UInt8] { Array("format".utf8) }
 
     private func inTransaction(_ body: (OpaquePointer) -> Int32) -> Int32 {
         var transaction: OpaquePointer?

@@ -1,12 +1,11 @@
 public import MVCC
 import Synchronization
 
-/// The committed rows as they were at one commit, for exports, hashes and long ranges.
+/// The committed rows as they were at one commit, for passes over the whole file.
 ///
 /// Any thread may use it; two at once wait for each other, so what is given to `read` and `scan` must
 /// not read the same snapshot. As long as it lives, pages that commits free are not used again and the
-/// file grows, and its map cannot: end it as soon as it is done with, and let a walk that need not see
-/// one state take a new one for each chunk.
+/// file grows, and its map cannot: end it as soon as it is done with.
 ///
 /// A full disk may have the database opened again, which takes every snapshot away: its rows end then,
 /// and `confirm` tells.
@@ -16,6 +15,8 @@ public final class LMDBSnapshot: Sendable {
     init(_ environment: LMDBEnvironment) throws(LMDBError) {
         self.view = try SnapshotView(environment)
         environment.views.withLock { $0.append(self.view) }
+        // A copy would make the loss of rows permanent.
+        _ = self.view.use { $0.verifyRowCount() }
     }
 
     deinit { self.view.end() }

@@ -79,7 +79,9 @@ final class ReadTransaction {
             var row = MDB_val()
             let code = mdb_get(self.transaction, self.environment.tree, &key, &row)
             guard code == 0 || code == MDB_NOTFOUND else { Self.fail(code) }
-            return code == 0 ? self.environment.format.value(of: row, key: key) : nil
+            if code == 0 { return self.environment.format.value(of: row, key: key) }
+            self.withCursor { self.environment.format.verifyAbsence(of: key, $0) }
+            return nil
         }
         guard let value else { return false }
         body(value.span)
@@ -108,11 +110,11 @@ final class ReadTransaction {
         guard !keys.isEmpty else { return true }
         let format = self.environment.format
         return self.withCursor { cursor in
-            var next = Self.find(cursor, bucket, keys.extracting(0..<keyBytes))
+            var next = self.find(cursor, bucket, keys.extracting(0..<keyBytes))
             for start in stride(from: keyBytes, through: keys.count, by: keyBytes) {
                 guard let (key, row) = next else { return false }
                 if start < keys.count {
-                    next = Self.find(cursor, bucket, keys.extracting(start..<start + keyBytes))
+                    next = self.find(cursor, bucket, keys.extracting(start..<start + keyBytes))
                 }
                 let value = format.value(of: row, key: key)
                 body(value.span)
@@ -121,7 +123,7 @@ final class ReadTransaction {
         }
     }
 
-    private static func find(
+    private func find(
         _ cursor: OpaquePointer,
         _ bucket: Bucket,
         _ key: Span<UInt8>
@@ -130,10 +132,30 @@ final class ReadTransaction {
             var row = MDB_val()
             // MDB_SET_KEY points `key` at the stored copy.
             let code = mdb_cursor_get(cursor, &key, &row, MDB_SET_KEY)
-            guard code != MDB_NOTFOUND else { return nil }
+            guard code != MDB_NOTFOUND else {
+                self.environment.format.verifyAbsence(of: key, cursor)
+                return nil
+            }
             guard code == 0 else { Self.fail(code) }
             tern_prefetch(row)
             return (key, row)
+        }
+    }
+
+    /// Stops the member if a damaged page hides rows; it reads no values.
+    func verifyRowCount() {
+        self.withCursor { cursor in
+            var (key, stat, count) = (MDB_val(), MDB_stat(), 0)
+            var walked = WalkedPages()
+            mdb_stat(self.transaction, self.environment.tree, &stat)
+            while mdb_cursor_get(cursor, &key, nil, count == 0 ? MDB_FIRST : MDB_NEXT) == 0 {
+                count += 1
+                walked.add(key.buffer)
+            }
+            _ = walked.letGoOfAll(self.environment.pages)
+            guard count == stat.ms_entries else {
+                stopMember("the file is damaged (\(count) records instead of \(stat.ms_entries))")
+            }
         }
     }
 
@@ -227,7 +249,7 @@ struct RowWalk: ~Copyable {
         var value = MDB_val()
         var found = MDB_val()
         let code = RowKey.with(bucket, start) { key in
-            let code = mdb_cursor_get(cursor, &key, &value, MDB_SET_RANGE)
+            let code = format.seek(cursor, &key, &value)
             found = key
             return code
         }
@@ -243,6 +265,7 @@ struct RowWalk: ~Copyable {
     private mutating func take(_ code: Int32, _ key: MDB_val, _ value: MDB_val) {
         guard code == 0 || code == MDB_NOTFOUND else { ReadTransaction.fail(code) }
         guard code == 0, key.isIn(self.mark) else {
+            if code == 0 { self.format.verify(value, key: key) }
             self.isAtEnd = true
             return
         }
