@@ -12,8 +12,9 @@ static inline void tern_prefetch(MDB_val value) {
 // Declared only with _GNU_SOURCE, which a header that Swift imports cannot set.
 extern int sync_file_range(int descriptor, off_t offset, off_t count, unsigned flags);
 
-/// Waits for the file's writes that are at the device, and starts those that are not. Nothing becomes durable.
-static inline void tern_write_behind(int descriptor) {
+/// Waits for the file's writes below `end` that are at the device, and starts all others. Nothing becomes durable.
+static inline void tern_write_behind(int descriptor, off_t end) {
     enum { WAIT_BEFORE = 1, WRITE = 2 };
-    sync_file_range(descriptor, 0, 0, WAIT_BEFORE | WRITE);
+    if (end > 0) sync_file_range(descriptor, 0, end, WAIT_BEFORE);
+    sync_file_range(descriptor, 0, 0, WRITE);
 }

@@ -12,7 +12,7 @@ public import MVCC
 public final class LMDBBuild: @unchecked Sendable {
     /// How many bytes are gathered before they are written.
     ///
-    /// One chunk at a time is at the device, where the syncs of a WAL wait behind it.
+    /// At most four chunks are at the device, where the syncs of a WAL wait behind them.
     private static let chunkBytes = 4 << 20
 
     let file: DatabaseFile
@@ -134,6 +134,6 @@ public final class LMDBBuild: @unchecked Sendable {
         try self.open.commit(self.rows, path: self.file.path)
         self.rows.removeAll()
         // LMDB syncs through a descriptor of its own, to which Linux reports a failed write too.
-        tern_write_behind(self.open.file)
+        tern_write_behind(self.open.file, self.open.room.used - 4 * Self.chunkBytes)
     }
 }

@@ -6,6 +6,8 @@ package struct RowStreamImport: Sendable {
     private let build: LMDBBuild
     /// The beginning of a row whose rest is to come.
     private var pending: [UInt8] = []
+    /// The length of that row, or of a head while that is incomplete.
+    private var wantedBytes = RowStream.headBytes
     /// Nil before the name of the format.
     private var checksum: UInt32?
     private var isComplete = false
@@ -15,16 +17,30 @@ package struct RowStreamImport: Sendable {
     package init(into build: LMDBBuild) { self.build = build }
 
     package mutating func take(_ piece: Span<UInt8>) throws(SnapshotImportError) {
-        var bytes: [UInt8] = []
+        var (bytes, start) = ([UInt8](), 0)
         swap(&bytes, &self.pending)
-        bytes.append(copying: piece)
+        // Only a record that spans pieces is copied.
+        while !bytes.isEmpty, start < piece.count {
+            let end = min(piece.count, start + self.wantedBytes - bytes.count)
+            bytes.append(copying: piece.extracting(start..<end))
+            start = end
+            if try self.takeRecords(bytes.span) > 0 { bytes.removeAll(keepingCapacity: true) }
+        }
+        if bytes.isEmpty {
+            start += try self.takeRecords(piece.extracting(start...))
+            bytes.append(copying: piece.extracting(start...))
+        }
+        self.pending = bytes
+    }
+
+    /// Returns the length of the complete records.
+    private mutating func takeRecords(_ bytes: Span<UInt8>) throws(SnapshotImportError) -> Int {
         var done = 0
-        while let count = try self.takeRecord(bytes.span.extracting(done...)) {
-            self.checksum = CRC32C.update(self.checksum ?? 0, bytes, done..<done + count)
+        while let count = try self.takeRecord(bytes.extracting(done...)) {
+            self.checksum = CRC32C.update(self.checksum ?? 0, bytes.extracting(done..<done + count))
             done += count
         }
-        bytes.removeFirst(done)
-        self.pending = bytes
+        return done
     }
 
     /// The build, durable under its own name and still to be installed.
@@ -38,6 +54,7 @@ package struct RowStreamImport: Sendable {
     private mutating func takeRecord(_ bytes: Span<UInt8>) throws(SnapshotImportError) -> Int? {
         guard bytes.isEmpty || !self.isComplete else { throw Self.refusal("bytes follow its end") }
         let start = RowStream.headBytes
+        self.wantedBytes = start
         guard bytes.count >= start else { return nil }
         guard let checksum = self.checksum else {
             guard bytes.withUnsafeBytes({ $0.starts(with: RowStream.format.utf8) }) else {
@@ -57,6 +74,7 @@ package struct RowStreamImport: Sendable {
             !key.isEmpty,
             value.count < Int32.max
         else { throw Self.refusal("a record has an invalid header") }
+        self.wantedBytes = value.upperBound
         guard value.upperBound <= bytes.count else { return nil }
         try self.build.put(
             bucket,

@@ -24,6 +24,8 @@ final class SnapshotOutlet: SnapshotSource {
     private let thread: WorkThread
     private let loop: any EventLoop
     private let pieceBytes: Int
+    /// The next piece, which is made while the last one is sent.
+    private var ahead: EventLoopFuture<ByteBuffer?>?
 
     var byteCount: Int? { self.export.byteCount }
 
@@ -40,6 +42,12 @@ final class SnapshotOutlet: SnapshotSource {
     }
 
     func next() -> EventLoopFuture<ByteBuffer?> {
+        let piece = self.ahead ?? self.make()
+        self.ahead = self.make()
+        return piece
+    }
+
+    private func make() -> EventLoopFuture<ByteBuffer?> {
         let promise = self.loop.makePromise(of: ByteBuffer?.self)
         let export = self.export
         let count = self.pieceBytes
