@@ -98,13 +98,10 @@ import Verdicts
             experiment: "duration: 2s\nschedule: [{at: 0s, \(step)}]",
             cluster: "one"
         ).tern("run", "try.yaml", "--store", "tern")
-        #expect(
-            result.status == 2
-                && (result.output + result.errors).split(whereSeparator: \.isWhitespace).joined(
-                    separator: " "
-                ).contains(words),
-            "\(result.output)"
+        let text = (result.output + result.errors).split(whereSeparator: \.isWhitespace).joined(
+            separator: " "
         )
+        #expect(result.status == 2 && text.contains(words), "\(text)")
     }
 
     @Test func `a fault during an election meets its condition`() async throws {

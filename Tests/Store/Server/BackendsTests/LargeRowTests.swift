@@ -178,11 +178,8 @@ extension LMDBStore {
             if defragments { return try database.defragment() }
             _ = try LMDBBackend(database).get(.key, RevisionKey.encode(Revision(5)))
         }
-        #expect(
-            String(decoding: result?.standardErrorContent ?? [], as: UTF8.self).contains(
-                "is damaged"
-            )
-        )
+        let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
+        #expect(errors.contains("is damaged"))
         withExtendedLifetime(store) {}
     }
 }
