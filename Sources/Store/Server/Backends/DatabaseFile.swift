@@ -74,19 +74,15 @@ struct DatabaseFile {
         onlyIfShort: Bool = false,
         skipsLargeRows: Bool
     ) throws(LMDBError) {
-        let reason: String
         do throws(DatabasePages.Fault) {
             let pages = try DatabasePages(descriptor, skipsLargeRows: skipsLargeRows)
             if !onlyIfShort || pages.isShort { try pages.check() }
-            return
         } catch {
-            switch error {
-            case .lostEnd: reason = "the file is truncated"
-            case .damaged(let page): reason = "page \(page) of the file is damaged"
-            case .unreadable(let code): throw LMDBError("reading \(self.path)", code: code)
+            if case .unreadable(let code) = error {
+                throw LMDBError("reading \(self.path)", code: code)
             }
+            throw LMDBError(.damaged, "opening \(self.path)", error.description)
         }
-        throw LMDBError(.damaged, "opening \(self.path)", reason)
     }
 
     /// Removes the file and the lock file beside it.

@@ -21,6 +21,14 @@ final class DatabasePages {
         case lostEnd
         case damaged(page: UInt64)
         case unreadable(Int32)
+
+        var description: String {
+            switch self {
+            case .lostEnd: "the file is truncated"
+            case .damaged(let page): "page \(page) of the file is damaged"
+            case .unreadable(let code): "reading the file: \(String(cString: strerror(code)))"
+            }
+        }
     }
 
     private struct Tree {

@@ -22,13 +22,14 @@ extension ReadTransaction {
             var (key, row) = (MDB_val(), MDB_val())
             var code = RowKey.with(.key, start) {
                 key = $0
-                return mdb_cursor_get(cursor, &key, &row, MDB_SET_RANGE)
+                return self.environment.format.seek(cursor, &key, &row)
             }
             var walked = WalkedPages()
             defer { walked.letGoOfStretch(self.environment.pages) }
             while code == 0 {
+                let value = self.environment.format.value(of: row, key: key)
                 if walked.bytes >= WalkedPages.bytesMax { return Array(key.keyInBucket) }
-                walked.add(self.environment.format.value(of: row, key: key))
+                walked.add(value)
                 guard DatabasePages.canFree(row, key: key, pageBytes: pageBytes) else {
                     stopMember(DatabasePages.damagedHead)
                 }

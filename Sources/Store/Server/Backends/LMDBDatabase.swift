@@ -135,9 +135,22 @@ public final class LMDBDatabase: Sendable {
 
     /// The state as of the last commit, which stays readable as it is.
     ///
-    /// Any thread may ask for it.
+    /// Any thread but the owner may ask for it. It waits for a commit or a defragmentation that is under way.
     public func snapshot() throws(LMDBError) -> LMDBSnapshot {
-        try LMDBSnapshot(self.current.environment)
+        var pages: Result<DatabasePages, DatabasePages.Fault> = .failure(.lostEnd)
+        let snapshot = try self.writing.withLock { _ throws(LMDBError) in
+            pages = self.committedPages()
+            return try LMDBSnapshot(self.current.environment)
+        }
+        try snapshot.verify(pages)
+        return snapshot
+    }
+
+    /// The caller holds `writing`, because a commit overwrites a root in place.
+    private func committedPages() -> Result<DatabasePages, DatabasePages.Fault> {
+        Result { () throws(DatabasePages.Fault) in
+            try DatabasePages(self.current.environment.file, skipsLargeRows: true)
+        }
     }
 
     package var hasUnverifiedRows: Bool { self.current.environment.hasUnverifiedRows }
@@ -168,7 +181,9 @@ extension LMDBDatabase {
     public func defragment() throws(LMDBError) {
         try self.writing.withLock { _ throws(LMDBError) in
             let build = try LMDBBuild(beside: self.file.path, self.options)
-            try build.copy(try self.snapshot())
+            let snapshot = try LMDBSnapshot(self.current.environment)
+            try snapshot.verify(self.committedPages())
+            try build.copy(snapshot)
             try build.finish()
             let environment = try build.replace(self.file)
             self.state.withLock { $0.environment = environment }

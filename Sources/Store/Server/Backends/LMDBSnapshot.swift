@@ -15,8 +15,16 @@ public final class LMDBSnapshot: Sendable {
     init(_ environment: LMDBEnvironment) throws(LMDBError) {
         self.view = try SnapshotView(environment)
         environment.views.withLock { $0.append(self.view) }
-        // A copy would make the loss of rows permanent.
-        _ = self.view.use { $0.verifyRowCount() }
+    }
+
+    /// Stops the member if a damaged page hides or misplaces rows, which a copy would make permanent.
+    ///
+    /// `pages` must be of the same commit, so that this snapshot keeps them from being reused.
+    func verify(_ pages: Result<DatabasePages, DatabasePages.Fault>) throws(LMDBError) {
+        do throws(DatabasePages.Fault) { try pages.get().check() } catch {
+            try self.confirm()
+            stopMember(error.description)
+        }
     }
 
     deinit { self.view.end() }

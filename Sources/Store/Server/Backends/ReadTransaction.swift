@@ -142,23 +142,6 @@ final class ReadTransaction {
         }
     }
 
-    /// Stops the member if a damaged page hides rows; it reads no values.
-    func verifyRowCount() {
-        self.withCursor { cursor in
-            var (key, stat, count) = (MDB_val(), MDB_stat(), 0)
-            var walked = WalkedPages()
-            mdb_stat(self.transaction, self.environment.tree, &stat)
-            while mdb_cursor_get(cursor, &key, nil, count == 0 ? MDB_FIRST : MDB_NEXT) == 0 {
-                count += 1
-                walked.add(key.buffer)
-            }
-            _ = walked.letGoOfAll(self.environment.pages)
-            guard count == stat.ms_entries else {
-                stopMember("the file is damaged (\(count) records instead of \(stat.ms_entries))")
-            }
-        }
-    }
-
     func withCursor<Result>(_ body: (OpaquePointer) -> Result) -> Result {
         self.begin()
         defer { self.end() }

@@ -2,6 +2,8 @@ import CLMDB
 
 /// A damaged key misleads a search, so the rows that show the absence of others are verified too.
 extension RowFormat {
+    private static let disorder = "the file is damaged (keys out of order)"
+
     /// Moves a cursor to the first row at or after `key`, and returns LMDB's code.
     func seek(_ cursor: OpaquePointer, _ key: inout MDB_val, _ row: inout MDB_val) -> Int32 {
         let sought = key
@@ -14,15 +16,18 @@ extension RowFormat {
             self.verify(row, key: key)
             isInOrder = isInOrder && key.buffer.lexicographicallyPrecedes(sought.buffer)
         }
-        guard isInOrder else { stopMember("the file is damaged (keys out of order)") }
+        guard isInOrder else { stopMember(Self.disorder) }
         key = sought
         return mdb_cursor_get(cursor, &key, &row, MDB_SET_RANGE)
     }
 
     /// Stops the member if damage may be the reason why a key was not found.
     func verifyAbsence(of key: MDB_val, _ cursor: OpaquePointer) {
-        var (key, row) = (key, MDB_val())
-        if self.seek(cursor, &key, &row) == 0 { self.verify(row, key: key) }
+        var (next, row) = (key, MDB_val())
+        guard self.seek(cursor, &next, &row) == 0 else { return }
+        // A damaged branch has led the search to the previous leaf.
+        if next.buffer.elementsEqual(key.buffer) { stopMember(Self.disorder) }
+        self.verify(row, key: next)
     }
 
     /// Verifies a row of any bucket.

@@ -57,7 +57,7 @@ extension ReadTransaction {
                 var (key, row) = (MDB_val(), MDB_val())
                 var code = RowKey.with(.key, start) {
                     key = $0
-                    return mdb_cursor_get(rows, &key, &row, MDB_SET_RANGE)
+                    return format.seek(rows, &key, &row)
                 }
                 var walked = WalkedPages()
                 defer { walked.letGoOfStretch(pages) }
@@ -75,10 +75,10 @@ extension ReadTransaction {
                     (key, row) = (nextKey, nextRow)
                 }
                 guard code == 0 || code == MDB_NOTFOUND else { Self.fail(code) }
+                if code == 0 { format.verify(row, key: key) }
             }
         }
     }
-
 }
 
 /// Walks the summaries beside their rows.

@@ -60,6 +60,7 @@ struct RowWriter {
         _ cursor: OpaquePointer
     ) -> Int32 {
         let found = mdb_cursor_get(cursor, &key, &row, MDB_SET_KEY)
+        if found == MDB_NOTFOUND { self.format.verifyAbsence(of: key, cursor) }
         guard found == 0 else { return found == MDB_NOTFOUND ? 0 : found }
         guard DatabasePages.canFree(row, key: key, pageBytes: self.pageBytes) else {
             stopMember(DatabasePages.damagedHead)

@@ -1,4 +1,3 @@
-import Glibc
 import Backends
 import Basics
 import EtcdAPI
@@ -141,45 +140,6 @@ extension LMDBStore {
             let rows = try LMDBBackend(try LMDBDatabase.open(path, skipsLargeRows: true))
             #expect(try Keyspace(checking: rows).keyCount == 4)
         }
-        withExtendedLifetime(store) {}
-    }
-
-    /// The offsets are those of the bucket's mark and of the revision; nil damages the page's count of rows.
-    @Test(
-        arguments: [(2, 0, true), (5, 0, true), (5, 0, false), (5, 7, false), (5, nil, true)]
-            as [(Int64, Int?, Bool)]
-    )
-    func `damage to an open file does not make rows absent`(
-        revision: Int64,
-        offset: Int?,
-        defragments: Bool
-    ) async throws {
-        var store = try LMDBStore()
-        for revision in 2...9 as ClosedRange<Int64> { store.put(revision: revision, bytes: 10) }
-        store.seal()
-        try store.commit()
-        let (bytes, path) = (try Files.read(store.path), "\(store.path).damaged")
-        try Files.writeAtomically(bytes, to: path)
-        let key = try #require(
-            bytes.firstRange(of: [UInt8(ascii: "k")] + RevisionKey.encode(Revision(revision)))
-        ).lowerBound
-        let place = offset.map { key + $0 } ?? key / 4_096 * 4_096 + 12
-        let byte = offset == nil ? bytes[place] - 2 : bytes[place] ^ 1
-        let result = await #expect(
-            processExitsWith: .exitCode(1),
-            observing: [\.standardErrorContent]
-        ) {
-            [
-                path = path as String, place = place as Int, byte = byte as UInt8,
-                defragments = defragments as Bool
-            ] in
-            let database = try LMDBDatabase.open(path)
-            pwrite(open(path, O_WRONLY), [byte], 1, place)
-            if defragments { return try database.defragment() }
-            _ = try LMDBBackend(database).get(.key, RevisionKey.encode(Revision(5)))
-        }
-        let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
-        #expect(errors.contains("is damaged"))
         withExtendedLifetime(store) {}
     }
 }

@@ -9,7 +9,7 @@ import StorePlatform
 
 /// Answers `Maintenance.Snapshot`: the database in pieces, then its SHA-256.
 ///
-/// A piece is made when the client has room for it, so that a slow client costs neither memory nor
+/// A piece is asked for when the client has room for it, so that a slow client costs neither memory nor
 /// more than the pages its snapshot keeps.
 final class SnapshotStream: StreamHandler {
     private let member: Member

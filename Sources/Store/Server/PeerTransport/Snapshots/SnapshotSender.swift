@@ -6,8 +6,7 @@ import Raft
 
 /// Posts one snapshot: the message behind its length, then the database, a piece at a time.
 ///
-/// The next piece is asked for when the socket has taken the last one, so that no more than one is
-/// in memory.
+/// The next piece is asked for when the socket has taken the last one, which bounds the memory.
 final class SnapshotSender {
     private let link: PeerLink
     private let message: Message

@@ -1,0 +1,87 @@
+import Backends
+import Basics
+import Glibc
+import MVCC
+import Platform
+import TestSupport
+import Testing
+
+/// Damage that occurs after the checks of a start must stop the member, and not make rows absent.
+@Suite struct OpenFileDamageTests {
+    enum Use: Codable { case read, readMany, scan, index, delete, defragment, snapshot }
+
+    /// The offsets are those of the bucket's mark and of the revision; nil damages the page's count of rows.
+    @Test(
+        arguments: [
+            (2, 0, .defragment), (7, 0, .scan), (7, 0, .index), (5, 0, .read), (5, 7, .read),
+            (5, nil, .defragment),
+        ] as [(Int64, Int?, Use)]
+    )
+    func `a damaged leaf stops the member`(revision: Int64, offset: Int?, use: Use) async throws {
+        let bytes = try self.file(lastRevision: 9)
+        let key = try #require(
+            bytes.firstRange(of: [UInt8(ascii: "k")] + RevisionKey.encode(Revision(revision)))
+        ).lowerBound
+        let place = offset.map { key + $0 } ?? key / 4_096 * 4_096 + 12
+        let byte = offset == nil ? bytes[place] - 2 : bytes[place] ^ 1
+        try await self.expectStop(bytes, place, byte, use, RevisionKey.encode(Revision(5)))
+    }
+
+    @Test(arguments: [Use.read, .readMany, .delete, .snapshot])
+    func `a damaged branch stops the member`(use: Use) async throws {
+        let bytes = try self.file(lastRevision: 1_000)
+        let page = try #require(
+            stride(from: 8_192, to: bytes.count, by: 4_096).first { bytes[$0 + 10] == 1 }
+        )
+        // The separator of the third leaf grows, so a search for that leaf's first key ends in the second.
+        let key = page + Int(bytes[page + 20]) + Int(bytes[page + 21]) << 8 + 9
+        try await self.expectStop(bytes, key + 16, 1, use, Array(bytes[key...key + 16]))
+    }
+
+    private func file(lastRevision: Int64) throws -> [UInt8] {
+        var store = try LMDBStore()
+        for revision in 2...lastRevision { store.put(revision: revision, bytes: 10) }
+        store.seal()
+        try store.commit()
+        return try withExtendedLifetime(store) { try Files.read(store.path) }
+    }
+
+    private func expectStop(
+        _ file: [UInt8],
+        _ place: Int,
+        _ byte: UInt8,
+        _ use: Use,
+        _ key: [UInt8]
+    ) async throws {
+        let directory = try TemporaryDirectory()
+        let path = "\(directory.path)/db"
+        try Files.writeAtomically(file, to: path)
+        let result = await #expect(
+            processExitsWith: .exitCode(1),
+            observing: [\.standardErrorContent]
+        ) {
+            [
+                path = path as String, place = place as Int, byte = byte as UInt8,
+                use = use as OpenFileDamageTests.Use, key = key as [UInt8]
+            ] in
+            let database = try LMDBDatabase.open(path)
+            pwrite(open(path, O_WRONLY), [byte], 1, place)
+            var rows = try LMDBBackend(database)
+            let empty: [UInt8] = []
+            switch use {
+            case .read: _ = rows.get(.key, key)
+            case .readMany: _ = rows.read(.key, keys: key.span, keyBytes: key.count) { _ in }
+            case .scan: rows.scan(.key, from: empty.span) { _, _ in true }
+            case .index: rows.scanRevisions(from: empty.span) { _, _, _ in true }
+            case .delete:
+                rows.delete(.key, key)
+                try database.commit(rows.seal())
+            case .defragment: try database.defragment()
+            case .snapshot: _ = try database.snapshot()
+            }
+        }
+        let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
+        #expect(errors.contains("is damaged"))
+        withExtendedLifetime(directory) {}
+    }
+}
