@@ -81,7 +81,7 @@ extension Judgement {
             : "\(count) of \(Figures.quantity(count, "expectation")) met in \(operations)."
         let changes = self.course.faults.count(where: \.isOperation)
         let faults =
-            switch self.course.faults.count - changes {
+            switch self.course.faults.count(where: { !$0.didNothing }) - changes {
             case 0 where changes > 0: ""
             case 0: self.course.availability?.summary ?? "No fault was injected."
             case 1: "The fault took effect and was healed."

@@ -266,10 +266,11 @@ enum VerdictJSON {
     }
 
     private static func probe(_ probe: ProbeResult) -> JSONText {
-        .object([
+        let fields: [(String, JSONText)] = [
             ("phase", .string(probe.phase.rawValue)), ("name", .string(probe.name)),
             ("passed", .boolean(probe.passed)), ("detail", .string(probe.detail)),
-        ])
+        ]
+        return .object(fields + (probe.mark.map { [("mark", .string($0.rawValue))] } ?? []))
     }
 
     private static func error(_ error: FaultOutage.ErrorCount) -> JSONText {

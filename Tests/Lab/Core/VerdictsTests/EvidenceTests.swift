@@ -37,6 +37,20 @@ import Verdicts
         )
     }
 
+    @Test(arguments: [
+        ("delay n1 1ms", "No fault was injected."), ("pause n1", "The fault took effect"),
+    ])
+    func `a delay that misses its point has not taken effect`(fault: String, words: String) throws {
+        let event = """
+            {"type":"event","time":9,"event":"fault","id":1,"fault":"\(fault) --at @wal","phase":"healed","resolved":"n1",\
+            "requested":1,"effective":2,"requestedEnd":3,"effectiveEnd":4,"outcome":"effective",\
+            "probe":"during passed point n1: not probed: @wal was not reached","mark":"missedPoint"}
+
+            """
+        let sentence = try self.judge(Self.sample + event).sentence
+        #expect(sentence.contains(words) && sentence.contains("missed 1 crash point"))
+    }
+
     @Test func `each met expectation has counts, and one that does not apply is not met`() throws {
         let verdict = try self.judge(Self.sample)
         #expect(verdict.sentence.hasPrefix("Holds: 5 of 5 expectations met"))

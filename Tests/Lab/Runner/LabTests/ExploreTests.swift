@@ -28,8 +28,14 @@ import Verdicts
     @Test func `a search groups the runs of a crashing store, and keeps no data`() async throws {
         let shell = try Shell()
         var environment = shell.environment
-        let script =
-            "case \"$*\" in *--version*) ;; *) (sleep 6; kill -ABRT $$) & ;; esac\nexec '\(try BuiltTool.path("ternd"))' \"$@\""
+        // The crash waits for the load, because an earlier one is a failure to start.
+        let script = #"""
+            run=$(echo "$*" | sed -n 's|.*--data-dir[= ]\(.*/runs/[0-9]*\)/.*|\1|p')
+            while [ -n "$run" ] && sleep 0.5 && kill -0 $$; do
+                grep -qs '"type":"ok"' "$run/history.jsonl" && kill -ABRT $$
+            done &
+            exec '\#(try BuiltTool.path("ternd"))' "$@"
+            """#
         environment["TERN_TERND"] = "\(shell.scratch.path)/ternd"
         try Files.writeAtomically(
             "#!/bin/sh\n\(script)\n".utf8,
@@ -46,7 +52,11 @@ import Verdicts
         )
         #expect(result.status == 1, "\(result.output)\(result.errors)")
         let path = "\(shell.scratch.path)/search"
-        let finding = try #require(try RunSet.named(path)?.set.findings?.first)
+        let findings = try RunSet.named(path)?.set.findings
+        let finding = try #require(findings?.first)
+        #expect(findings?.count == 1 && finding.seeds.sorted() == [1, 2])
+        let files = try Files.list("\(path)/runs/001")
+        #expect(files.contains("history.jsonl") && !files.contains("data"))
         #expect(
             finding.symptom.hasPrefix("crash: ") && finding.issue == nil && finding.replays == 1
         )
@@ -95,7 +105,7 @@ import Verdicts
         _ words: String
     ) async throws {
         let result = try await Shell(
-            experiment: "duration: 2s\nschedule: [{at: 0s, \(step)}]",
+            experiment: "duration: 4s\nschedule: [{at: 0s, \(step)}]",
             cluster: "one"
         ).tern("run", "try.yaml", "--store", "tern")
         let text = (result.output + result.errors).split(whereSeparator: \.isWhitespace).joined(
@@ -108,9 +118,9 @@ import Verdicts
         // An isolated member campaigns until it is healed.
         let shell = try Shell(
             experiment: """
-                duration: 7s
+                duration: 13s
                 schedule:
-                  - {at: 0s, when: campaigning, fault: 'pause @trigger', for: 200ms}
+                  - {at: 1s, when: campaigning, fault: 'pause @trigger', for: 200ms}
                   - {at: 1s, fault: 'split n1/n2/n3', for: 5s}
                 """
         )
@@ -131,5 +141,19 @@ import Verdicts
             to: "history.jsonl"
         )
         #expect(try Symptom.all(ofRun: shell.scratch.path).map(\.name) == [kind])
+    }
+
+    @Test func `a known issue does not hide another violation of its run`() throws {
+        let shell = try Shell()
+        let path = "\(BuiltTool.repository())/Tests/Lab/KnownIssues/19179/history.jsonl"
+        var lines = String(decoding: try Files.read(path), as: UTF8.self).split(separator: "\n")
+        let last = try #require(lines.lastIndex { $0.contains(#""events":"#) })
+        lines.insert(lines[last], at: last)
+        try shell.write(lines.joined(separator: "\n") + "\n", to: "history.jsonl")
+        #expect(
+            try Symptom.all(ofRun: shell.scratch.path).map(\.name).sorted() == [
+                "etcd issue 19179", "watch-unique",
+            ]
+        )
     }
 }

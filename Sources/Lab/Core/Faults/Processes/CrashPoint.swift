@@ -91,6 +91,9 @@ extension FaultRecord {
     public var missedItsPoint: Bool {
         self.probes.contains { $0.mark == .missedPoint }
     }
+
+    /// Whether it is a delay that held no thread; a kill or a pause that misses its point still acts.
+    public var didNothing: Bool { self.fault.kind == .delay && self.missedItsPoint }
 }
 
 extension FaultWords {

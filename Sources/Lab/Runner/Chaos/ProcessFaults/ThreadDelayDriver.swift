@@ -107,6 +107,8 @@ package actor ThreadDelayDriver: FaultDriver {
         provoking.cancel()
         result.detail = "a thread was held at \(self.point)"
         guard self.holds == 0 else { return [result] }
+        // A later hold would contradict the record.
+        self.holding?.cancel()
         (result.passed, result.mark) = (
             self.delay.point.group != nil && self.failure == nil, .missedPoint
         )

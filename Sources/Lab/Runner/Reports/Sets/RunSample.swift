@@ -127,7 +127,7 @@ package struct RunSample: Sendable, Codable {
             file.violations.map(\.kind)
             + file.expectations.filter { $0.status == .violated }.map(\.kind)
         self.violations = names.distinct
-        self.faults = file.faults.filter { $0.outcome == "effective" }.map(\.sample)
+        self.faults = file.faults.filter(\.tookEffect).map(\.sample)
         self.failedRequests = file.failedRequests
         self.remarks = file.remarks
         self.hasLostLease = file.components?.first { $0.holdsLease != nil }.map {
@@ -230,6 +230,8 @@ private struct VerdictFile: Decodable {
         }
     }
 
+    struct Probe: Decodable { var mark: ProbeResult.Mark? }
+
     struct Fault: Decodable {
         var id: Int?
         var failedRequestsAfter5s: RequestCount?
@@ -241,6 +243,14 @@ private struct VerdictFile: Decodable {
         var catchUp: Int64?
         var failedRequests: RequestCount?
         var harnessDelays: [String: Int64]?
+        var probes: [Probe]?
+
+        var tookEffect: Bool {
+            let isMissedDelay =
+                (try? Faults.Fault(parsing: self.fault))?.kind == .delay
+                && self.probes?.contains { $0.mark == .missedPoint } == true
+            return self.outcome == "effective" && !isMissedDelay
+        }
 
         var sample: FaultSample {
             var sample = FaultSample(fault: self.fault, times: [:])

@@ -76,11 +76,11 @@ package struct Explorer: Sendable {
             "search \(self.directory.id): first seed \(self.limits.seeds.lowerBound), \(self.limits.jobs) at a time"
         )
         try await withThrowingTaskGroup(of: Result?.self) { group in
-            var started = 0
+            var (started, hasGivenUp) = (0, false)
             func start() {
                 let seed = self.limits.seeds.lowerBound + UInt64(started)
                 guard self.limits.seeds.contains(seed), clock.now < self.limits.time ?? .max,
-                    started < SetRunner.runsMax
+                    started < SetRunner.runsMax, !hasGivenUp
                 else { return }
                 started += 1
                 set.reproduce = self.command(until: seed)
@@ -91,6 +91,15 @@ package struct Explorer: Sendable {
             for _ in 0..<self.limits.jobs { start() }
             for try await case let result? in group {
                 try self.add(result, to: &set, at: clock.now)
+                let isFailing =
+                    set.runs.suffix(SetRunner.failuresMax).count(where: \.experiment.isEmpty)
+                    == SetRunner.failuresMax
+                if isFailing, !hasGivenUp {
+                    hasGivenUp = true
+                    set.notes.append(
+                        "The search ended after \(SetRunner.failuresMax) runs in a row had failed."
+                    )
+                }
                 start()
                 set.planned = started
                 try SetReport(set).write(to: self.directory)
@@ -100,9 +109,7 @@ package struct Explorer: Sendable {
                 self.printer.say(
                     "seed \(result.seed): \(result.symptoms.first.map { ($0.issue == nil ? "" : "like ") + $0.name } ?? result.sample.verdict.rawValue) | \(Figures.quantity(set.findings?.count ?? 0, "finding"))\(left)"
                 )
-                if set.runs.suffix(SetRunner.failuresMax).count(where: \.experiment.isEmpty)
-                    == SetRunner.failuresMax
-                {
+                if isFailing, set.findings?.isEmpty == true {
                     throw SetRunner.failure(
                         of: "\(SetRunner.failuresMax) runs in a row",
                         result.sample,

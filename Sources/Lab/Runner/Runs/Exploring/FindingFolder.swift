@@ -104,12 +104,12 @@ struct FindingFolder {
         let report = try RunFiles(path: self.folder.path).report()
         let recorded = try RecordedRun(named: self.folder.path)
         let flags = recorded.experiment.flags.map { $0.chosen(seed: 0).argument }
+        let symptom = try Symptom.all(ofRun: self.folder.path).first {
+            $0.name == self.finding.symptom
+        }
         let parts: [String?] = [
             "# \(recorded.store): \(self.finding.kinds.joined(separator: ", "))",
-            block(
-                [self.finding.title, self.finding.sentence]
-                    + report.judgement.outcome.findings.prefix(2).map(\.detail)
-            ),
+            block([self.finding.title] + (symptom.map { [$0.sentence, $0.detail] } ?? [])),
             self.finding.issue.map {
                 "The symptom resembles https://github.com/etcd-io/etcd/issues/\($0); the cause may differ."
             },

@@ -38,7 +38,7 @@ struct KnownIssue: Sendable {
     /// The first match applies.
     private static let all = [
         Self(18667, "a failed transaction takes effect on other members", fixes: []) {
-            $0.isInData && $0.hasFailedRead
+            $0.isDivergence && $0.hasFailedRead && ($0.history.members.count > 1 || $0.hasCrash)
         },
         Self(
             14685,

@@ -11,10 +11,8 @@ struct SearchFocus {
     ]
     /// The actions that are frequent.
     var actions: [String] = []
-    /// The flags that are always set, with the values that stress this part most.
-    var flags: [String: [String]] = [:]
-    /// Some states of background work last only until the next write.
-    var rates: [Double] = [60, 150, 300]
+    /// The flags that are always set.
+    var flags: Set<String> = []
     var faults: [[FaultKind]]
     var activities: [FaultCondition.Activity] = []
     var needsPeers = false
@@ -43,24 +41,20 @@ struct SearchFocus {
                 )
             case .backend:
                 Self(
-                    flags: ["backend-batch-limit": ["1", "20", "1000000"]],
+                    flags: ["backend-batch-limit"],
                     faults: [[.kill], [.powerLoss], [.delay]]
                 )
             case .compaction:
                 Self(
                     workloads: [.watch],
                     actions: ["compact", "delete"],
-                    flags: [
-                        "experimental-compaction-batch-limit": ["1", "1", "2", "10"],
-                        "backend-batch-interval": ["2s", "60s"], "backend-batch-limit": ["1000000"],
-                    ],
-                    rates: [30, 30, 150],
+                    flags: ["experimental-compaction-batch-limit", "backend-batch-interval"],
                     faults: [[.kill], [.kill], [.kill, .delay]],
                     activities: [.compacting]
                 )
             case .defrag:
                 Self(
-                    flags: ["backend-batch-interval": ["1ms", "2s", "60s"]],
+                    flags: ["backend-batch-interval"],
                     faults: [[.kill, .defrag], [.kill, .defrag], [.delay, .defrag]],
                     activities: [.defragmenting]
                 )
@@ -68,10 +62,7 @@ struct SearchFocus {
                 Self(
                     workloads: [.watch, .watch, .watch, .lease, .register],
                     actions: ["watch"],
-                    flags: [
-                        "snapshot-count": ["10", "50", "300"],
-                        "experimental-snapshot-catchup-entries": ["10", "100"],
-                    ],
+                    flags: ["snapshot-count", "experimental-snapshot-catchup-entries"],
                     faults: [[.kill], [.powerLoss], [.replace]],
                     needsPeers: true
                 )

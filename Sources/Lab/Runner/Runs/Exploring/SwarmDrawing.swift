@@ -11,6 +11,8 @@ import Workloads
 struct SwarmDrawing {
     private static let millisecond: Int64 = 1_000_000
     private static let duration = 12_000 * Self.millisecond
+    /// Races need a high rate, but some states of background work last only until the next write.
+    private static let rates: [Double] = [30, 60, 150, 300, 300]
 
     /// Legal values that make rare paths common, or widen the time between two steps of the store.
     static let flags: KeyValuePairs = [
@@ -69,7 +71,7 @@ struct SwarmDrawing {
         // Locks, users and a crashing single member have few successful requests.
         experiment.rate =
             [.users, .lock].contains(experiment.workload.kind)
-            ? 300 : max(cluster.members.count == 1 ? 60 : 0, self.one(of: self.focus.rates))
+            ? 300 : max(cluster.members.count == 1 ? 60 : 0, self.one(of: Self.rates))
         experiment.clientTimeout = self.time(300, 1_000, 8_000)
         let election = self.one(of: [300, 500, 1_000])
         var settings = [
@@ -77,8 +79,8 @@ struct SwarmDrawing {
             ("strict-reconfig-check", "false"),
         ]
         for (name, values) in Self.flags {
-            let value = self.one(of: self.focus.flags[name] ?? values)
-            if self.random.chance(0.4) || self.focus.flags[name] != nil, flags.contains(name) {
+            let value = self.one(of: values)
+            if self.random.chance(0.4) || self.focus.flags.contains(name), flags.contains(name) {
                 settings.append((name, value))
             }
         }

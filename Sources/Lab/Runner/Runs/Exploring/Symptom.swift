@@ -7,6 +7,7 @@ import Verdicts
 package struct Symptom: Sendable {
     let kind: String
     let sentence: String
+    var detail = ""
     /// A name other than the kind, such as the message of a crash without its numbers.
     private(set) var signature: String?
     private(set) var issue: KnownIssue?
@@ -28,6 +29,7 @@ package struct Symptom: Sendable {
             Symptom(
                 kind: $0.kind,
                 sentence: $0.sentence,
+                detail: $0.detail,
                 signature: "crash: \(Self.signature(of: $0))"
             )
         }
@@ -41,6 +43,7 @@ package struct Symptom: Sendable {
             let symptom = Symptom(
                 kind: other.kind,
                 sentence: other.sentence,
+                detail: other.detail,
                 signature: context.isDivergence && context.history.hasUsers
                     ? "inconsistent data under the workload users" : nil,
                 issue: KnownIssue(resembling: context)
@@ -53,7 +56,7 @@ package struct Symptom: Sendable {
         }
         guard symptoms.isEmpty else { return symptoms }
         if let result = judgement.results.first(where: { $0.status == .violated }) {
-            return [Symptom(kind: result.name, sentence: result.sentence)]
+            return [Symptom(kind: result.name, sentence: result.sentence, detail: result.detail)]
         }
         let isHealed = !judgement.course.faults.contains(where: \.isStuck)
         return judgement.results.filter {

@@ -9,10 +9,12 @@ struct ViolationContext {
     /// The faults before the end of the witness, and the time of each member's last crash among them.
     private let faults: [Fault]
     private let crashes: [Int64]
+    private let end: Int64
 
     init(of finding: Finding, in course: RunCourse) {
         let end = finding.witness.map { course.history.operations[$0].ret }.max() ?? .max
-        let records = course.faults.filter { $0.requestedStart <= end }
+        let records = course.faults.filter { $0.requestedStart <= end && !$0.didNothing }
+        self.end = end
         (self.finding, self.history, self.faults) = (finding, course.history, records.map(\.fault))
         self.crashes = course.history.members.compactMap { member in
             records.last {
@@ -78,10 +80,10 @@ struct ViolationContext {
         }
     }
 
-    /// Whether a transaction that writes was rejected for the revision of one of its reads.
+    /// Whether a transaction that writes was rejected for the revision of a read, before the witness ended.
     var hasFailedRead: Bool {
         self.history.operations.contains {
-            $0.outcome == .fail && self.history.operationClass($0) == .write
+            $0.outcome == .fail && $0.call <= self.end && self.history.operationClass($0) == .write
                 && self.history.labels[Int($0.error)].contains("required revision")
         }
     }

@@ -8,7 +8,7 @@ struct ChildRun {
     static let failurePrefix = "Inconclusive: The run failed: "
 
     let path: String
-    /// Whether the files of a run that exceeds its limit stay.
+    /// Whether a run that exceeds its limit is judged by its partial history, and its files stay.
     var keepsOverdue = false
     private let options: RunPlan.Options
     private let relativePath: String
@@ -41,14 +41,23 @@ struct ChildRun {
         }
         defer { killer.cancel() }
         let exit = await process.wait()
-        if Files.exists(RunDirectory(existing: self.path).report) {
-            var sample = try RunSample(RunFiles(path: self.path))
+        let (directory, files) = (RunDirectory(existing: self.path), RunFiles(path: self.path))
+        let isOverdue = isCutShort && self.keepsOverdue && !Task.isCancelled
+        // The history may show a violation from before the run failed or hung.
+        if !Files.exists(directory.report), isOverdue || !isCutShort,
+            let report = try? files.report(),
+            report.status == .violated || isOverdue && report.status == .inconclusive
+        {
+            try report.write(to: directory)
+        }
+        if Files.exists(directory.report) {
+            var sample = try RunSample(files)
             sample.directory = self.relativePath
             try Files.remove(self.log)
             return sample
         }
         if isCutShort {
-            if !self.keepsOverdue || Task.isCancelled { try self.deleteFiles() }
+            if !isOverdue { try self.deleteFiles() }
             return nil
         }
         let message = try MemberLog.lastLines(50, of: self.log).first { $0.hasPrefix("tern: ") }?

@@ -12,7 +12,7 @@ struct ExploreCommand: AsyncParsableCommand {
         discussion: """
             Each seed draws a cluster, workloads, faults and store flags for a short run. Violations are grouped by \
             symptom, and each finding is then shrunk and replayed. Exits with 1 if a run was violated, with 2 if \
-            it was interrupted, a cluster hung or over a tenth of the runs were inconclusive, and otherwise with 0.
+            a cluster hung or over a tenth of the runs were inconclusive, and otherwise with 0.
             """,
         example: "tern explore --store etcd --for 30m"
     )
