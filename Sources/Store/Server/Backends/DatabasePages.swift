@@ -290,6 +290,21 @@ final class DatabasePages {
             && head.number(12, as: UInt32.self) == Self.pages(for: row.mv_size, pageBytes)
     }
 
+    /// Whether the records that a mapped leaf lists fill its used space; a damaged count would hide some.
+    static func isComplete(leaf page: UnsafeRawBufferPointer) -> Bool {
+        let end = Int(page.number(12, as: UInt16.self))
+        guard end <= page.count - 2 else { return false }
+        var used = 0
+        for place in stride(from: Self.headBytes, to: end, by: 2) {
+            let node = Int(page.number(place, as: UInt16.self))
+            guard node + Self.nodeBytes <= page.count else { return false }
+            let isLarge = page.number(node + 4, as: UInt16.self) != 0
+            let bytes = isLarge ? 8 : Int(page.number(node, as: UInt32.self))
+            used += (Self.nodeBytes + Int(page.number(node + 6, as: UInt16.self)) + bytes + 1) & ~1
+        }
+        return used == page.count - Int(page.number(14, as: UInt16.self))
+    }
+
     private static func pages(for length: Int, _ pageBytes: Int) -> UInt64 {
         UInt64((Self.headBytes - 1 + length) / pageBytes + 1)
     }

@@ -159,6 +159,10 @@ public final class LMDBBackend: Backend {
         self.committedRows.walk(bucket, from: start) { overlay.merge(&$0, body) }
     }
 
+    public func stop(missing revision: Int64) -> Never {
+        stopMember("the file is damaged (revision \(revision) is missing)")
+    }
+
     public func scanRevisions(
         from start: Span<UInt8>,
         _ body: (_ key: Span<UInt8>, _ row: Span<UInt8>, _ rowBytes: Int) -> Bool

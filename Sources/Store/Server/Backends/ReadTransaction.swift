@@ -165,7 +165,7 @@ final class ReadTransaction {
         from start: Span<UInt8>,
         _ body: (inout RowWalk) -> Void
     ) {
-        var walk = RowWalk(cursor, bucket, from: start, format: self.environment.format)
+        var walk = RowWalk(cursor, bucket, from: start, in: self.environment)
         body(&walk)
         // Within the transaction: between two the map may be made anew elsewhere, and what lies at its
         // old addresses belongs to others.
@@ -211,49 +211,5 @@ final class ReadTransaction {
 
     static func fail(_ code: Int32) -> Never {
         stopMember("reading the database: \(String(cString: mdb_strerror(code)))")
-    }
-}
-
-/// A walk over committed rows of one bucket, in ascending order.
-struct RowWalk: ~Copyable {
-    private let cursor: OpaquePointer
-    private let mark: UInt8
-    private let format: RowFormat
-    /// The row's key behind the mark; meaningless at the end.
-    private(set) var key = UnsafeBufferPointer<UInt8>(start: nil, count: 0)
-    private(set) var value = UnsafeBufferPointer<UInt8>(start: nil, count: 0)
-    private(set) var isAtEnd = false
-    private(set) var walked = WalkedPages()
-
-    init(_ cursor: OpaquePointer, _ bucket: Bucket, from start: Span<UInt8>, format: RowFormat) {
-        self.format = format
-        self.cursor = cursor
-        self.mark = RowKey.mark(bucket)
-        var value = MDB_val()
-        var found = MDB_val()
-        let code = RowKey.with(bucket, start) { key in
-            let code = format.seek(cursor, &key, &value)
-            found = key
-            return code
-        }
-        self.take(code, found, value)
-    }
-
-    mutating func advance() {
-        var key = MDB_val()
-        var value = MDB_val()
-        self.take(mdb_cursor_get(self.cursor, &key, &value, MDB_NEXT), key, value)
-    }
-
-    private mutating func take(_ code: Int32, _ key: MDB_val, _ value: MDB_val) {
-        guard code == 0 || code == MDB_NOTFOUND else { ReadTransaction.fail(code) }
-        guard code == 0, key.isIn(self.mark) else {
-            if code == 0 { self.format.verify(value, key: key) }
-            self.isAtEnd = true
-            return
-        }
-        self.key = key.keyInBucket
-        self.value = self.format.value(of: value, key: key)
-        self.walked.add(self.value)
     }
 }

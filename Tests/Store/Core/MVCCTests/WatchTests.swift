@@ -271,6 +271,16 @@ struct WatchTests {
         #expect(keyspace.watcherCount(1) == 0)
     }
 
+    @Test func `a gap in the stored revisions is no damage`() throws {
+        let original = Keyspace(MemoryBackend())
+        for _ in 0..<5 { try Self.put(original, "k") }
+        original.store.delete(.key, RevisionKey.encode(Revision(4)).span)
+        let keyspace = Keyspace(original.store)
+        keyspace.watch(1, WatchCreateRequest(key: Array("k".utf8), startRevision: 1))
+        while keyspace.watchStep() {}
+        #expect(Self.taken(keyspace).flatMap(\.events).count == 4)
+    }
+
     @Test
     func `progress is told when the slowest watcher of the stream has come so far`() throws {
         let keyspace = Keyspace(MemoryBackend())

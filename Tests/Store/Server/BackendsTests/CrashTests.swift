@@ -1,5 +1,6 @@
 import Backends
 import Basics
+import Dispatch
 import Glibc
 import MVCC
 import Platform
@@ -59,10 +60,6 @@ private func lastBatch(_ store: LMDBBackend) -> Int? {
             var random = SeededRandom(seed: UInt64(seed))
             let delay = UInt32(20_000 + random.below(150_000))
             let me = getpid()
-            let thread = Task.detached {
-                usleep(delay)
-                kill(me, SIGKILL)
-            }
             for number in 1...1_000_000 {
                 write(number, into: &store)
                 try database.commit(store.seal())
@@ -73,8 +70,12 @@ private func lastBatch(_ store: LMDBBackend) -> Int? {
                 }
                 var value = number
                 _ = pwrite(acknowledged, &value, 8, 0)
+                guard number == 1 else { continue }
+                DispatchQueue.global().async {
+                    usleep(delay)
+                    kill(me, SIGKILL)
+                }
             }
-            _ = await thread.value
         }
         let bytes = try Files.read("\(path)/acknowledged")
         let acknowledged = bytes.reversed().reduce(0) { $0 << 8 | Int($1) }

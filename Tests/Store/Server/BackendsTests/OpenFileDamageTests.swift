@@ -1,5 +1,6 @@
 import Backends
 import Basics
+import EtcdAPI
 import Glibc
 import MVCC
 import Platform
@@ -8,13 +9,15 @@ import Testing
 
 /// Damage that occurs after the checks of a start must stop the member, and not make rows absent.
 @Suite struct OpenFileDamageTests {
-    enum Use: Codable { case read, readMany, scan, index, delete, defragment, snapshot }
+    enum Use: Codable {
+        case read, readMany, scan, index, delete, defragment, snapshot, watch, range
+    }
 
     /// The offsets are those of the bucket's mark and of the revision; nil damages the page's count of rows.
     @Test(
         arguments: [
             (2, 0, .defragment), (7, 0, .scan), (7, 0, .index), (5, 0, .read), (5, 7, .read),
-            (5, nil, .defragment),
+            (5, nil, .defragment), (5, nil, .scan),
         ] as [(Int64, Int?, Use)]
     )
     func `a damaged leaf stops the member`(revision: Int64, offset: Int?, use: Use) async throws {
@@ -30,12 +33,21 @@ import Testing
     @Test(arguments: [Use.read, .readMany, .delete, .snapshot])
     func `a damaged branch stops the member`(use: Use) async throws {
         let bytes = try self.file(lastRevision: 1_000)
-        let page = try #require(
-            stride(from: 8_192, to: bytes.count, by: 4_096).first { bytes[$0 + 10] == 1 }
-        )
+        let page = try self.branch(of: bytes)
         // The separator of the third leaf grows, so a search for that leaf's first key ends in the second.
         let key = page + Int(bytes[page + 20]) + Int(bytes[page + 21]) << 8 + 9
         try await self.expectStop(bytes, key + 16, 1, use, Array(bytes[key...key + 16]))
+    }
+
+    @Test(arguments: [Use.watch, .range])
+    func `a branch that has lost a child stops the member`(use: Use) async throws {
+        let bytes = try self.file(lastRevision: 1_000)
+        let count = try self.branch(of: bytes) + 12
+        try await self.expectStop(bytes, count, bytes[count] - 2, use, [])
+    }
+
+    private func branch(of file: [UInt8]) throws -> Int {
+        try #require(stride(from: 8_192, to: file.count, by: 4_096).first { file[$0 + 10] == 1 })
     }
 
     private func file(lastRevision: Int64) throws -> [UInt8] {
@@ -65,8 +77,9 @@ import Testing
                 use = use as OpenFileDamageTests.Use, key = key as [UInt8]
             ] in
             let database = try LMDBDatabase.open(path)
-            pwrite(open(path, O_WRONLY), [byte], 1, place)
             var rows = try LMDBBackend(database)
+            let keyspace = try Keyspace(checking: rows)
+            pwrite(open(path, O_WRONLY), [byte], 1, place)
             let empty: [UInt8] = []
             switch use {
             case .read: _ = rows.get(.key, key)
@@ -78,6 +91,16 @@ import Testing
                 try database.commit(rows.seal())
             case .defragment: try database.defragment()
             case .snapshot: _ = try database.snapshot()
+            case .watch:
+                keyspace.watch(1, WatchCreateRequest(key: [0], rangeEnd: [0], startRevision: 1))
+                while keyspace.watchStep() {}
+            case .range:
+                var writer = WireWriter()
+                try keyspace.range(
+                    RangeRequest(key: [0], rangeEnd: [0]),
+                    header: ResponseHeader(),
+                    into: &writer
+                )
             }
         }
         let errors = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)

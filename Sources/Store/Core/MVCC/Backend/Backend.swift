@@ -38,9 +38,16 @@ public protocol Backend {
         from start: Span<UInt8>,
         _ body: (_ key: Span<UInt8>, _ row: Span<UInt8>, _ rowBytes: Int) -> Bool
     )
+
+    /// Stops the member, because a row that must exist was not found.
+    func stop(missing revision: Int64) -> Never
 }
 
 extension Backend {
+    public func stop(missing revision: Int64) -> Never {
+        preconditionFailure("revision \(revision) is not in the database")
+    }
+
     public func scanRevisions(
         from start: Span<UInt8>,
         _ body: (_ key: Span<UInt8>, _ row: Span<UInt8>, _ rowBytes: Int) -> Bool

@@ -16,6 +16,7 @@ public struct KeyspaceImage<Store: Backend> {
     var lessor: Lessor
     var currentRevision: Int64 = 1
     var compactRevision: Int64 = -1
+    var contiguousAfter: Int64 = 1
     var compaction: CompactionProgress?
     /// The row to go on with; nil when the end was reached.
     private var next: [UInt8]?
@@ -83,6 +84,7 @@ public struct KeyspaceImage<Store: Backend> {
 
     private mutating func restore(_ row: StoredRow, _ value: Span<UInt8>, rowBytes: Int) {
         let key = value.extracting(row.key)
+        if row.revision.main - 1 > self.currentRevision { self.contiguousAfter = row.revision.main }
         self.currentRevision = max(self.currentRevision, row.revision.main)
         let handle = self.index.restore(
             key,
@@ -149,6 +151,7 @@ extension Keyspace {
         self.currentRevision = image.currentRevision
         self.compactRevision = image.compactRevision
         self.purgedRevision = image.compactRevision
+        self.contiguousAfter = image.contiguousAfter
         self.compaction = image.compaction
         self.changes.removeAll(keepingCapacity: true)
         #if PlantedBugs

@@ -27,13 +27,14 @@ extension Keyspace {
         var rowKeys: [UInt8] = []
         rowKeys.reserveCapacity(keys.count * RevisionKey.length)
         for key in keys { RevisionKey.append(key.state.modified, to: &rowKeys) }
+        var found = 0
         let isComplete = self.store.read(.key, keys: rowKeys.span, keyBytes: RevisionKey.length) {
             writer.message(2, encoded: $0)
+            found += 1
         }
-        precondition(
-            isComplete,
-            "one of \(keys.count) revisions is in the index and not in the database"
-        )
+        if !isComplete {
+            self.store.stop(missing: keys[keys.startIndex + found].state.modified.main)
+        }
     }
 }
 

@@ -27,6 +27,8 @@ public final class Keyspace<Store: Backend> {
     var compaction: CompactionProgress?
     /// The latest compaction whose deletion of rows may have begun; at most `compactRevision`.
     var purgedRevision: Int64
+    /// Each later revision has a row, unless it is compacted. A backup that was edited may have gaps.
+    var contiguousAfter: Int64
     /// The hashes of the last compactions, oldest first.
     var compactionHashes: [KeyspaceHash] = []
     public internal(set) var counts = KeyspaceCounts()
@@ -69,6 +71,7 @@ public final class Keyspace<Store: Backend> {
         self.currentRevision = image.currentRevision
         self.compactRevision = image.compactRevision
         self.purgedRevision = image.compactRevision
+        self.contiguousAfter = image.contiguousAfter
         self.compaction = image.compaction
         self.watches = WatchTable(watches)
     }
@@ -175,10 +178,7 @@ extension Keyspace {
         RevisionKey.write(revision, isDeletion: false, to: &key)
         let isThere = self.store.read(.key, key.span, body)
         swap(&key, &self.rowKey)
-        precondition(
-            isThere,
-            "revision \(revision.main).\(revision.sub) is in the index and not in the database"
-        )
+        if !isThere { self.store.stop(missing: revision.main) }
     }
 
     func keyValue(_ revision: Revision) -> KeyValue {

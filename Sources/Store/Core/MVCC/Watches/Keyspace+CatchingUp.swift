@@ -97,8 +97,12 @@ extension Keyspace {
         var unread: Revision?
         var (work, bytes) = (0, 0)
         let start = RevisionKey.encode(batch.cursor)
+        // A damaged page can hide rows from a scan, and the watchers would never know.
+        var seen = max(batch.cursor.main - 1, self.compactRevision, self.contiguousAfter)
         self.store.scan(.key, from: start.span) { key, value in
             let (revision, isDeletion) = RevisionKey.decode(key)
+            guard revision.main - 1 <= seen else { self.store.stop(missing: seen + 1) }
+            seen = max(seen, revision.main)
             let isBeyond = batch.isResumed && revision.main > batch.openRevision
             guard work < rowsMax, bytes < bytesMax, !isBeyond else {
                 unread = revision
@@ -128,6 +132,7 @@ extension Keyspace {
             )
             return true
         }
+        if unread == nil, seen < self.currentRevision { self.store.stop(missing: seen + 1) }
         return (rows, unread)
     }
 

@@ -1,0 +1,68 @@
+import CLMDB
+import Glibc
+import MVCC
+
+/// A walk over committed rows of one bucket, in ascending order.
+struct RowWalk: ~Copyable {
+    private let cursor: OpaquePointer
+    private let mark: UInt8
+    private let format: RowFormat
+    /// Nil if the file's pages are larger than the kernel's, because they are then not aligned in the map.
+    private let pageBytes: Int?
+    private var checkedLeaf: UnsafeRawPointer?
+    /// The row's key behind the mark; meaningless at the end.
+    private(set) var key = UnsafeBufferPointer<UInt8>(start: nil, count: 0)
+    private(set) var value = UnsafeBufferPointer<UInt8>(start: nil, count: 0)
+    private(set) var isAtEnd = false
+    private(set) var walked = WalkedPages()
+
+    init(
+        _ cursor: OpaquePointer,
+        _ bucket: Bucket,
+        from start: Span<UInt8>,
+        in environment: LMDBEnvironment
+    ) {
+        let (format, pageBytes) = (environment.format, environment.room.page)
+        self.format = format
+        self.pageBytes = pageBytes <= getpagesize() ? pageBytes : nil
+        self.cursor = cursor
+        self.mark = RowKey.mark(bucket)
+        var value = MDB_val()
+        var found = MDB_val()
+        let code = RowKey.with(bucket, start) { key in
+            let code = format.seek(cursor, &key, &value)
+            found = key
+            return code
+        }
+        self.take(code, found, value)
+    }
+
+    mutating func advance() {
+        var key = MDB_val()
+        var value = MDB_val()
+        self.take(mdb_cursor_get(self.cursor, &key, &value, MDB_NEXT), key, value)
+    }
+
+    private mutating func take(_ code: Int32, _ key: MDB_val, _ value: MDB_val) {
+        guard code == 0 || code == MDB_NOTFOUND else { ReadTransaction.fail(code) }
+        if code == 0 { self.checkLeaf(of: key) }
+        guard code == 0, key.isIn(self.mark) else {
+            if code == 0 { self.format.verify(value, key: key) }
+            self.isAtEnd = true
+            return
+        }
+        self.key = key.keyInBucket
+        self.value = self.format.value(of: value, key: key)
+        self.walked.add(self.value)
+    }
+
+    private mutating func checkLeaf(of key: MDB_val) {
+        guard let pageBytes = self.pageBytes else { return }
+        let leaf = UnsafeRawPointer(bitPattern: Int(bitPattern: key.mv_data) & -pageBytes)
+        guard leaf != self.checkedLeaf else { return }
+        guard DatabasePages.isComplete(leaf: .init(start: leaf, count: pageBytes)) else {
+            stopMember("the file is damaged (a page does not list all of its records)")
+        }
+        self.checkedLeaf = leaf
+    }
+}
