@@ -107,12 +107,18 @@ import Verdicts
         try self.write(
             "units/tern-three-n1.service",
             "[Service]\nExecStart=/usr/bin/etcd --name n1 \\\n  --data-dir /tmp/n1\nType=notify\n"
+                + "Environment=GOGC=50\nEnvironment=\"URL=u:a b@host\"\nEnvironment=ETCD_PASSWORD=1234\n"
         )
         let lines = (1...100).map { "line \($0)" }.joined(separator: "\n")
         try self.write("logs/n1.log", lines)
         let report = try RunFiles(path: self.directory.path).report()
         let page = try #require(report.details.members.first { $0.name == "n1" })
         #expect(page.arguments == ["/usr/bin/etcd", "--name", "n1", "--data-dir", "/tmp/n1"])
+        #expect(
+            page.unit.hasSuffix(
+                "GOGC=50\nEnvironment=URL=(hidden)\nEnvironment=ETCD_PASSWORD=(hidden)\n"
+            )
+        )
         #expect(page.logTail.last == "line 100")
         #expect(page.logTail.count == 60)
         #expect(page.logBytesOmitted == (1...40).map { "line \($0)\n".utf8.count }.reduce(0, +))

@@ -146,7 +146,14 @@ package struct RunFiles: Sendable {
         let file = (units ?? []).sorted().first {
             $0 == "\(member).service" || $0.hasSuffix("-\(member).service")
         }
-        return file.flatMap { self.text("units/\($0)") } ?? ""
+        // Reports are shared, and any text in a variable may be a secret.
+        return (file.flatMap { self.text("units/\($0)") } ?? "").replacing(
+            /(?m)^Environment="?([^=\n]+)=(.*)$/
+        ) {
+            $0.2.wholeMatch(of: /[\d.]+[A-Za-z]{0,3}|true|false/) == nil
+                || $0.1.contains(/(?i)pass|secret|token/)
+                ? "Environment=\($0.1)=(hidden)" : String($0.0)
+        }
     }
 
     /// The words of a unit's `ExecStart`, whose lines may be continued with a backslash.

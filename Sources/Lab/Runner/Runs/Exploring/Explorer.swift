@@ -45,7 +45,7 @@ package struct Explorer: Sendable {
     /// Updates the reports after each run; cancelling the task returns the results so far.
     package func run() async throws -> SetReport {
         var set = try await self.search()
-        for (index, finding) in (set.findings ?? []).enumerated() where !Task.isCancelled {
+        for (index, finding) in (set.findings ?? []).enumerated() {
             let folder = FindingFolder(finding, in: self.directory)
             do {
                 set.findings?[index] = try await folder.reduce(
@@ -175,6 +175,9 @@ package struct Explorer: Sendable {
                 (finding.issue, finding.issueTitle) = (symptom.issue?.number, symptom.issue?.title)
                 findings.append(finding)
             }
+            // Another kind of violation under one label may be another bug.
+            let isNewKind = !findings[index].kinds.contains(symptom.kind)
+            if isNewKind { findings[index].kinds.append(symptom.kind) }
             findings[index].seeds.append(result.seed)
             if findings[index].seeds.count == 1 {
                 do {
@@ -183,9 +186,6 @@ package struct Explorer: Sendable {
                     )
                 } catch { set.notes.append("\(findings[index].directory) is incomplete: \(error)") }
             }
-            // Another kind of violation under one label may be another bug.
-            let isNewKind = !findings[index].kinds.contains(symptom.kind)
-            if isNewKind { findings[index].kinds.append(symptom.kind) }
             isKept = isKept || isNewKind || findings[index].seeds.count <= Self.keptRuns.violated
         }
         if !isKept {

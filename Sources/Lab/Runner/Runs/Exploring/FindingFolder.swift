@@ -54,7 +54,7 @@ struct FindingFolder {
     ) async throws -> SearchFinding {
         var reduced = self
         defer { try? Files.remove(self.scratch.path) }
-        if time > 0, try RecordedRun(named: self.folder.path).violation != nil {
+        if time > 0, !Task.isCancelled, try RecordedRun(named: self.folder.path).violation != nil {
             var shrinker = try await RunShrinker(
                 RecordedRun(named: self.folder.path),
                 file: nil,
@@ -103,20 +103,29 @@ struct FindingFolder {
         }
         let report = try RunFiles(path: self.folder.path).report()
         let recorded = try RecordedRun(named: self.folder.path)
-        let flags = recorded.experiment.flags.map { $0.chosen(seed: 0).argument }
+        let flags = RunDetails.words(of: report.details.flags)
+        let actions = recorded.experiment.workload.resolvedWeights.filter { $0.weight > 0 }
+        let experiment = String(
+            decoding: try Files.read(self.folder.file("experiment.yaml")),
+            as: UTF8.self
+        )
         let symptom = try Symptom.all(ofRun: self.folder.path).first {
             $0.name == self.finding.symptom
         }
         let parts: [String?] = [
-            "# \(recorded.store): \(self.finding.kinds.joined(separator: ", "))",
-            block([self.finding.title] + (symptom.map { [$0.sentence, $0.detail] } ?? [])),
+            "# \(recorded.store): \(symptom?.kind ?? self.finding.symptom)",
+            block(
+                [self.finding.title]
+                    + (symptom.map { [$0.sentence, $0.detail] } ?? [self.finding.sentence])
+            ),
             self.finding.issue.map {
                 "The symptom resembles https://github.com/etcd-io/etcd/issues/\($0); the cause may differ."
             },
             "## Configuration",
             block(
                 [
-                    "\(Figures.quantity(report.history.members.count, "member")), \(Figures.quantity(recorded.experiment.clients, "client")) with the actions \(recorded.experiment.workload.requestActions.joined(separator: ", "))"
+                    "\(Figures.quantity(report.history.members.count, "member")), security: \(report.details.security)",
+                    "\(Figures.quantity(recorded.experiment.clients, "client")) with the weights \(actions.map { "\($0.action) \($0.weight)" }.joined(separator: ", "))",
                 ] + flags
             ),
             "## Faults",
@@ -128,6 +137,9 @@ struct FindingFolder {
             block([
                 "\(recorded.experiment.store == .etcd ? "TERN_ETCD=/path/to/etcd " : "")tern run experiment.yaml --repeat 5"
             ]),
+            experiment.contains(/(?m)^cluster: .*\//)
+                ? "The cluster file is not in this folder. Elsewhere, give a copy of it with `--cluster`."
+                : nil,
             self.finding.shrunkTo == nil
                 ? nil
                 : "`original.yaml` is the experiment before shrinking, which may fail more often.",

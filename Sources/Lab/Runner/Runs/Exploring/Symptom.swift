@@ -6,8 +6,8 @@ import Verdicts
 /// A failure of a run, reduced to the features by which a search groups its findings.
 package struct Symptom: Sendable {
     let kind: String
-    let sentence: String
-    var detail = ""
+    private(set) var sentence: String
+    private(set) var detail = ""
     /// A name other than the kind, such as the message of a crash without its numbers.
     private(set) var signature: String?
     private(set) var issue: KnownIssue?
@@ -24,6 +24,17 @@ package struct Symptom: Sendable {
     /// A cluster that hangs violates nothing, but has a symptom too.
     package static func all(ofRun path: String) throws -> [Symptom] {
         let judgement = try RunFiles(path: path).report().judgement
+        let clock = LoadClock(judgement.course)
+        return Self.all(in: judgement).map {
+            var symptom = $0
+            (symptom.sentence, symptom.detail) = (
+                clock.rebased($0.sentence), clock.rebased($0.detail)
+            )
+            return symptom
+        }
+    }
+
+    private static func all(in judgement: Judgement) -> [Symptom] {
         let findings = judgement.outcome.findings
         var symptoms = findings.filter { $0.kind == "member-crash" }.prefix(1).map {
             Symptom(
@@ -65,7 +76,13 @@ package struct Symptom: Sendable {
     }
 
     static func all(ofRun path: String, _ sample: RunSample) throws -> [Symptom] {
-        sample.verdict == .holds || sample.directory == nil ? [] : try Self.all(ofRun: path)
+        guard sample.verdict != .holds, sample.directory != nil else { return [] }
+        guard sample.sentence != ChildRun.overdueSentence else {
+            let sentence =
+                "The run was stopped after \(SpanText.print(Explorer.runLimit)). The store or the lab may have hung."
+            return [Symptom(kind: "unfinished-run", sentence: sentence)]
+        }
+        return try Self.all(ofRun: path)
     }
 
     private static func signature(of crash: Finding) -> String {

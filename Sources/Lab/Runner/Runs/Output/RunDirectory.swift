@@ -32,9 +32,11 @@ package struct RunDirectory: Sendable, Hashable {
     ) throws -> RunDirectory {
         if let told {
             let path = try Files.absolute(told)
-            guard try !Files.exists(path) || Files.list(path).isEmpty else {
+            let isDirectory = Files.isDirectory(path)
+            guard try !Files.exists(path) || isDirectory && Files.list(path).isEmpty else {
                 throw Failure(
-                    description: "\(told) is not empty: specify a new directory",
+                    description:
+                        "\(told) is not \(isDirectory ? "empty" : "a directory"): specify a new directory",
                     exitCode: 64
                 )
             }

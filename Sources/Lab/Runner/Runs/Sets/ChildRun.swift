@@ -6,6 +6,7 @@ import Verdicts
 /// One run of a set, in a `tern run` process of its own, whose memory and namespaces end with it.
 struct ChildRun {
     static let failurePrefix = "Inconclusive: The run failed: "
+    static let overdueSentence = "Inconclusive: The run did not finish in time, and was stopped."
 
     let path: String
     /// Whether a run that exceeds its limit is judged by its partial history, and its files stay.
@@ -53,6 +54,9 @@ struct ChildRun {
         if Files.exists(directory.report) {
             var sample = try RunSample(files)
             sample.directory = self.relativePath
+            if isOverdue, sample.verdict == .inconclusive {
+                sample.sentence = Self.overdueSentence
+            }
             try Files.remove(self.log)
             return sample
         }

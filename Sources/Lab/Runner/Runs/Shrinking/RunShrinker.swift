@@ -70,7 +70,7 @@ package struct RunShrinker: Sendable {
         try SetReport(set).write(to: self.directory)
         var failures = 0
         printer.say(
-            "shrinking \(self.violation) from \(original.size), for at most \(SpanText.print(budget))"
+            "shrinking \(self.symptom ?? self.violation) from \(original.size), for at most \(SpanText.print(budget))"
         )
         let smallest = try await self.recorded.untilViolation.shrunk(attempts: attempts) {
             proposal in
