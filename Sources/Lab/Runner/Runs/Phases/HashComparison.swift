@@ -1,6 +1,7 @@
 import EtcdAPI
 import EtcdClient
 import Verdicts
+import WorkloadMessages
 
 /// Asks members for the hash of all their data up to one revision, and records the answers.
 struct HashComparison: Sendable {
@@ -43,10 +44,33 @@ struct HashComparison: Sendable {
         if agreement.agrees == nil {
             agreement = await comparison.agreement(until: recorder.clock.now + Self.earlyWaitMax)
         }
+        for _ in 0..<20 {
+            guard await comparison.mayDependOnCompaction(agreement) else { break }
+            try? await Task.sleep(for: .milliseconds(100))
+            agreement = await comparison.agreement(until: recorder.clock.now + Self.earlyWaitMax)
+        }
         for reader in comparison.readers { await reader.shutdown() }
         if agreement.entries.count > 1 { recorder.record(EarlyAgreement(of: agreement)) }
         guard agreement.agrees == false else { return false }
         session.board.violated(agreement.difference)
+        return true
+    }
+
+    /// Whether the hashes differ at a revision that may have no keys.
+    ///
+    /// etcd then also hashes the records that a running compaction has not yet deleted.
+    private func mayDependOnCompaction(_ agreement: MemberAgreement) async -> Bool {
+        guard agreement.agrees == false else { return false }
+        var request = RangeRequest(key: [0], rangeEnd: [0])
+        (request.revision, request.countOnly) = (Int64(agreement.revision) ?? 0, true)
+        request.serializable = true
+        for reader in self.readers {
+            if case .range(let response)? = try? await reader.store.perform(.range(request)),
+                response.count > 0
+            {
+                return false
+            }
+        }
         return true
     }
 

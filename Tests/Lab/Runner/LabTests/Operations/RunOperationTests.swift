@@ -32,6 +32,27 @@ import Verdicts
         #expect(restore.restore.backupTime != nil && !restore.lostWrites.isEmpty)
     }
 
+    /// Each comparison has about one chance in four of meeting a compaction at a revision without keys.
+    @Test func `a running compaction of etcd is not taken for different data`() async throws {
+        let shell = try Shell(
+            experiment: """
+                flags: {experimental-compaction-batch-limit: 1, strict-reconfig-check: false}
+                workload: {kind: watch, keys: 2, compactNewest: true, weights: {put: 20, delete: 60, txn: 0, compact: 3}}
+                expectations: {watch: false}
+                clients: 4
+                rate: 200
+                duration: 12s
+                schedule:
+                - {at: 2s, fault: replace n3}
+                - {at: 6s, fault: replace n2, optional: true}
+                - {at: 10s, fault: replace n1, optional: true}
+                """
+        )
+        let result = try await shell.tern("run", "try.yaml", "--store", "etcd")
+        #expect(try !shell.history().events(of: EarlyAgreement.self).isEmpty)
+        #expect(!result.output.contains("different data"), "\(result.output)")
+    }
+
     /// Before it joins, the new member serves a restored backup until it has acknowledged a write.
     @Test func `a write that is lost during a replacement is caught`() async throws {
         let shell = try Shell(experiment: Self.replacement + "duration: 1m", cluster: "ops.yaml")
