@@ -27,7 +27,7 @@ public final class Keyspace<Store: Backend> {
     var compaction: CompactionProgress?
     /// The latest compaction whose deletion of rows may have begun; at most `compactRevision`.
     var purgedRevision: Int64
-    /// Each later revision has a row, unless it is compacted. A backup that was edited may have gaps.
+    /// Each later revision has a row, unless it is compacted; an edited backup may have earlier gaps.
     var contiguousAfter: Int64
     /// The hashes of the last compactions, oldest first.
     var compactionHashes: [KeyspaceHash] = []
