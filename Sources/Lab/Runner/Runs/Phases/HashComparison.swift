@@ -64,14 +64,17 @@ struct HashComparison: Sendable {
         var request = RangeRequest(key: [0], rangeEnd: [0])
         (request.revision, request.countOnly) = (Int64(agreement.revision) ?? 0, true)
         request.serializable = true
+        // A member that stays silent does not excuse a difference.
+        var mayBeEmpty = false
         for reader in self.readers {
-            if case .range(let response)? = try? await reader.store.perform(.range(request)),
-                response.count > 0
-            {
-                return false
-            }
+            do {
+                guard case .range(let response) = try await reader.store.perform(.range(request)),
+                    response.count == 0
+                else { return false }
+                mayBeEmpty = true
+            } catch { mayBeEmpty = mayBeEmpty || error.matches(.compacted) }
         }
-        return true
+        return mayBeEmpty
     }
 
     /// The hashes of the members that answer in time, at the newest revision that any of them has.
