@@ -102,7 +102,7 @@ extension RawCore {
             .granted(message.round, candidate: message.from, last: message.candidatePosition)
         )
         // The candidate compares the answer's term with the one it asked for.
-        self.send(Message(type: type, to: message.from, term: message.term))
+        self.answer(message.from, type, term: message.term, reject: false)
         if isPoll {
             if self.suspectsLeader { self.postponeCampaign() }
             if self.role == .preCandidate, message.from < self.id { self.yield(to: message.from) }
@@ -112,21 +112,24 @@ extension RawCore {
         }
     }
 
-    /// Refuses a vote, and tells the candidate what it can have known to be committed.
-    ///
-    /// Without that two members can wait for each other for ever: a change that makes one of them
-    /// the only voter is committed, the one that is removed knows, and the other does not; it cannot
-    /// be elected without the removed one, whose log is longer. etcd's members ignore these fields.
     private mutating func refuse(_ message: Message, _ type: MessageType, isFree: Bool) {
         self.record(self.refusal(of: message, isFree: isFree), of: message)
+        self.answer(message.from, type, term: self.term, reject: true)
+    }
+
+    /// Answers a candidate, with the voter's commit index; etcd's members ignore that.
+    ///
+    /// A candidate that has missed the commit of a removal waits for a majority of the old voters. If
+    /// that is gone, and no other voter can be elected, only this answer ends the wait.
+    private mutating func answer(_ id: UInt64, _ type: MessageType, term: UInt64, reject: Bool) {
         self.send(
             Message(
                 type: type,
-                to: message.from,
-                term: self.term,
+                to: id,
+                term: term,
                 logTerm: self.log.term(at: self.log.committed) ?? 0,
                 commit: self.log.committed,
-                reject: true
+                reject: reject
             )
         )
     }
@@ -148,11 +151,9 @@ extension RawCore {
         self.electionEvents.append(.refused(request.round, candidate: request.from, refusal))
     }
 
-    /// Takes over what a refusing voter knows to be committed, if it is in this log, too.
+    /// Adopts a voter's commit index, if this log has that entry.
     private mutating func takeCommit(of message: Message) {
-        guard message.reject, message.commit > self.log.committed, message.logTerm > 0 else {
-            return
-        }
+        guard message.commit > self.log.committed, message.logTerm > 0 else { return }
         guard self.log.matches(message.commit, term: message.logTerm) else { return }
         self.log.commit(to: message.commit)
     }
