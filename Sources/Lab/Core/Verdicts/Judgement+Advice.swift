@@ -39,18 +39,31 @@ extension Judgement {
     }
 
     private var alarms: [String] {
-        [
-            (
-                "database space exceeded",
+        let corrupt =
+            "Cause: the store raised the alarm CORRUPT. Find the member with ternctl endpoint"
+            + " hashkv --cluster, and replace it."
+        return self.spaceAlarm + (self.hasError("corrupt cluster") ? [corrupt] : [])
+    }
+
+    /// The NOSPACE alarm, unless it was active only during `full-quota`.
+    private var spaceAlarm: [String] {
+        let history = self.course.history
+        let isFull = history.labels.map { $0.contains("database space exceeded") }
+        guard isFull.contains(true) else { return [] }
+        let fills = self.course.faults.filter { $0.fault.kind == .fullQuota }
+        guard let end = fills.map({ $0.effectiveEnd ?? .max }).max() else {
+            return [
                 "Cause: the store raised the alarm NOSPACE. Raise quota-backend-bytes, or compact,"
                     + " defragment and disarm the alarm."
-            ),
-            (
-                "corrupt cluster",
-                "Cause: the store raised the alarm CORRUPT. Find the member with ternctl endpoint"
-                    + " hashkv --cluster, and replace it."
-            ),
-        ].filter { self.hasError($0.0) }.map(\.1)
+            ]
+        }
+        guard history.operations.contains(where: { isFull[Int($0.error)] && $0.call > end }) else {
+            return []
+        }
+        return [
+            "Cause: the alarm NOSPACE returned after full-quota. A member that joins later replays its"
+                + " writes from the Raft log; schedule full-quota last, or raise quota-backend-bytes."
+        ]
     }
 
     private var symptoms: [String] {
@@ -59,7 +72,8 @@ extension Judgement {
         let witnesses =
             symptoms.filter { $0.kind == .expiredCertificate }.map(\.member)
             + (self.hasError("certificate has expired") ? ["the clients"] : [])
-        if !witnesses.isEmpty {
+        let isPlanned = self.course.faults.contains { $0.fault.kind == .expireCertificate }
+        if !witnesses.isEmpty, !isPlanned {
             causes.append(
                 "Possible cause: \(witnesses.joined(separator: ", ")) reported an expired certificate."
                     + " Check the dates with tern pki inspect, and the members' clocks."

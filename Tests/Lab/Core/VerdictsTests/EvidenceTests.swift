@@ -116,6 +116,29 @@ import Verdicts
         #expect(verdict.remarks.map { remark in causes.first { remark.contains($0) } } == causes)
     }
 
+    @Test(arguments: [(15, false), (25, true)])
+    func `an incident's own errors are no cause`(_ time: Int, _ isCause: Bool) throws {
+        let verdict = try self.judge(
+            """
+            {"type":"header","version":5}
+            {"type":"event","time":2,"event":"symptom","member":"n1","kind":"expiredCertificate","count":"3"}
+            {"type":"event","time":3,"event":"fault","id":"1","fault":"expire-cert n1","resolved":"n1","requested":"1"}
+            {"type":"invoke","id":0,"process":0,"time":\(time),"f":"put","ops":[{"op":"put","key":"a","value":"1"}]}
+            {"type":"fail","id":0,"time":26,"error":"etcdserver: mvcc: database space exceeded"}
+            {"type":"event","time":27,"event":"fault","id":"2","fault":"full-quota","resolved":"n1","requested":"10",\
+            "effective":"12","requestedEnd":"18","effectiveEnd":"20"}
+
+            """
+        )
+        #expect(verdict.status == .inconclusive)
+        #expect(
+            verdict.remarks.filter { $0.contains(/[Cc]ause:/) }.map {
+                $0.contains("NOSPACE returned")
+            }
+                == (isCause ? [true] : [])
+        )
+    }
+
     @Test(arguments: [4, 5])
     func `only older histories have facts in their sentences`(_ version: Int) throws {
         let text = """

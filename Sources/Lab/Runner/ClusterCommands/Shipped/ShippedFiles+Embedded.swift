@@ -405,7 +405,7 @@ expectations:
 "experiments/incidents.yaml": ##"""
 # yaml-language-server: $schema=../experiment.schema.json
 #
-# A full quota, an expired certificate, a reverted disk and a lost quorum, each with its recovery.
+# An expired certificate, a reverted disk, a lost quorum and a full quota, each with its recovery.
 #     tern run incidents
 apiVersion: tern/v1
 kind: Experiment
@@ -416,12 +416,13 @@ rate: 100
 duration: 25s
 sequential: true
 schedule:
-  - {at: 1s, fault: "full-quota", for: 3s}
-  - {at: 6s, fault: "expire-cert @leader", for: 5s}
-  - {at: 13s, fault: "rotate-cert @all"}
-  - {at: 15s, fault: "old-disk n2"}
-  - {at: 18s, fault: "kill n2 n3"}
-  - {at: 21s, fault: "force-new-cluster n1"}
+  - {at: 1s, fault: "expire-cert @leader", for: 5s}
+  - {at: 8s, fault: "rotate-cert @all"}
+  - {at: 10s, fault: "old-disk n2"}
+  - {at: 13s, fault: "kill n2 n3"}
+  - {at: 16s, fault: "force-new-cluster n1"}
+  # Last, since a member that joins later would replay its writes and reach the quota again.
+  - {at: 19s, fault: "full-quota", for: 3s}
 
 """##,
 "experiments/kill-heavy.yaml": ##"""
