@@ -64,7 +64,7 @@ package struct MeasuredFinding: Sendable, Hashable {
             let members = Set(own.map(\.event.member)).sorted().joined(separator: ", ")
             return Self(
                 .alarm,
-                "\(members) reported the alarm \(alarm), first at \(Figures.moment(own[0].time))"
+                "\(members) reported the alarm \(alarm) in periodic samples, first at \(Figures.moment(own[0].time))"
                     + " and last at \(Figures.moment(own[own.count - 1].time))."
             )
         }
