@@ -13,6 +13,7 @@ import Verdicts
         _ exit: Exit,
         _ life: ClosedRange<Int64>,
         under fault: String = "kill n2",
+        beside events: [LabEvent] = [],
         _ change: (inout MemberCrash) -> Void = { _ in }
     ) throws -> Judgement {
         let fault = try Fault(parsing: fault)
@@ -35,10 +36,11 @@ import Verdicts
         change(&crash)
         #expect(MemberCrash(crash.event(at: 0)) == crash)
         var history = History()
-        history.events = [
-            FaultStateEvent(record, origin: 0).event(at: 20 * Self.second),
-            crash.event(at: life.upperBound * Self.second),
-        ]
+        history.events =
+            events + [
+                FaultStateEvent(record, origin: 0).event(at: 20 * Self.second),
+                crash.event(at: life.upperBound * Self.second),
+            ]
         return Judgement(of: history, held: .unspoken)
     }
 
@@ -86,6 +88,21 @@ import Verdicts
         let verdict = try self.judge(exit, 0...100) {
             $0.sent = .init(signal: signal, time: time * Self.second)
         }
+        #expect((verdict.status == .violated) == isViolation)
+    }
+
+    @Test(arguments: [(0, true), (11, false), (13, false), (16, true)])
+    func `an old disk excuses every start on the copy, but not the replacement`(
+        _ start: Int64,
+        _ isViolation: Bool
+    ) throws {
+        let rosters = [0, 15].map { RosterEvent(entries: []).event(at: $0 * Self.second) }
+        let verdict = try self.judge(
+            .panic,
+            start...max(start, 11) + 1,
+            under: "old-disk n1",
+            beside: rosters
+        )
         #expect((verdict.status == .violated) == isViolation)
     }
 

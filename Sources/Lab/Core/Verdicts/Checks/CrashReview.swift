@@ -128,14 +128,11 @@ struct CrashReview {
         let (start, end) = (crash.startedAt ?? .min, fault.end ?? time)
         if fault.isOperation {
             // Raft's assertions fail in a member that has forgotten entries.
-            if fault.fault.kind == .oldDisk, time <= end,
-                start
-                    == history.events(of: MemberStateEvent.self).first(where: {
-                        $0.time > fault.requestedStart && $0.event.member == crash.member
-                            && $0.event.state == .started
-                    })?.time
-            {
-                return crash.signal != 11
+            if fault.fault.kind == .oldDisk, time <= end, start > fault.requestedStart {
+                // It may be started on the copy several times, until its replacement changes the roster.
+                let replacement = history.events(of: RosterEvent.self)
+                    .first { $0.time > fault.requestedStart }
+                if start < replacement?.time ?? .max { return crash.signal != 11 }
             }
             guard time <= end, crash.fatalSignal == nil else { return false }
             // A removed member stops by itself, and etcd panics if it gets a request meanwhile.

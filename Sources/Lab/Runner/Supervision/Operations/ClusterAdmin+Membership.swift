@@ -4,6 +4,7 @@ import Clusters
 import EtcdAPI
 import EtcdClient
 import Faults
+import Platform
 
 extension ClusterAdmin {
     /// Registers a member that is already in the roster, and starts it.
@@ -75,6 +76,11 @@ extension ClusterAdmin {
             try await self.unregister(member)
             try await self.destroy(member.name)
             try await self.roster.update { $0.change(member.name) { $0.joins = true } }
+            // A verdict needs the moment of a repeated replacement too, which changes no record.
+            if member.joins == true {
+                let cluster = await self.roster.cluster.established
+                self.roster.announce(.roster(cluster, time: MonotonicClock.now()))
+            }
             aside = try await self.wipe(member)
         }
         let id = try await self.register(member)
