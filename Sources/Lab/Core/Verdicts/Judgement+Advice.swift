@@ -30,7 +30,13 @@ extension Judgement {
         if self.course.failedRequests.total.requests == 0 {
             return ["Next: raise the duration or the rate."]
         }
-        if let member = history.events(of: MemberCrash.self).first?.event.member {
+        let crash = history.events(of: MemberCrash.self).first { time, _ in
+            !self.course.faults.contains {
+                $0.fault.kind == .oldDisk && $0.outcome == .effective && $0.requestedStart <= time
+                    && time <= $0.end ?? time
+            }
+        }
+        if let member = crash?.event.member {
             return ["Next: read logs/\(member).log in the run's directory."]
         }
         return [
@@ -50,19 +56,27 @@ extension Judgement {
         let history = self.course.history
         let isFull = history.labels.map { $0.contains("database space exceeded") }
         guard isFull.contains(true) else { return [] }
-        let fills = self.course.faults.filter { $0.fault.kind == .fullQuota }
-        guard let end = fills.map({ $0.effectiveEnd ?? .max }).max() else {
-            return [
-                "Cause: the store raised the alarm NOSPACE. Raise quota-backend-bytes, or compact,"
-                    + " defragment and disarm the alarm."
-            ]
+        let faults = self.course.faults
+        let fills = faults.filter { $0.fault.kind == .fullQuota }
+        let unplanned = history.operations.first { operation in
+            isFull[Int(operation.error)]
+                && !fills.contains {
+                    $0.requestedStart <= operation.ret
+                        && ($0.isStuck || operation.call <= $0.effectiveEnd ?? .max)
+                }
         }
-        guard history.operations.contains(where: { isFull[Int($0.error)] && $0.call > end }) else {
-            return []
+        guard unplanned != nil || fills.isEmpty else { return [] }
+        let joins: [FaultKind] = [.add, .replace, .corrupt, .oldDisk, .forceNewCluster]
+        let isReplayed = faults.contains {
+            joins.contains($0.fault.kind) && $0.requestedStart > fills.first?.requestedStart ?? .max
+                && $0.requestedStart < unplanned?.ret ?? .min
         }
         return [
-            "Cause: the alarm NOSPACE returned after full-quota. A member that joins later replays its"
-                + " writes from the Raft log; schedule full-quota last, or raise quota-backend-bytes."
+            isReplayed
+                ? "Cause: the alarm NOSPACE returned after full-quota. A member that joins later replays its"
+                    + " writes from the Raft log; schedule full-quota last, or raise quota-backend-bytes."
+                : "Cause: the store raised the alarm NOSPACE. Raise quota-backend-bytes, or compact,"
+                    + " defragment and disarm the alarm."
         ]
     }
 
@@ -72,7 +86,11 @@ extension Judgement {
         let witnesses =
             symptoms.filter { $0.kind == .expiredCertificate }.map(\.member)
             + (self.hasError("certificate has expired") ? ["the clients"] : [])
-        let isPlanned = self.course.faults.contains { $0.fault.kind == .expireCertificate }
+        // With expire-cert the lab issues all certificates, so only a wrong clock can expire another.
+        let faults = self.course.faults.map(\.fault)
+        let isPlanned =
+            faults.contains { $0.kind == .expireCertificate }
+            && faults.allSatisfy { $0.clock == nil }
         if !witnesses.isEmpty, !isPlanned {
             causes.append(
                 "Possible cause: \(witnesses.joined(separator: ", ")) reported an expired certificate."

@@ -116,26 +116,25 @@ import Verdicts
         #expect(verdict.remarks.map { remark in causes.first { remark.contains($0) } } == causes)
     }
 
-    @Test(arguments: [(15, false), (25, true)])
-    func `an incident's own errors are no cause`(_ time: Int, _ isCause: Bool) throws {
+    @Test(arguments: [(5, ["raised"]), (15, []), (21, ["raised"]), (25, ["returned"])])
+    func `an incident's own errors are no cause`(_ time: Int, _ causes: [String]) throws {
         let verdict = try self.judge(
             """
             {"type":"header","version":5}
             {"type":"event","time":2,"event":"symptom","member":"n1","kind":"expiredCertificate","count":"3"}
             {"type":"event","time":3,"event":"fault","id":"1","fault":"expire-cert n1","resolved":"n1","requested":"1"}
             {"type":"invoke","id":0,"process":0,"time":\(time),"f":"put","ops":[{"op":"put","key":"a","value":"1"}]}
-            {"type":"fail","id":0,"time":26,"error":"etcdserver: mvcc: database space exceeded"}
+            {"type":"fail","id":0,"time":\(time + 1),"error":"etcdserver: mvcc: database space exceeded"}
             {"type":"event","time":27,"event":"fault","id":"2","fault":"full-quota","resolved":"n1","requested":"10",\
             "effective":"12","requestedEnd":"18","effectiveEnd":"20"}
+            {"type":"event","time":28,"event":"fault","id":"3","fault":"replace n1","resolved":"n1","requested":"23"}
 
             """
         )
         #expect(verdict.status == .inconclusive)
+        let named = verdict.remarks.filter { $0.contains(/[Cc]ause:/) }
         #expect(
-            verdict.remarks.filter { $0.contains(/[Cc]ause:/) }.map {
-                $0.contains("NOSPACE returned")
-            }
-                == (isCause ? [true] : [])
+            named.map { remark in ["raised", "returned"].first { remark.contains($0) } } == causes
         )
     }
 

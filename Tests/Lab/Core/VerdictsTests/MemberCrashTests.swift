@@ -91,18 +91,24 @@ import Verdicts
         #expect((verdict.status == .violated) == isViolation)
     }
 
-    @Test(arguments: [(0, true), (11, false), (13, false), (16, true)])
+    @Test(
+        arguments: [
+            (0, [15], true), (12, [15], false), (13, [15], false), (16, [15], true),
+            (13, [11, 15], false), (12, [], false), (16, [25], true),
+        ] as [(Int64, [Int64], Bool)]
+    )
     func `an old disk excuses every start on the copy, but not the replacement`(
         _ start: Int64,
+        _ rosters: [Int64],
         _ isViolation: Bool
     ) throws {
-        let rosters = [0, 15].map { RosterEvent(entries: []).event(at: $0 * Self.second) }
-        let verdict = try self.judge(
-            .panic,
-            start...max(start, 11) + 1,
-            under: "old-disk n1",
-            beside: rosters
-        )
+        let events =
+            rosters.map { RosterEvent(entries: []).event(at: $0 * Self.second) }
+            + [12, 13, 16].map {
+                MemberStateEvent(.started, of: "n1").event(at: $0 * Self.second)
+            }
+        let life = start...max(start, 12) + 1
+        let verdict = try self.judge(.panic, life, under: "old-disk n1", beside: events)
         #expect((verdict.status == .violated) == isViolation)
     }
 

@@ -128,11 +128,10 @@ struct CrashReview {
         let (start, end) = (crash.startedAt ?? .min, fault.end ?? time)
         if fault.isOperation {
             // Raft's assertions fail in a member that has forgotten entries.
-            if fault.fault.kind == .oldDisk, time <= end, start > fault.requestedStart {
-                // It may be started on the copy several times, until its replacement changes the roster.
-                let replacement = history.events(of: RosterEvent.self)
-                    .first { $0.time > fault.requestedStart }
-                if start < replacement?.time ?? .max { return crash.signal != 11 }
+            if fault.fault.kind == .oldDisk, time <= end,
+                Self.startsOnCopy(of: crash.member, fault, history)?.contains(start) == true
+            {
+                return crash.signal != 11
             }
             guard time <= end, crash.fatalSignal == nil else { return false }
             // A removed member stops by itself, and etcd panics if it gets a request meanwhile.
@@ -155,5 +154,24 @@ struct CrashReview {
         case .powerLoss: return fault.isStuck
         case .slow, nil: return false
         }
+    }
+
+    /// The interval of a member's starts on an old disk, which the roster event of its replacement ends.
+    ///
+    /// Older histories can lack that event; then only the first start counts.
+    private static func startsOnCopy(
+        of member: String,
+        _ fault: FaultRecord,
+        _ history: History
+    ) -> ClosedRange<Int64>? {
+        let first = history.events(of: MemberStateEvent.self).first {
+            $0.time > fault.requestedStart && $0.event.member == member
+                && $0.event.state == .started
+        }
+        guard let first = first?.time else { return nil }
+        let replacement = history.events(of: RosterEvent.self).first {
+            $0.time > first && $0.time <= fault.end ?? .max
+        }
+        return first...(replacement?.time ?? first)
     }
 }

@@ -26,6 +26,21 @@ import Verdicts
         #expect(history.events(of: RestoreEvent.self).count == 1)
     }
 
+    @Test func `a member's repeated replacement is recorded each time`() async throws {
+        let shell = try Shell(
+            experiment:
+                "rate: 20\nduration: 3s\nsequential: true\nflags: {strict-reconfig-check: false}\n"
+                + "schedule: [{at: 1s, fault: replace n2}, {at: 2s, fault: replace n2}]"
+        )
+        let history = try await shell.run(store: "tern")
+        let rosters = history.events(of: RosterEvent.self).map(\.time)
+        #expect(
+            history.faults.map { fault in
+                rosters.count { $0 > fault.requestedStart && $0 < fault.requestedEnd ?? 0 }
+            } == [1, 1]
+        )
+    }
+
     @Test func `deletions do not hide the outage of a full quota`() async throws {
         let shell = try Shell(
             experiment:
