@@ -99,6 +99,11 @@ let package = Package(
         .target(name: "CDiskCalls", path: "Sources/Lab/Runner/CDiskCalls"),
         .target(name: "CTracing", path: "Sources/Lab/Runner/CTracing"),
         .target(name: "CNamespaces", path: "Sources/Lab/Runner/CNamespaces"),
+        .target(
+            name: "COpenSSLExit",
+            dependencies: ["COpenSSL"],
+            path: "Sources/Shared/C/COpenSSLExit"
+        ),
         .target(name: "CPlatform", path: "Sources/Shared/C/CPlatform"),
         .target(
             name: "CResolver",
@@ -204,7 +209,7 @@ let package = Package(
                 "Storage", "StoreBasics", "StorePlatform",
             ]
         ),
-        edge("Shared/TLS", ["COpenSSL", "CResolver"] + nio),
+        edge("Shared/TLS", ["COpenSSL", "COpenSSLExit", "CResolver"] + nio),
         edge("Shared/HTTP", ["Basics", "TLS", nioHTTP] + nio),
         edge("Store/Server/PeerTransport", ["Basics", "HTTP", "Raft", "TLS", nioHTTP] + nio),
         edge("Shared/GRPCTransport", ["Basics", "CNGHTTP2", "TLS"] + nio),
@@ -413,7 +418,7 @@ let package = Package(
         ),
         tests("Shared/BasicsTests", ["Basics", "YAMLChecks"]),
         tests("Shared/EtcdAPITests", ["Basics", "EtcdAPI", "EtcdAPISupport"]),
-        tests("Shared/X509Tests", ["Platform", "TLS", "X509Support"]),
+        tests("Shared/X509Tests", ["COpenSSL", "Platform", "TLS", "X509Support"]),
         tests("Store/Core/AccessTests", ["Access", "Basics", "EtcdAPI"]),
         tests("Store/Core/BoltTests", ["Basics", "Bolt", "EtcdAPI", "StoreBasics"]),
         tests("Store/Core/V2Tests", ["Basics", "V2"]),
