@@ -111,6 +111,19 @@ class Chromium:
             f".map((e) => e.textContent).find((text) => new RegExp({json.dumps(pattern)}).test(text))"))
 
     def click(self, selector: str) -> None:
+        """Clicks an element, and again if the page moved it from under the mouse; a miss has no effect."""
+        for _ in range(5):
+            self.value(f"""window.hasHit = false; window.guard?.abort(); window.guard = new AbortController();
+                addEventListener("click", (event) => {{
+                    window.hasHit = Boolean(event.target.closest({json.dumps(selector)}));
+                    if (!window.hasHit) {{ event.stopPropagation(); event.preventDefault(); }}
+                }}, {{capture: true, once: true, signal: window.guard.signal}})""")
+            self.click_once(selector)
+            if self.value("window.hasHit"):
+                return
+        raise AssertionError(f"five clicks missed {selector}")
+
+    def click_once(self, selector: str) -> None:
         """Clicks a point of an element that nothing else covers."""
         x, y = self.wait(f"""(() => {{
             const e = $({json.dumps(selector)});
