@@ -46,8 +46,12 @@ struct HashComparison: Sendable {
         }
         for _ in 0..<20 {
             guard await comparison.mayDependOnCompaction(agreement) else { break }
-            try? await Task.sleep(for: .milliseconds(100))
-            agreement = await comparison.agreement(until: recorder.clock.now + Self.earlyWaitMax)
+            do { try await Task.sleep(for: .milliseconds(100)) } catch { break }
+            let next = await comparison.agreement(until: recorder.clock.now + Self.earlyWaitMax)
+            // A comparison that lacks a member does not refute the difference.
+            if next.agrees != nil, next.entries.count >= agreement.entries.count {
+                agreement = next
+            }
         }
         for reader in comparison.readers { await reader.shutdown() }
         if agreement.entries.count > 1 { recorder.record(EarlyAgreement(of: agreement)) }
