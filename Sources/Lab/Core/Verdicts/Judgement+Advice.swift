@@ -73,8 +73,8 @@ extension Judgement {
         }
         return [
             isReplayed
-                ? "Cause: the alarm NOSPACE returned after full-quota. A member that joins later replays its"
-                    + " writes from the Raft log; schedule full-quota last, or raise quota-backend-bytes."
+                ? "Cause: the alarm NOSPACE returned after full-quota. A member that joins later replays the"
+                    + " fault's writes from the Raft log; schedule full-quota last, or raise quota-backend-bytes."
                 : "Cause: the store raised the alarm NOSPACE. Raise quota-backend-bytes, or compact,"
                     + " defragment and disarm the alarm."
         ]
