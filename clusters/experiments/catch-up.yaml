@@ -12,6 +12,8 @@ workload:
   weights: {progress: 0, compact: 0}
 rate: 200
 clients: 6
+# Some bugs need a store without other requests.
+canary: false
 duration: 35s
 schedule:
   - {at: 2s, fault: "pause @any", for: 1s}

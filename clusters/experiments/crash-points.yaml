@@ -15,6 +15,8 @@ workload:
   keys: 16
 rate: 300
 clients: 6
+# Some bugs need a store without other requests.
+canary: false
 duration: 1m
 nemesis:
   weights: {kill: 8, pause: 1}

@@ -11,6 +11,8 @@ workload:
   keys: 16
 rate: 300
 clients: 9
+# Some bugs need a store without other requests.
+canary: false
 duration: 1m
 nemesis:
   weights: {power-loss: 3, slow-disk: 1}

@@ -13,6 +13,8 @@ workload:
   weights: {grant: 2, revoke: 0, keep-alive: 9}
 rate: 150
 clients: 9
+# Some bugs need a store without other requests.
+canary: false
 duration: 1m
 nemesis:
   weights: {slow-disk: 5, pause: 1}

@@ -7,15 +7,7 @@ public struct MajorityGap: Hashable, Sendable {
     /// How many members are awake when it begins.
     public var running: Int
 
-    /// The gaps that faults leave, in order.
-    ///
-    /// They follow from the faults alone. A member that ended by itself makes none: that is the store's
-    /// own doing.
-    public static func all(members: [String], under faults: [FaultRecord]) -> [MajorityGap] {
-        self.all(under: faults) { _ in members }
-    }
-
-    /// The same for a cluster whose voters change over time.
+    /// The gaps that a schedule's faults will leave, in order.
     static func all(under faults: [FaultRecord], voters: (Int64) -> [String]) -> [MajorityGap] {
         var gaps: [MajorityGap] = []
         let changes = Reachability.changes(under: faults.map(\.fromFirstLoss), members: voters)

@@ -17,9 +17,11 @@ public struct Reachability: Hashable, Sendable {
     /// A member that ended by itself is in no record: add it to `down`.
     public init(members: [String], under faults: [FaultRecord], at time: Int64) {
         self.init(members: members)
-        for fault in faults where fault.isInForce(at: time) {
-            fault.fault.rules.impair(&self, resolved: fault.resolved)
-        }
+        for fault in faults where fault.isInForce(at: time) { self.impair(by: fault) }
+    }
+
+    package mutating func impair(by fault: FaultRecord) {
+        fault.fault.rules.impair(&self, resolved: fault.resolved)
     }
 
     public var running: [String] { self.members.filter { !self.down.contains($0) } }
@@ -29,11 +31,12 @@ public struct Reachability: Hashable, Sendable {
     /// Those that could lead; none while there can be no leader, whatever the store does.
     ///
     /// Each is awake, and exchanges bytes both ways with so many others that they are a majority together.
-    public var possibleLeaders: [String] {
-        let awake = self.awake
-        return awake.filter { leader in
-            awake.count { self.hear(.member(leader), .member($0)) } * 2 > self.members.count
-        }
+    public var possibleLeaders: [String] { self.members.filter(self.reachesMajority) }
+
+    /// Whether a member is awake and exchanges bytes with a majority, itself included if it votes.
+    package func reachesMajority(_ member: String) -> Bool {
+        !self.down.contains(member) && !self.frozen.contains(member)
+            && self.awake.count { self.hear(member, $0) } * 2 > self.members.count
     }
 
     /// Whether a member runs and yet hears nobody who could lead: what it says may be old.
@@ -61,6 +64,9 @@ public struct Reachability: Hashable, Sendable {
 
 extension FaultRecord {
     public var start: Int64 { self.effectiveStart ?? self.requestedStart }
+
+    /// The time at which its first target stopped serving.
+    package var onset: Int64 { self.fault.rules.beginsAtRequest ? self.requestedStart : self.start }
 
     /// Nil while it lasts, as does one that the lab failed to undo.
     public var end: Int64? { self.isStuck ? nil : self.effectiveEnd ?? self.requestedEnd }

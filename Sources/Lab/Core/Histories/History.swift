@@ -92,6 +92,10 @@ public struct History: Sendable {
 
     /// The process number of the first final read.
     package static let firstFinalReadProcess: Int32 = 1_000_000_000
+    /// The process number of the canary's first request.
+    package static let firstCanaryProcess: Int32 = 1_500_000_000
+    /// The time between two of the canary's writes to one member, and between two reads, in nanoseconds.
+    package static let canaryInterval: Int64 = 100_000_000
     /// Process numbers from this one on belong to the lab or the simulator, not to a client.
     private static let firstReservedProcess: Int32 = 1_000_000
 
@@ -142,4 +146,11 @@ extension History {
 
     /// Whether the `version` of a key in a response means nothing.
     package var lacksVersions: Bool { self.storeLacks("version") }
+}
+
+extension Operation {
+    /// Whether the canary sent it.
+    ///
+    /// Such a request is checked like others, but is no part of the workload.
+    package var isCanary: Bool { self.process >= History.firstCanaryProcess }
 }

@@ -41,8 +41,10 @@ public struct HistoryWriter: Sendable {
     static let foreignWrites = LabEvent.Field("foreignWrites", "yes")
     /// The version in which no verdict depends on the text of an event.
     public static let formatVersionWithTypedEvents: Int64 = 5
+    /// The version with the canary's requests.
+    public static let formatVersionWithCanary: Int64 = 6
     /// The newest version; see "Versions" in `docs/reference/history-format.md`.
-    public static let formatVersionMax: Int64 = 5
+    public static let formatVersionMax: Int64 = 6
 
     public init() {}
 

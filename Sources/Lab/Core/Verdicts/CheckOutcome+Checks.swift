@@ -38,7 +38,8 @@ extension CheckOutcome {
     mutating func weigh(_ history: History, least: Int, results: [ExpectationResult]) {
         let end = history.events(of: ProgressEvent.self).last?.time
         let succeeded = history.operations.count {
-            $0.outcome == .ok && (end == nil || $0.process < History.firstFinalReadProcess)
+            $0.outcome == .ok && !$0.isCanary
+                && (end == nil || $0.process < History.firstFinalReadProcess)
         }
         guard succeeded < least else { return }
         if history.operations.isEmpty {

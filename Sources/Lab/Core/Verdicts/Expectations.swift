@@ -12,8 +12,8 @@ package struct Expectations: Sendable, Hashable {
     package var users = false
     /// The most acknowledged writes that the final reads may miss; nil for no promise.
     package var lostAcks: Int? = 0
-    /// The longest time from the loss of a leader until a leader of a higher term, in
-    /// nanoseconds; nil for no promise.
+    /// The longest time without a leader while a quorum exists, in nanoseconds;
+    /// nil for no promise.
     package var newLeaderWithin: Int64?
     /// The longest time without an acknowledged write during the load, in nanoseconds; nil for no
     /// promise.
@@ -35,6 +35,12 @@ package struct Expectations: Sendable, Hashable {
     package var agreement = true
     /// Whether the run must end by proving that writes, watches and leases make progress.
     package var progress = false
+
+    /// The longest of the limits on times; nil without any.
+    package var timeLimitMax: Int64? {
+        ([self.newLeaderWithin, self.writeOutage].compactMap(\.self) + self.percentiles.map(\.limit))
+            .max()
+    }
 
     /// What a run promises whose file promises nothing.
     package init() {}

@@ -34,4 +34,6 @@ struct ExpectedErrors: Sendable {
 extension History {
     /// The error of a write that an apiserver refused for its `resourceVersion`, if the object could not be read afterwards.
     package static let conflict = "HTTP 409 Conflict"
+    /// The error with which `ternd --redirect-without-leader` sends a client to another member.
+    package static let redirected = "there is no connection available"
 }

@@ -74,7 +74,10 @@ extension Judgement {
 
     private var success: String {
         let count = self.results.count(where: \.isApplicable)
-        let operations = Figures.quantity(self.course.history.operations.count, "operation")
+        let operations = Figures.quantity(
+            self.course.history.operations.count { !$0.isCanary },
+            "operation"
+        )
         let met =
             count == 0
             ? "no violation was found in \(operations)."
@@ -95,7 +98,8 @@ extension Judgement {
             case 2: "Both cluster operations completed."
             default: "All \(Figures.count(changes)) cluster operations completed."
             }
-        return [met, faults, completed, self.omissions, self.restores.summary].filter {
+        let exits = self.course.exits.sentences.joined(separator: " ")
+        return [met, faults, completed, exits, self.omissions, self.restores.summary].filter {
             !$0.isEmpty
         }
         .joined(separator: " ")

@@ -77,7 +77,8 @@ package struct Judgement: Sendable {
             restores: restores
         )
         self.remarks =
-            crashes.remarks + pauses.remarks + self.advice
+            (self.status == .holds ? [] : course.exits.sentences) + crashes.remarks + pauses.remarks
+            + self.advice
             + UnsupportedEvent.remarks(on: history)
     }
 
@@ -136,16 +137,8 @@ extension Verdict {
             return self
         }
         let answer = course.history.operations[id]
-        // A fault takes effect a little before that is known.
-        let faults = course.faults.map { record in
-            var record = record
-            record.effectiveStart = nil
-            return record
-        }
-        let isCutOff = [answer.call, answer.ret].contains { time in
-            let time = min(time, course.duration)
-            let voters = course.timeline.voters(at: time)
-            return Reachability(members: voters, under: faults, at: time)
+        let isCutOff = [answer.call, answer.ret].contains {
+            course.states.state(at: min($0, course.duration)).cluster
                 .isCutOff(course.history.members[Int(answer.member)])
         }
         if isCutOff { violation.charge.circumstance = "while partitioned" }

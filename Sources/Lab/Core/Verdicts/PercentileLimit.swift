@@ -9,24 +9,34 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
     /// An election or an outage, in nanoseconds.
     package struct Wait: Sendable, Codable {
         package var length: Int64
-        /// Whether its end was observed; otherwise the length is a lower bound.
-        var isOver: Bool
+        /// Whether it was seen to end without the final heal; otherwise the length is a lower bound.
+        package var isOver: Bool
         /// True for an election that a restore overlaps.
         var isCutShort: Bool?
         /// The part of it in which the lab itself was late.
         package var harnessDelay: Int64
+        /// The part of it that the resolution or an unknown quorum may account for.
+        package var uncertainty: Int64?
 
         package init(
             _ length: Int64,
             isOver: Bool = true,
             isCutShort: Bool = false,
-            harnessDelay: Int64 = 0
+            harnessDelay: Int64 = 0,
+            uncertainty: Int64? = nil
         ) {
             self.length = length
             self.isOver = isOver
             self.isCutShort = isCutShort ? true : nil
             self.harnessDelay = harnessDelay
+            self.uncertainty = uncertainty
         }
+
+        /// The part of it that can be held against the store.
+        var lengthMin: Int64 { self.length &- self.harnessDelay &- (self.uncertainty ?? 0) }
+
+        /// An election that a restore cut short counts only if it was too long already.
+        func counts(against limit: Int64) -> Bool { self.isCutShort != true || self.length > limit }
     }
 
     package var subject: Subject
@@ -71,7 +81,7 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
             let most = percentile { $0.isOver ? $0.length : .max }
             let observed = "\(least == most ? "" : "at least ")\(Figures.duration(least))"
             if most <= self.limit { return .met(evidence, observed: observed) }
-            if percentile({ $0.length &- $0.harnessDelay }) > self.limit {
+            if percentile(\.lengthMin) > self.limit {
                 return .violated(
                     "\(self.name): expected \(self.expected), observed \(observed).",
                     witness: "",
@@ -79,9 +89,12 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
                     evidence: evidence
                 )
             }
+            let isLate = percentile { $0.length &- $0.harnessDelay } <= self.limit
+            let cause =
+                isLate ? "with harness delays" : "within the resolution or with an unknown quorum"
             return .undecided(
                 "",
-                observed: least > self.limit ? "\(observed), with harness delays" : observed,
+                observed: least > self.limit ? "\(observed), \(cause)" : observed,
                 evidence: evidence
             )
         }

@@ -9,11 +9,8 @@ struct PossibleLeaders {
     private var periods: [(member: String?, time: ClosedRange<Int64>)] = []
 
     init(of history: History) {
-        let timeout = history.header.first { $0.name == "election-timeout" }.flatMap {
-            UInt16($0.value)
-        }
         // A leader without a quorum steps down within two election timeouts.
-        let stepDown = 2 * Int64(timeout ?? 1_000) * 1_000_000
+        let stepDown = 2 * (RecordedSetup(of: history).electionTimeout ?? 1_000_000_000)
         let spans = RunTimeline(of: history, until: History.times.upperBound).leaders.filter {
             !$0.member.isEmpty
         }

@@ -4,6 +4,10 @@ package import Histories
 package struct RecordedSetup: Sendable {
     /// The clients' request timeout, in nanoseconds.
     package let clientTimeout: Int64
+    /// The members' election timeout, in nanoseconds; nil if it is unknown or they differ.
+    let electionTimeout: Int64?
+    /// The duration of the controller-manager's lease and the time between its renewals, in nanoseconds.
+    let controllerLease: (duration: Int64, retryPeriod: Int64)?
     /// The zones in order of name, each with its members.
     package let zones: [(name: String, members: [String])]
     package let apiservers: [String]
@@ -19,6 +23,11 @@ package struct RecordedSetup: Sendable {
         let timeout = words("clientTimeout").first.flatMap { Int64($0) } ?? 0
         // The limit of a day keeps sums of times from overflowing.
         self.clientTimeout = timeout > 0 ? min(timeout, 86_400_000_000_000) : 1_000_000_000
+        self.electionTimeout = words("election-timeout").first.flatMap { UInt16($0) }.map {
+            Int64($0) * 1_000_000
+        }
+        let lease = words("controllerLease").compactMap { Int64($0) }.filter { $0 > 0 }
+        self.controllerLease = lease.count == 2 ? (lease[0], lease[1]) : nil
         let pairs = words("zones").map { $0.split(separator: "=", maxSplits: 1).map(String.init) }
         self.zones = Dictionary(grouping: pairs.filter { $0.count == 2 }) { $0[1] }
             .sorted { $0.key < $1.key }.map { ($0.key, $0.value.map { $0[0] }) }

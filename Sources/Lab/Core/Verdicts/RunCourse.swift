@@ -10,15 +10,18 @@ package struct RunCourse: Sendable {
     /// When the last thing happened: nanoseconds since the run's start.
     package let duration: Int64
     package let timeline: RunTimeline
-    /// When the faults left a majority that could serve.
+    /// When the cluster had a quorum.
     package let majority: MajorityTime
     package let writes: Acknowledgements
     /// When linearizable reads were answered.
     package let reads: Acknowledgements
     /// What each fault cost, in the order of `faults`.
     package private(set) var outages: [FaultOutage] = []
-    /// Ascending.
+    /// The times without a leader, ascending.
+    package let vacancies: [Election]
+    /// Those of them after which the old leader did not simply return.
     package let elections: [Election]
+    package let exits: [UnplannedExit]
     /// Those of the whole load.
     package let failedRequests: FailedRequests
     /// The final comparison of the members; nil when there was none after the last restore.
@@ -26,7 +29,9 @@ package struct RunCourse: Sendable {
     package let lateness: LabLateness
     package let program: ProgramCourse
     let epochs: Epochs
-    private let search: OutageSearch
+    let states: ClusterStates
+    let catchUps: CatchUps
+    private let requests: LoadRequests
 
     /// Works it out; the faults are those of the history's events unless others are given.
     package init(of history: History, faults: [FaultRecord]? = nil) {
@@ -36,19 +41,18 @@ package struct RunCourse: Sendable {
             }
             .map(\.element)
         let duration = Self.duration(history)
-        let timeline = RunTimeline(of: history, until: duration)
-        let planned = PlannedDowntime(
-            history: history,
-            timeline: timeline,
+        var timeline = RunTimeline(of: history, until: duration)
+        let states = ClusterStates(timeline, faults: faults)
+        let majority = MajorityTime(states, timeline, faults: faults, until: duration)
+        let leaderships = Leaderships(
+            of: history,
+            timeline,
+            states,
             faults: faults,
-            end: duration
-        )
-        let majority = MajorityTime(
-            of: timeline.voters,
-            under: faults.filter { !$0.isOperation } + planned.stops,
-            excluding: planned.restores,
             until: duration
         )
+        let losses = leaderships.vacancies(under: majority)
+        timeline.leaders = LeaderSpan.fillingGaps(leaderships.spans, until: duration)
         let requests = LoadRequests(of: history, timeline, until: duration)
         let program = ProgramCourse(
             of: history,
@@ -56,13 +60,6 @@ package struct RunCourse: Sendable {
             timeline,
             lastRequest: requests.end
         )
-        let leaderships = Leaderships(
-            history: history,
-            timeline: timeline,
-            faults: faults,
-            end: duration
-        )
-        let losses = leaderships.elections(under: majority)
         self.setup = RecordedSetup(of: history)
         let causes = Attribution(
             to: faults,
@@ -71,34 +68,55 @@ package struct RunCourse: Sendable {
             instances: program.instances,
             end: duration
         )
-        let index = RequestIndex(requests, in: history)
+        let labelled = causes.attributed(losses, majority)
+        // Without an election, a time below the resolution is no evidence that the leader was lost.
+        let gaps = losses.filter { !$0.isSameTerm || $0.time.count > Leaderships.resolution }.map(
+            \.time
+        )
+        func acknowledgements(of wanted: OperationClass) -> Acknowledgements {
+            let search = OutageSearch(for: wanted, in: requests, majority: majority)
+            return causes.attributed(search.acknowledgements(vacancies: gaps), labelled)
+        }
+        let index = RequestIndex(requests)
         self.history = history
         self.faults = faults
         self.duration = duration
+        self.timeline = timeline
+        self.states = states
         self.majority = majority
-        self.search = OutageSearch(history, requests, elections: losses, majority: majority)
-        self.elections = causes.attributed(losses, majority)
-        self.writes = causes.attributed(self.search.acknowledgements(of: .write), self.elections)
-        self.reads = causes.attributed(self.search.acknowledgements(of: .read), self.elections)
-        self.failedRequests = index.failures(calledIn: Int64.min..<Int64.max)
-        var observed = timeline
-        if history.isOfExistingCluster, faults.isEmpty {
-            observed.leaders = LeaderSpan.ending(timeline.leaders, at: losses)
-        }
-        self.timeline = observed
+        self.requests = requests
+        self.vacancies = labelled.filter { !$0.isSameTerm || $0.length > Leaderships.resolution }
+        self.elections = labelled.filter { !$0.isSameTerm }
+        self.writes = acknowledgements(of: .write)
+        self.reads = acknowledgements(of: .read)
+        self.failedRequests = index.failures(
+            calledIn: History.times.lowerBound..<History.times.upperBound
+        )
+        self.exits = UnplannedExit.all(in: history, faults: faults)
+        self.catchUps = CatchUps(history: history, timeline, states)
         self.epochs = Epochs(of: history, faults: faults)
         self.agreement = MemberAgreement(in: history, after: timeline.restores.last ?? .min)
         self.program = program
         self.lateness = LabLateness(in: history)
-        if !faults.isEmpty { self.outages = OutageTable(of: self, leaderships, index).rows() }
+        if !faults.isEmpty { self.outages = OutageTable(of: self, index).rows() }
     }
 
     package func acknowledgements(of operations: OperationClass) -> Acknowledgements {
         switch operations {
         case .write: self.writes
         case .read: self.reads
-        case .serializableRead, .other: self.search.acknowledgements(of: operations)
+        case .serializableRead, .other:
+            OutageSearch(for: operations, in: self.requests, majority: self.majority)
+                .acknowledgements(vacancies: [])
         }
+    }
+
+    /// The greatest error of an election's length, in nanoseconds.
+    package var electionResolution: Int64 { Leaderships.resolution }
+
+    /// The number of the workload's acknowledged writes.
+    package var workloadWrites: Int {
+        self.requests.operations.count { !$0.isCanary && self.history.acknowledges($0, as: .write) }
     }
 
     /// Whether the load's requests went to apiservers instead of members.

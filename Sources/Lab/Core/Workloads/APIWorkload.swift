@@ -51,7 +51,7 @@ public struct APIWorkload: Workload {
     }
 
     public mutating func next(client: Int, symbols: inout SymbolTable) -> WorkloadOperation {
-        let all = KeyRange.everything(symbols: &symbols)
+        let all = KeyRange.words(symbols: &symbols)
         if let revision = self.clients[client].listed.take() {
             self.clients[client].needsWatch = false
             return WorkloadOperation(

@@ -20,6 +20,11 @@ public struct KeyRange: Hashable, Sendable {
         return KeyRange(key: zero, end: zero)
     }
 
+    /// Every key from the first letter on, which leaves out the canary's.
+    static func words(symbols: inout SymbolTable) -> KeyRange {
+        KeyRange(key: symbols.intern("A"), end: symbols.intern([0]))
+    }
+
     /// The lowest key above every key with this prefix.
     ///
     /// Trailing 0xff bytes cannot be raised, so they fall off and the byte before them is raised. A

@@ -118,7 +118,7 @@ public struct LeaseWorkload: Workload {
     }
 
     private mutating func follow(client: Int, symbols: inout SymbolTable) -> WorkloadOperation {
-        let range = KeyRange.everything(symbols: &symbols)
+        let range = KeyRange.words(symbols: &symbols)
         let request = WatchRequest(
             slot: 0,
             key: range.key,
@@ -139,7 +139,7 @@ public struct LeaseWorkload: Workload {
         case .grant: return self.grant(client: client)
         case .leases: return .lease(LeaseRequest(.list))
         case .list:
-            let range = KeyRange.everything(symbols: &symbols)
+            let range = KeyRange.words(symbols: &symbols)
             return self.read(RangeStep(key: range.key, rangeEnd: range.end))
         case .detach:
             let value = self.clients[client].drawing.value(symbols: &symbols)

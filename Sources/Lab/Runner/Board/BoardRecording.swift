@@ -27,6 +27,7 @@ struct BoardRecording: Sendable {
     static var experiment: Experiment {
         var experiment = Experiment(name: "board", file: "The board's workload", clusterFile: "")
         (experiment.rate, experiment.clients) = (40, 40)
+        experiment.hasCanary = false
         experiment.duration = 3_600_000_000_000
         return experiment
     }

@@ -9,6 +9,7 @@ struct EventTable {
     static let caption =
         "Full redundancy is the time from the heal, or from the start of a restart or an operation, until the"
         + " affected voters have caught up. The time to a new leader leaves out time without a quorum."
+        + " Failed requests are those of an application that has all endpoints."
 
     let report: RunReport
 
@@ -67,9 +68,10 @@ struct EventTable {
     }
 
     private func effect(_ row: FaultOutage) -> String {
-        let failures = row.failedRequests.total
+        let failures = row.failedRequests.application
+        let cause = row.sharesFailures ? ", with another fault" : ""
         let share =
-            (failures.failed > 0 ? "; \(failures.text) of requests failed" : "")
+            (failures.failed > 0 ? "; \(failures.text) of requests failed\(cause)" : "")
             + self.slowdown(during: row.window)
         if row.areOutagesCutShort { return "a restore overlaps it" + share }
         for (name, kind) in [("writes", OperationClass.write), ("reads", .read)] {
@@ -91,9 +93,20 @@ extension RunReport {
     /// The limit of the report's times; nil for a history that no run on real processes recorded.
     package var timesNote: String? {
         guard self.timeline.phases.contains(where: { $0.name == "setup" }) else { return nil }
-        return self.history.isOfExistingCluster || self.details.links == "hosts"
+        let origin =
+            self.history.isOfExistingCluster || self.details.links == "hosts"
             ? "The times are those of this cluster's machines under this load."
             : "The times are those of this machine, and will differ in production."
+        return [origin, self.resolutionNote].compactMap(\.self).joined(separator: " ")
+    }
+
+    /// Nil for a run without writes.
+    private var resolutionNote: String? {
+        let course = self.judgement.course
+        return course.writes.resolution.map {
+            "Their resolution is \(Figures.duration(course.electionResolution)) for elections"
+                + " and \(Figures.duration($0)) for write outages."
+        }
     }
 }
 

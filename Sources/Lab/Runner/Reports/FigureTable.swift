@@ -19,7 +19,7 @@ extension RunReport {
 
     /// The tables that follow the table of faults, without the empty ones.
     package var figureTables: [FigureTable] {
-        let elections = self.judgement.course.elections.filter { $0.fault == nil }
+        let elections = self.judgement.course.vacancies.filter { $0.fault == nil }
         return [
             self.takeovers, self.table(of: elections), self.otherOutages(beside: elections),
             self.failures, self.components,
@@ -31,7 +31,7 @@ extension RunReport {
         let course = self.judgement.course
         let rows = elections.map { election in
             let leader = election.newLeader.map {
-                "\(Figures.duration(election.length)) (\($0), term \(election.term ?? 0))"
+                "\(Figures.duration(election.length)) (\($0), \(election.isSameTerm ? "still " : "")term \(election.term ?? 0))"
             }
             return [self.start(of: election.time), election.oldLeader, leader ?? "none observed"]
                 + [course.writes, course.reads].map {
@@ -90,11 +90,14 @@ extension RunReport {
             id: "failed-requests",
             title: "Failed requests",
             lead:
-                "The share of requests that failed or timed out, in all and at each \(isAPI ? "apiserver" : "member"). A request that times out also stands for those that its client could not send meanwhile.",
-            heads: ["Failed requests", "All"],
+                "The share of requests that failed or timed out. An application with all endpoints skips those whose connection is down. Each of the lab's clients keeps to one \(isAPI ? "apiserver" : "member"), and a request that times out also stands for those that it could not send meanwhile.",
+            heads: ["Failed requests", "Application", "Clients"],
             members: members,
-            rows: periods.filter { isAPI || $1.total.failed > 0 }.map { title, counts in
-                [title, counts.total.text] + members.map { counts.members[$0]?.text ?? "-" }
+            rows: periods.filter { isAPI || $1.total.failed + $1.application.failed > 0 }.map {
+                title,
+                counts in
+                [title, counts.application.text, counts.total.text]
+                    + members.map { counts.members[$0]?.text ?? "-" }
             }
         )
     }
@@ -121,7 +124,10 @@ extension RunReport {
             heads: ["Component", "Lease", "Leases lost", "Other exits", "Restarts"],
             rows: self.assessment.components.map { component in
                 let lease = component.holdsLease.map {
-                    [$0 ? "held" : "not held", "\(component.count(.lostLease))"]
+                    [
+                        $0 ? "held" : "not held",
+                        "\(component.count(.lostLease) + component.expiries.count)",
+                    ]
                 }
                 return [component.name] + (lease ?? ["-", "-"]) + [
                     "\(component.count(.exited))", "\(component.count(.restarted))",

@@ -34,8 +34,12 @@ package struct OutageWords {
         case _ where outage.isElectionCutShort: FaultOutage.notMeasurable
         case .notHit: self.report.leaderText(sparedBy: self.report.faults[outage.fault])
         case .kept(let member):
-            self.report.judgement.course.elections.overlapping(outage.window).isEmpty
-                ? "still \(member)" : Self.otherCause
+            if let vacancy = outage.vacancy {
+                "none for \(Figures.duration(vacancy.length)), then \(member) again"
+            } else {
+                self.report.judgement.course.elections.overlapping(outage.window).isEmpty
+                    ? "still \(member)" : Self.otherCause
+            }
         case .lost(after: 0): "no quorum"
         case .lost: "none elected"
         case .changed(let after, let member, let term):

@@ -15,14 +15,14 @@ enum ReportFacts {
     static func figures(of report: RunReport) -> [Fact] {
         let course = report.judgement.course
         var facts: [Fact] = []
-        let elections = course.elections.filter { !$0.isCutShort }
+        let elections = course.vacancies.filter { !$0.isCutShort }
         if let slowest = elections.max(by: { $0.length < $1.length }) {
             facts.append(
                 Fact(
                     name: "longest failover",
-                    value: (slowest.newLeader == nil ? "over " : "")
+                    value: (slowest.newLeader == nil || slowest.isSameTerm ? "over " : "")
                         + Figures.duration(slowest.length),
-                    note: "of \(Figures.quantity(elections.count, "election"))"
+                    note: "of \(Figures.quantity(elections.count { !$0.isSameTerm }, "election"))"
                 )
             )
         }
@@ -41,8 +41,8 @@ enum ReportFacts {
         facts.append(
             Fact(
                 name: "failed requests",
-                value: course.failedRequests.total.text,
-                note: "of the whole load, by time"
+                value: course.failedRequests.application.text,
+                note: "of an application with all endpoints"
             )
         )
         guard report.counts.ok > 0 else { return facts }

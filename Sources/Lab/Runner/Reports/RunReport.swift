@@ -51,9 +51,10 @@ package struct RunReport: Sendable {
             first
         }
         self.clock = LoadClock(judgement.course)
-        self.counts = Self.counts(history)
-        self.latency = Self.latency(history)
-        self.errors = ErrorTally.count(history.operations, labels: history.labels)
+        let workload = history.withoutCanary
+        self.counts = Self.counts(workload)
+        self.latency = Self.latency(workload)
+        self.errors = ErrorTally.count(workload.operations, labels: history.labels)
     }
 
     /// The report with these files of the run listed, on which nothing it concludes depends.
@@ -136,4 +137,13 @@ extension RunReport {
 extension ExpectationResult {
     /// The result in a table.
     var word: String { self.isApplicable ? self.status.rawValue : "not applicable" }
+}
+
+extension History {
+    /// A copy for counts and plots, in which the operations' positions are no longer their IDs.
+    var withoutCanary: History {
+        var history = self
+        history.operations.removeAll(where: \.isCanary)
+        return history
+    }
 }

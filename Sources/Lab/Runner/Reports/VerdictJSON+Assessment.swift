@@ -66,6 +66,7 @@ extension VerdictJSON {
     private static func component(_ component: ComponentCourse) -> JSONText {
         .object([
             ("name", .string(component.name)),
+            ("expiredLeases", .integer(component.expiries.count)),
             ("holdsLease", component.holdsLease.map { .boolean($0) } ?? .null),
             ("lostLeases", .integer(component.count(.lostLease))),
             ("exits", .integer(component.count(.exited))),

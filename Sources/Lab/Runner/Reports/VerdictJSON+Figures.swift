@@ -10,19 +10,30 @@ extension VerdictJSON {
         func outages(_ answers: Acknowledgements) -> JSONText {
             .array(
                 answers.outages.map {
-                    .object(Self.fields(of: $0) + Self.cause($0.fault, $0.time, course))
+                    .object(Self.fields(of: $0) + Self.circumstances(of: $0, course))
                 }
             )
         }
         let elections: JSONText =
             course.hasObservedLeader
             ? .array(course.elections.map { Self.election($0, course) }) : .null
+        let resolution = JSONText.object([
+            ("elections", .integer(course.electionResolution)),
+            ("writeOutages", .optional(course.writes.resolution)),
+            ("readOutages", .optional(course.reads.resolution)),
+        ])
         let fields: Fields = [
             ("elections", elections),
-            ("acknowledgedWrites", .integer(course.writes.moments.count)),
+            (
+                "leaderGaps",
+                .array(course.vacancies.filter(\.isSameTerm).map { Self.election($0, course) })
+            ),
+            ("acknowledgedWrites", .integer(course.workloadWrites)),
             ("writeOutages", outages(course.writes)),
             ("readOutages", outages(course.reads)),
             ("failedRequests", Self.failures(course.failedRequests)),
+            ("resolution", resolution),
+            ("exits", .array(course.exits.map(Self.exit))),
         ]
         guard let observed = course.availability else { return fields }
         let availability = JSONText.object([
@@ -47,7 +58,19 @@ extension VerdictJSON {
         let members = failures.members.sorted { $0.key < $1.key }.map {
             ($0.key, JSONText.object(fields($0.value)))
         }
-        return .object(fields(failures.total) + [("members", .object(members))])
+        return .object(
+            fields(failures.total) + [
+                ("members", .object(members)),
+                ("application", .object(fields(failures.application))),
+            ]
+        )
+    }
+
+    private static func exit(_ exit: UnplannedExit) -> JSONText {
+        .object([
+            ("process", .string(exit.process)), ("time", .integer(exit.time)),
+            ("cause", exit.cause.map { .string($0) } ?? .null),
+        ])
     }
 
     private static func fields(of outage: Outage) -> Fields {
@@ -80,13 +103,16 @@ extension VerdictJSON {
             ("writeOutage", Self.gap(course.writes.longestOutage(during: election.time))),
             ("readOutage", Self.gap(course.reads.longestOutage(during: election.time))),
         ]
-        return .object(fields + Self.cause(election.fault, election.time, course))
+        return .object(fields + Self.circumstances(of: election, course))
     }
 
-    private static func cause(_ fault: Int?, _ time: Range<Int64>, _ course: RunCourse) -> Fields {
-        [
-            ("fault", fault.map { .integer(course.faults[$0].id) } ?? .null),
-            ("harnessDelay", .integer(course.harnessDelay(in: time))),
+    private static func circumstances(of event: some Interruption, _ course: RunCourse) -> Fields {
+        let wait = course.wait(of: event)
+        return [
+            ("fault", event.fault.map { .integer(course.faults[$0].id) } ?? .null),
+            ("harnessDelay", .integer(wait.harnessDelay)),
+            ("uncertainty", .optional(wait.uncertainty)),
+            ("lowerBound", .boolean(!wait.isOver)),
         ]
     }
 }

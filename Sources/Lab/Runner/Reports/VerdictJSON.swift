@@ -184,7 +184,7 @@ enum VerdictJSON {
         ]
         fields += Self.event(report.assessment.events[outage.fault])
         let times = [
-            (FaultMeasure.newLeader, outage.isElectionCutShort ? nil : outage.vacancy),
+            (FaultMeasure.newLeader, outage.isElectionCutShort ? nil : outage.vacancy?.time),
             (.writeOutage, isCutShort ? nil : outage.writeOutage?.time),
         ]
         let delays = times.compactMap { measure, time -> (String, JSONText)? in
@@ -245,6 +245,7 @@ enum VerdictJSON {
                     "leader",
                     (outage.sharedElection.map(\.newLeader) ?? member).map { .string($0) } ?? .null
                 ),
+                ("timeWithoutLeader", .optional(outage.vacancy?.length)),
             ])
         case .lost(let after):
             .object([
@@ -258,7 +259,7 @@ enum VerdictJSON {
                 ("leader", .string(member)),
                 ("term", .integer(term)),
                 ("timeToNewLeader", outage.isElectionCutShort ? .null : .integer(after)),
-                ("lostAt", .optional(outage.vacancy?.lowerBound)),
+                ("lostAt", .optional(outage.vacancy?.time.lowerBound)),
                 ("timeToFirstWrite", .optional(course.timeToFirst(.write, after: outage))),
                 ("timeToFirstRead", .optional(course.timeToFirst(.read, after: outage))),
             ])

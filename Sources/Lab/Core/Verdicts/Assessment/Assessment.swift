@@ -24,14 +24,9 @@ package struct Assessment: Sendable {
 
     package init(of judgement: Judgement) {
         let (course, history) = (judgement.course, judgement.course.history)
-        let catchUps = Dictionary(
-            grouping: history.events(of: CatchUpEvent.self),
-            by: \.event.member
-        )
-        .mapValues { $0.map(\.time).sorted() }
         self.events = course.faults.map {
             Event(
-                redundancy: Redundancy(after: $0, in: course, catchUps: catchUps),
+                redundancy: Redundancy(after: $0, in: course),
                 lostWrites: judgement.writes(lostBy: $0),
                 takeover: Takeover(after: $0, in: course.program)
             )

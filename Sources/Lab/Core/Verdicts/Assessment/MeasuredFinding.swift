@@ -4,7 +4,7 @@ import Faults
 package struct MeasuredFinding: Sendable, Hashable {
     package enum Kind: String, Sendable {
         case lostWrites, zoneQuorum, zoneTolerance, alarm
-        case lostLease, keptLease, componentExit, apiFailures
+        case lostLease, expiredLease, keptLease, componentExit, apiFailures
         case electionsWithoutFault, repeatedElections, outagesWithoutFault, longestOutage, roundTrip
     }
 
@@ -79,12 +79,20 @@ package struct MeasuredFinding: Sendable, Hashable {
             }
         }
         let name = component.name
-        if component.holdsLease == true,
+        if component.holdsLease == true, !component.mayHaveExpired,
             component.changes.allSatisfy({ $0.change == .acquiredLease })
         {
             return [Self(.keptLease, "\(name) kept its lease.")]
         }
+        let expiry = component.expiries.max { $0.count < $1.count }.map {
+            Self(
+                .expiredLease,
+                "The lease of \(name) expired while it was frozen for \(Figures.duration(Int64($0.count)))."
+                    + " A second instance would have taken over."
+            )
+        }
         return [
+            expiry,
             times(.lostLease).map { Self(.lostLease, "\(name) lost its lease and exited \($0).") },
             times(.exited).map { Self(.componentExit, "\(name) exited by itself \($0).") },
         ].compactMap(\.self)

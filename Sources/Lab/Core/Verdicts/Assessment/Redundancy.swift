@@ -9,11 +9,10 @@ package enum Redundancy: Sendable, Hashable {
     case restored(after: Int64)
     /// The operation left fewer voters.
     case reduced
-    /// It was not seen before the next event, or another fault still disabled a voter.
+    /// It was not seen before the next event, or a voter was still out of service.
     case notObserved
 
-    /// `catchUps` has the times of each member's `caughtUp` events, ascending.
-    init(after fault: FaultRecord, in course: RunCourse, catchUps: [String: [Int64]]) {
+    init(after fault: FaultRecord, in course: RunCourse) {
         let timeline = course.timeline
         let time = fault.requestedStart..<max(fault.requestedStart, fault.end ?? course.duration)
         let (before, after) = (
@@ -23,7 +22,8 @@ package enum Redundancy: Sendable, Hashable {
             self = .reduced
             return
         }
-        let disabled = Self.disabled(before, by: [fault], at: fault.start)
+        let alone = Reachability(members: before, under: [fault], at: fault.start)
+        let disabled = before.filter { !alone.awake.contains($0) || alone.isCutOff($0) }
         let targets = fault.isRestore ? before : fault.hit
         let affected = before.filter {
             disabled.contains($0)
@@ -37,9 +37,8 @@ package enum Redundancy: Sendable, Hashable {
         var last = Int64.min
         let returns = affected.map { timeline.starts(of: $0, in: time).last ?? origin }
         for (member, start) in zip(affected, returns) {
-            let times = catchUps[member] ?? []
             // A replacement catches up as a learner, and votes only after its promotion.
-            guard let caughtUp = times[times.countInFront { $0 < start }...].first,
+            guard let caughtUp = course.catchUps.next(of: member, from: start),
                 let voting = timeline.voters(at: caughtUp).contains(member)
                     ? caughtUp
                     : timeline.voters.first(where: {
@@ -53,18 +52,8 @@ package enum Redundancy: Sendable, Hashable {
             $0.id != fault.id && $0.requestedStart <= last && $0.end ?? .max > origin
         }
         guard !others.contains(where: { $0.requestedStart >= end || $0.isRestore }),
-            Self.disabled(after, by: others, at: last).isEmpty
+            !after.contains(where: course.states.state(at: last).isImpaired)
         else { return }
         self = .restored(after: last - origin)
-    }
-
-    /// The voters that cannot follow a leader; all of them without a quorum.
-    private static func disabled(
-        _ voters: [String],
-        by faults: [FaultRecord],
-        at time: Int64
-    ) -> [String] {
-        let cluster = Reachability(members: voters, under: faults, at: time)
-        return voters.filter { !cluster.awake.contains($0) || cluster.isCutOff($0) }
     }
 }

@@ -26,6 +26,8 @@ enum CheckResult {
     /// The run has nothing to check, for this reason.
     case notApplicable(String)
 
+    var isViolation: Bool { if case .violated = self { true } else { false } }
+
     /// Turns a violation into an undecided result if there is a reason to doubt it.
     func doubted(_ reason: String?) -> CheckResult {
         guard let reason,

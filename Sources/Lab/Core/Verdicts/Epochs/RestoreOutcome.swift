@@ -11,7 +11,7 @@ package struct RestoreOutcome: Sendable, Hashable {
     /// When the restore was requested; nil if the history does not record that.
     package var requestTime: Int64?
     package var restore: RestoreEvent
-    /// The acknowledged writes that the store had before the restore and that the backup lacks.
+    /// The workload's acknowledged writes that the store had before the restore and that the backup lacks.
     package var lostWrites: [OperationID]
     /// The time from the restore's request to the first acknowledged write after it; nil if there
     /// was none.
@@ -35,7 +35,9 @@ package struct RestoreOutcome: Sendable, Hashable {
                 requestTime: request?.requestedStart,
                 restore: origin.restore,
                 lostWrites: Self.lostWrites(at: index, of: run),
-                timeToResume: writes.filter { $0.process < History.firstFinalReadProcess }.map(
+                timeToResume: writes.filter {
+                    $0.process < History.firstFinalReadProcess || $0.isCanary
+                }.map(
                     \.ret
                 ).min().map {
                     $0 - (request?.requestedStart ?? epoch.start)
@@ -60,7 +62,7 @@ package struct RestoreOutcome: Sendable, Hashable {
             guard let epoch = run.placement.operations[id] else { return false }
             return operation.revision <= before[epoch] ?? 0
                 && operation.revision > after[epoch] ?? 0
-                && run.history.wrote(operation)
+                && run.history.wrote(operation) && !operation.isCanary
         }
     }
 }

@@ -77,7 +77,7 @@ package struct ComponentEvent: RunEvent, Hashable {
         case exited
         /// The lab has ended it.
         case stopped
-        case restarted
+        case restarted, paused, resumed
     }
 
     package static let eventName = "component"

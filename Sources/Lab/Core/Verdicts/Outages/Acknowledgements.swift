@@ -9,6 +9,8 @@ package struct Acknowledgements: Sendable {
     package let load: Range<Int64>
     /// Ascending.
     package internal(set) var outages: [Outage]
+    /// The longest time without an acknowledgement that is part of no outage; nil without a request.
+    package let resolution: Int64?
 
     /// The longest outage that overlaps a period; empty if there is none, and nil without load.
     package func longestOutage(during time: Range<Int64>) -> Outage? {

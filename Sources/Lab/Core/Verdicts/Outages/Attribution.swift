@@ -54,9 +54,8 @@ struct Attribution {
     ///
     /// The changes of leader at the cluster's start, at its shutdown and in a restore are left out.
     func attributed(_ elections: [Election], _ majority: MajorityTime) -> [Election] {
-        // A request that a fault interrupts was sent before it.
         let onsets = elections.map {
-            $0.time.lowerBound...$0.time.lowerBound + LoadRequests.waitMin
+            $0.time.lowerBound...$0.time.lowerBound + Leaderships.resolution
         }
         return zip(elections, zip(onsets, self.candidates(near: onsets))).compactMap {
             election,
@@ -80,21 +79,19 @@ struct Attribution {
     func attributed(_ answers: Acknowledgements, _ elections: [Election]) -> Acknowledgements {
         var answers = answers
         let restores = self.candidates.filter(\.record.isRestore)
-        // An outage begins with an ordinary pause.
+        // A request that a fault interrupts was sent before it.
         let onsets = answers.outages.map {
-            $0.time
-                .lowerBound...min(
-                    $0.time.upperBound,
-                    $0.time.lowerBound + OutageSearch.idleMax + LoadRequests.waitMin
-                )
+            $0.time.lowerBound...min($0.time.upperBound, $0.time.lowerBound + Self.promptness)
         }
         for (index, near) in self.candidates(near: onsets).enumerated() {
             let (time, onset) = (answers.outages[index].time, onsets[index])
             let restore = restores[
                 restores.countInFront { $0.time.upperBound < time.lowerBound }...
             ].first
-            let election = elections.overlapping(time).first {
-                onset.overlaps($0.time.lowerBound...$0.time.lowerBound + Self.promptness)
+            let election = elections.overlapping(
+                time.lowerBound - Self.promptness..<time.upperBound
+            ).last {
+                $0.time.lowerBound <= onset.upperBound
             }
             let leader = self.timeline.lastLeader(upTo: time.lowerBound)?.member ?? ""
             answers.outages[index].fault =

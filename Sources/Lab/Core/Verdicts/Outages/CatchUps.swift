@@ -3,27 +3,23 @@ import Faults
 import Histories
 
 /// The time that members took to catch up after faults.
-struct CatchUps {
+struct CatchUps: Sendable {
     private let timeline: RunTimeline
+    private let states: ClusterStates
     /// For each member, the times of its `caughtUp` events, ascending.
-    private var times: [String: [Int64]] = [:]
-    /// For each member, the faults that disabled it, by their start, with the latest end so far.
-    private var setbacks: [String: [(start: Int64, latestEnd: Int64)]] = [:]
+    private let times: [String: [Int64]]
 
-    init(history: History, timeline: RunTimeline, faults: [FaultRecord]) {
+    init(history: History, _ timeline: RunTimeline, _ states: ClusterStates) {
         self.timeline = timeline
-        for event in history.events {
-            guard let member = CatchUpEvent(event)?.member else { continue }
-            self.times[member, default: []].append(event.time)
-        }
-        guard !self.times.isEmpty else { return }
-        self.times = self.times.mapValues { $0.sorted() }
-        for fault in faults.sorted(by: { $0.start < $1.start }) where !fault.fault.isInstant {
-            for member in self.disabled(by: fault) {
-                let latest = max(self.setbacks[member]?.last?.latestEnd ?? .min, fault.end ?? .max)
-                self.setbacks[member, default: []].append((fault.start, latest))
-            }
-        }
+        self.states = states
+        self.times = Dictionary(grouping: history.events(of: CatchUpEvent.self), by: \.event.member)
+            .mapValues { $0.map(\.time).sorted() }
+    }
+
+    /// The first time from `start` on at which a member had caught up.
+    func next(of member: String, from start: Int64) -> Int64? {
+        let times = self.times[member] ?? []
+        return times[times.countInFront { $0 < start }...].first
     }
 
     /// See `FaultOutage.catchUp`; `reach` is the start of the next fault after this one.
@@ -63,13 +59,10 @@ struct CatchUps {
 
     /// Nil if the member was not seen to catch up, or another failure delayed it.
     private func time(of member: String, seenFrom: Int64, countedFrom start: Int64) -> Int64? {
-        let times = self.times[member] ?? []
-        guard let time = times[times.countInFront { $0 < seenFrom }...].first else { return nil }
+        guard let time = self.next(of: member, from: seenFrom) else { return nil }
         guard time > start else { return 0 }
-        let setbacks = self.setbacks[member] ?? []
-        let last = setbacks[..<setbacks.countInFront { $0.start < time }].last
-        if last?.latestEnd ?? .min > start { return nil }
-        return self.timeline.dies(member, in: start + 1..<time) ? nil : time - start
+        let setbacks = self.states.periods(within: start..<time) { $0.isImpaired(member) }
+        return setbacks.isEmpty ? time - start : nil
     }
 
     /// The members that a fault alone stops, pauses or separates from the leader's side.

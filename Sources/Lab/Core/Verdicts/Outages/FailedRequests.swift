@@ -5,7 +5,7 @@ import Histories
 package struct RequestCount: Sendable, Hashable, Codable {
     package var requests = 0
     package var failed = 0
-    /// The sum of the requests' weights, in nanoseconds; see `RequestIndex`.
+    /// The sum of the requests' weights, in nanoseconds; see `LoadRequests.weighted`.
     package var time: Int64?
     package var failedTime: Int64?
 
@@ -38,16 +38,15 @@ extension Sequence<RequestCount> {
 
 /// The failed requests of a period.
 package struct FailedRequests: Sendable, Hashable {
-    /// By the member that got the requests; "" if the history does not name it.
+    /// The workload's, by the member that got them; "" if the history does not name it.
     package var members: [String: RequestCount]
+    /// Those of an application with all endpoints; see `ApplicationView`.
+    package var application: RequestCount
 
     package var total: RequestCount { self.members.values.sum }
 }
 
 /// Counts the failed requests of any period of the load.
-///
-/// A waiting client sends nothing, so a plain count would hide a member that hangs (coordinated omission).
-/// Each request is therefore weighted by the time until its member's next request.
 struct RequestIndex {
     /// The times of some calls, ascending, and the running sums of their weights.
     private struct Calls {
@@ -66,31 +65,22 @@ struct RequestIndex {
     }
 
     private var calls: [String: (all: Calls, failed: Calls)] = [:]
+    private let application: ApplicationView
 
-    init(_ requests: LoadRequests, in history: History) {
-        // A member that gets no request for longer has no waiting client.
-        let weightMax = 2 * requests.timeout
-        for (member, own) in Dictionary(grouping: requests.operations, by: \.member) {
+    init(_ requests: LoadRequests) {
+        self.application = ApplicationView(requests)
+        for (member, own) in requests.weighted(requests.operations.filter { !$0.isCanary }) {
             var (all, failed) = (Calls(), Calls())
-            var weight: Int64 = 1
-            for (index, operation) in own.enumerated() {
-                // The last request has the weight of the one before.
-                if index + 1 < own.count {
-                    weight = max(1, min(weightMax, own[index + 1].call - operation.call))
-                }
-                if operation.isOpen && operation.call > requests.end - weightMax
-                    || operation.outcome == .info && history.mayBlock(operation)
-                {
-                    continue
-                }
+            for (operation, weight) in own {
                 all.add(operation.call, weight: weight)
                 if requests.hasFailed(operation) { failed.add(operation.call, weight: weight) }
             }
-            self.calls[member < 0 ? "" : history.members[Int(member)]] = (all, failed)
+            self.calls[member < 0 ? "" : requests.history.members[Int(member)]] = (all, failed)
         }
     }
 
-    func failures(calledIn time: Range<Int64>) -> FailedRequests {
+    /// The application's share leaves out the times in `others`, which belong to other faults.
+    func failures(calledIn time: Range<Int64>, less others: [Range<Int64>] = []) -> FailedRequests {
         FailedRequests(
             members: self.calls.mapValues {
                 RequestCount(
@@ -99,7 +89,8 @@ struct RequestIndex {
                     time: $0.all.weight(in: time),
                     failedTime: $0.failed.weight(in: time)
                 )
-            }
+            },
+            application: self.application.count(in: others.gaps(in: time))
         )
     }
 }

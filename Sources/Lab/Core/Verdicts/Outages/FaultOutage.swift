@@ -41,9 +41,8 @@ package struct FaultOutage: Sendable, Hashable {
     package var hasHitLeader = false
     /// The election of another fault that replaced the leader which this one hit.
     package var sharedElection: Election?
-    /// When it was that nobody led because of it, `leadership` tells for how long; nil where the leader
-    /// stayed.
-    package var vacancy: Range<Int64>?
+    /// Its longest election, or else the longest time without a leader after which the same one returned.
+    package var vacancy: Election?
     /// The longest write outage that is attributed to it; empty if there is none, and nil without load.
     package var writeOutage: Outage?
     /// The same for linearizable reads.
@@ -54,18 +53,12 @@ package struct FaultOutage: Sendable, Hashable {
     package var writeDowntime: Outage?
     /// The same for linearizable reads.
     package var readDowntime: Outage?
-    /// Whether a restore overlaps the election, so that `leadership` gives only a part of its time.
-    package var isElectionCutShort = false
     /// Whether a restore overlaps the fault or its outages, so that those are only lower bounds.
     package var areOutagesCutShort = false
     /// The time from the fault's end until the cluster was itself again.
     ///
-    /// That is when a second begins in which at least half the usual number of operations are
-    /// acknowledged, and every member that was hit has answered an operation called after the end.
-    /// The usual number is the median over the seconds that no fault touches, nor the second after
-    /// one.
-    /// Nil when it was not seen before the load ended or the next fault came, or the fault never
-    /// ended.
+    /// That is when any write outage is over and every member that was hit has answered a later request.
+    /// Nil when it was not seen before the requests ended or the next fault came, or the fault never ended.
     package var recovery: Int64?
     /// The time from the fault's end until the last member that it affected had caught up.
     ///
@@ -74,7 +67,7 @@ package struct FaultOutage: Sendable, Hashable {
     package var catchUp: Int64?
     /// Whether it restarted or disabled a member, which then has to catch up.
     package var needsCatchUp: Bool
-    /// How many terms were begun between the fault's start and the end of its reach.
+    /// The number of terms that began in its elections.
     package var termsBurnt: Int64
     /// The errors of operations called from one client timeout before the window
     /// to its end, most frequent first.
@@ -83,4 +76,9 @@ package struct FaultOutage: Sendable, Hashable {
     package var failedRequests: FailedRequests
     /// Those sent more than 5 s after it took effect; nil if it ended earlier.
     package var lateFailedRequests: FailedRequests?
+    /// Whether an earlier fault was still in effect, and may have failed some of these requests.
+    package var sharesFailures = false
+
+    /// Whether a restore overlaps the election, so that `leadership` gives only a part of its time.
+    package var isElectionCutShort: Bool { self.vacancy?.isCutShort ?? false }
 }

@@ -1,48 +1,26 @@
 import Checkers
 import Histories
 
-/// The requests of the load, without those of the final phase.
+/// The requests of the workload and of the canary, without those of the final phase.
 struct LoadRequests: Sendable {
-    /// The shortest wait that is not ordinary latency, in nanoseconds.
-    static let waitMin: Int64 = 100_000_000
-
+    let history: History
     /// In order of their calls.
     let operations: [Operation]
-    /// The last call, or the time until which every member had a request to answer.
-    let end: Int64
     /// The clients' request timeout.
     let timeout: Int64
-    private let history: History
+    /// The start of the final phase, or the end of the run.
+    let end: Int64
     private let expectedErrors: ExpectedErrors
 
     init(of history: History, _ timeline: RunTimeline, until duration: Int64) {
         let limit = timeline.loadEnd
         self.history = history
         self.timeout = RecordedSetup(of: history).clientTimeout
+        self.end = min(limit, duration)
         self.operations = history.operations.prefix { $0.call < limit }.filter {
             !history.wasWithheld($0)
         }
         self.expectedErrors = ExpectedErrors(in: history)
-        var ends: [Int16: Int64] = [:]
-        for operation in self.operations {
-            ends[operation.member] = max(
-                ends[operation.member] ?? .min,
-                operation.wait(timeout: self.timeout).upperBound
-            )
-        }
-        self.end = max(
-            self.operations.last?.call ?? 0,
-            min(ends.values.min() ?? 0, limit, duration)
-        )
-    }
-
-    /// Whether a request failed only after a wait; the history has no time for the end of an unknown outcome.
-    func hasTimedOut(_ operation: Operation) -> Bool {
-        guard operation.outcome != .ok, !self.history.mayBlock(operation) else { return false }
-        guard operation.ret == .max else { return operation.ret - operation.call >= Self.waitMin }
-        let error = self.history.labels[Int(operation.error)].lowercased()
-        return error.isEmpty
-            || ["deadline", "timed out", "timeout"].contains { error.contains($0) }
     }
 
     /// Whether a request timed out, or got an error other than an answer.
@@ -50,18 +28,34 @@ struct LoadRequests: Sendable {
         operation.outcome != .ok && !self.expectedErrors.answers(operation)
             && !self.history.isDenied(operation)
     }
-}
 
-extension Operation {
-    /// The time for which its client waited; a request without a response is taken to have timed out.
-    func wait(timeout: Int64) -> Range<Int64> {
-        self.call..<max(self.call, self.ret == .max ? self.call + timeout : self.ret)
+    /// The time for which a request was open; one with an unknown outcome is taken to have timed out.
+    func wait(of operation: Operation) -> Range<Int64> {
+        let end =
+            operation.ret == .max ? min(operation.call + self.timeout, self.end) : operation.ret
+        return operation.call..<max(operation.call, end)
     }
-}
 
-extension History {
-    /// Whether a request waits for another client, and so may time out in a healthy cluster.
-    func mayBlock(_ operation: Operation) -> Bool {
-        self.lockCall(of: operation)?.action.acquires ?? false
+    /// Each member's requests, with the time until its next request as their weight.
+    ///
+    /// A waiting client sends nothing, so a plain count would hide a member that hangs (coordinated omission).
+    func weighted(_ operations: [Operation]) -> [Int16: [(operation: Operation, weight: Int64)]] {
+        // A member that gets no request for longer has no waiting client.
+        let weightMax = 2 * self.timeout
+        return Dictionary(grouping: operations, by: \.member).mapValues { own in
+            var weight: Int64 = 1
+            return own.indices.compactMap { index in
+                let operation = own[index]
+                // The last request has the weight of the one before.
+                if index + 1 < own.count {
+                    weight = max(1, min(weightMax, own[index + 1].call - operation.call))
+                }
+                // A request for a lock waits for other clients, and may time out in a healthy cluster.
+                let mayBlock = self.history.lockCall(of: operation)?.action.acquires ?? false
+                let isPending = operation.isOpen && operation.call > self.end - weightMax
+                return isPending || mayBlock && operation.outcome == .info
+                    ? nil : (operation, weight)
+            }
+        }
     }
 }

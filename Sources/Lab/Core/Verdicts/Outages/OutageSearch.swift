@@ -1,218 +1,152 @@
 import Checkers
 import Histories
 
-/// Finds the outages of a run in its requests and elections, without regard to its faults.
+/// Finds the outages of one class of operation in the gaps between its acknowledgements.
 ///
-/// Most gaps between two acknowledgements are ordinary pauses. A gap is an outage if requests failed or
-/// waited in it, unless a working member merely got no request, or if an election accounts for it.
-struct OutageSearch: Sendable {
-    /// The longest idle time that an outage includes before, between or after waits, in nanoseconds.
-    static let idleMax: Int64 = 500_000_000
-    /// The multiple of the mean pause that chance does not explain.
-    private static let pauseFactor = 15.0
-    /// The number of waits in a row at apiservers that one failed member behind them does not explain.
-    private static let apiWaitsMin = 8
-
-    /// A request that failed or was slow.
-    private struct Wait {
+/// A gap is an outage if it belongs to the loss of a leader, or if the member that ended it had been tried
+/// in vain for longer than its latency and its scattered failures explain.
+struct OutageSearch {
+    /// A request that was acknowledged or failed.
+    ///
+    /// Other answers, such as a failed compare, show nothing.
+    private struct Attempt {
+        /// From its call to its response, or to its timeout.
         var time: Range<Int64>
         var member: Int16
-        var hasFailed: Bool
-        /// Whether it could have ended the gap, unlike a read or a failed compare between writes.
-        var isDirect: Bool
-        /// False if the history has no time for its end.
-        var hasEnd: Bool
-        var wasServed: Bool
-
-        var isIncidental: Bool { self.wasServed && !self.isDirect }
+        var isAcknowledged: Bool
     }
 
-    private struct Gap {
-        var time: Range<Int64>
-        /// The members that acknowledged at its start and at its end; nil at the ends of the load.
-        var members: (before: Int16?, after: Int16?)
-    }
+    /// The number of acknowledgements after a gap whose median is the latency of that time.
+    private static let latencySamples = 9
+    /// The number of a member's attempts on each side of a gap that give its rate of failure.
+    private static let failureSamples = 50
+    /// The probability below which a series of failures is not put down to chance.
+    private static let chanceMax = 1e-5
 
-    private let history: History
-    private let requests: LoadRequests
-    private let elections: [Election]
-    private let majority: MajorityTime
-    private let waitMin: Int64
-    private let isThroughAPI: Bool
+    /// All of these are in order of their calls.
+    private let attempts: [Attempt]
+    private let byMember: [Int16: [Attempt]]
+    private let acknowledged: [Attempt]
+    /// The times in which any attempt was open.
+    private let tried: [Range<Int64>]
+    /// Nil for serializable reads, which need no quorum.
+    private let majority: MajorityTime?
 
-    init(
-        _ history: History,
-        _ requests: LoadRequests,
-        elections: [Election],
-        majority: MajorityTime
-    ) {
-        self.history = history
-        self.requests = requests
-        self.elections = elections
-        self.majority = majority
-        let apiservers = RecordedSetup(of: history).apiservers.compactMap {
-            history.members.firstIndex(of: $0)
+    init(for wanted: OperationClass, in requests: LoadRequests, majority: MajorityTime) {
+        let history = requests.history
+        self.attempts = requests.operations.compactMap { operation in
+            let isAcknowledged = history.acknowledges(operation, as: wanted)
+            guard history.operationClass(operation) == wanted,
+                isAcknowledged || requests.hasFailed(operation)
+            else { return nil }
+            return Attempt(
+                time: requests.wait(of: operation),
+                member: operation.member,
+                isAcknowledged: isAcknowledged
+            )
         }
-        self.isThroughAPI = requests.operations.contains { apiservers.contains(Int($0.member)) }
-        // A wait that exceeds a limit is never ordinary.
-        let expected = Expectations.recorded(in: history)?.expectations ?? Expectations()
-        let limits = expected.percentiles.filter { $0.subject == .writeOutage }.map(\.limit)
-        self.waitMin = max(
-            1,
-            limits.reduce(min(LoadRequests.waitMin, expected.writeOutage ?? .max), min)
+        self.byMember = Dictionary(grouping: self.attempts, by: \.member)
+        self.acknowledged = self.attempts.filter(\.isAcknowledged)
+        self.tried = self.attempts.map(\.time).merged
+        self.majority = wanted == .serializableRead ? nil : majority
+    }
+
+    /// The outages, beside the given times without a leader.
+    func acknowledgements(vacancies: [Range<Int64>]) -> Acknowledgements {
+        guard let first = self.attempts.first, let last = self.attempts.last else {
+            return Acknowledgements(moments: [], load: 0..<0, outages: [], resolution: nil)
+        }
+        let answers = self.acknowledged.sorted { $0.time.upperBound < $1.time.upperBound }
+        let moments = answers.map(\.time.upperBound)
+        // No member ends the last gap, so the one that served last stands for the cluster.
+        let lastMember = answers.last?.member ?? first.member
+        let lastWait = self.byMember[lastMember]?.last?.time.upperBound ?? .min
+        let end = max(last.time.lowerBound, lastWait, moments.last ?? .min)
+        let gaps = zip([first.time.lowerBound] + moments, moments + [end]).map { $0..<$1 }
+        let failovers = Set(vacancies.compactMap { self.gap(of: $0, among: gaps) })
+        var outages: [Outage] = []
+        var resolution: Int64 = 0
+        for (index, gap) in gaps.enumerated() where !gap.isEmpty {
+            var unlisted = gap
+            let member = answers[index...].first?.member ?? lastMember
+            if failovers.contains(index) || self.isUnusual(gap, at: member),
+                let start = self.tried.parts(of: gap).first?.lowerBound
+            {
+                let time = start..<gap.upperBound
+                outages.append(
+                    Outage(
+                        time: time,
+                        isClosed: index < answers.count,
+                        counted: self.quorum(time),
+                        error: self.tried.gaps(in: time).map { self.quorum($0).length }.max() ?? 0
+                    )
+                )
+                unlisted = gap.lowerBound..<start
+            }
+            if unlisted.count > resolution {
+                resolution = max(resolution, self.quorum(unlisted).length)
+            }
+        }
+        return Acknowledgements(
+            moments: moments,
+            load: first.time.lowerBound..<max(first.time.lowerBound + 1, end),
+            outages: outages,
+            resolution: resolution
         )
     }
 
-    func acknowledgements(of wanted: OperationClass) -> Acknowledgements {
-        let operations = self.requests.operations
-        guard let first = operations.first(where: { self.history.operationClass($0) == wanted })
-        else { return Acknowledgements(moments: [], load: 0..<0, outages: []) }
-        let answers = operations.lazy.filter { self.history.acknowledges($0, as: wanted) }
-            .map { (time: $0.ret, member: $0.member) }.sorted { $0.time < $1.time }
-        let load = first.call..<max(first.call + 1, self.requests.end)
-        let gaps = (0...answers.count).lazy.map { index in
-            let (before, after) = (answers[..<index].last, answers[index...].first)
-            let start = before?.time ?? operations.first?.call ?? first.call
-            return Gap(
-                time: start..<max(start, after?.time ?? load.upperBound),
-                members: (before?.member, after?.member)
-            )
-        }
-        var outages = self.outages(in: gaps, of: wanted)
-        for (index, outage) in outages.enumerated() {
-            // A serializable read needs no quorum.
-            outages[index].counted =
-                wanted == .serializableRead ? [outage.time] : self.majority.pieces(of: outage.time)
-        }
-        return Acknowledgements(moments: answers.map(\.time), load: load, outages: outages)
+    private func quorum(_ time: Range<Int64>) -> [Range<Int64>] {
+        self.majority?.pieces(of: time) ?? [time]
     }
 
-    private func outages(in gaps: some Sequence<Gap>, of wanted: OperationClass) -> [Outage] {
-        var coming = self.waits(for: wanted)[...]
-        var open: [Wait] = []
-        var found: [(outage: Outage, isCertain: Bool)] = []
-        var pauses = (count: 0.0, length: 0.0)
-        for gap in gaps where !gap.time.isEmpty {
-            open.removeAll { !$0.hasEnd || $0.time.upperBound <= gap.time.lowerBound }
-            while let next = coming.first, next.time.lowerBound < gap.time.upperBound {
-                open.append(coming.removeFirst())
-            }
-            var waits = open.filter {
-                $0.hasFailed || $0.time.clamped(to: gap.time).count >= self.waitMin
-            }
-            // A client whose other request was served could have sent a wanted one, so such waits do not add up.
-            let longest = waits.filter(\.isIncidental).map { $0.time.clamped(to: gap.time) }.max {
-                $0.count < $1.count
-            }
-            waits.removeAll {
-                $0.isIncidental && longest?.contains($0.time.clamped(to: gap.time).middle) != true
-            }
-            let isElection = wanted != .serializableRead && self.isElection(gap.time)
-            var times = self.periods(of: waits, in: gap.time)
-            if isElection, times.isEmpty, gap.time.count <= Self.idleMax { times = [gap.time] }
-            if times.isEmpty {
-                pauses = (pauses.count + 1, pauses.length + Double(gap.time.count))
-                continue
-            }
-            let affectsBoth = [gap.members.before, gap.members.after].allSatisfy { member in
-                member == nil || waits.contains { $0.member == member }
-            }
-            // An apiserver spreads its requests over the members, so it serves some while others wait.
-            let isGeneral =
-                affectsBoth
-                && (!self.isThroughAPI
-                    || waits.count { $0.isDirect && gap.time.contains($0.time.lowerBound) }
-                        >= Self.apiWaitsMin)
-            for time in times {
-                let isClosed = gap.members.after != nil || time.upperBound < gap.time.upperBound
-                found.append((Outage(time: time, isClosed: isClosed), isElection || isGeneral))
-            }
-        }
-        let pauseMax = Self.pauseFactor * pauses.length / max(1, pauses.count)
-        return found.filter { $0.isCertain || Double($0.outage.gap) > pauseMax }.map(\.outage)
-    }
-
-    /// The requests that kept clients from a class of operation, in order of their calls.
+    /// The position of the gap that clients saw of a vacancy; nil if none of them tried in that time.
     ///
-    /// A client that waits for any response sends nothing else, and a write often needs a read or a lease first.
-    private func waits(for wanted: OperationClass) -> [Wait] {
-        let operations = self.requests.operations
-        return operations.enumerated().compactMap { index, operation in
-            var time = operation.wait(timeout: self.requests.timeout)
-            guard operation.outcome != .ok || time.count >= self.waitMin,
-                operation.outcome == .fail && self.requests.hasFailed(operation)
-                    || !self.history.mayBlock(operation)
-            else { return nil }
-            let isOwn = self.history.operationClass(operation) == wanted
-            guard isOwn || wanted != .serializableRead else { return nil }
-            // A write that was refused at once has kept no client from reading.
-            guard
-                isOwn || wanted == .write || operation.outcome == .ok
-                    || self.requests.hasTimedOut(operation)
-            else { return nil }
-            // At a low rate, nothing shows a recovery between two timeouts in a row.
-            if let next = operations[(index + 1)...].first,
-                [operation, next].allSatisfy(self.requests.hasTimedOut)
-            {
-                time = time.lowerBound..<max(time.upperBound, next.call)
-            }
-            return Wait(
-                time: time,
-                member: operation.member,
-                hasFailed: (isOwn || wanted == .write) && self.requests.hasFailed(operation),
-                isDirect: operation.outcome == .ok
-                    ? self.history.acknowledges(operation, as: wanted) : isOwn,
-                hasEnd: operation.ret != .max,
-                wasServed: !self.requests.hasFailed(operation)
-            )
-        }
+    /// Responses that are under way can still arrive after the loss of the leader, so it is the longest gap
+    /// until a later request is acknowledged.
+    private func gap(of vacancy: Range<Int64>, among gaps: [Range<Int64>]) -> Int? {
+        guard !self.tried.parts(of: vacancy).isEmpty else { return nil }
+        let later = self.acknowledged.countInFront { $0.time.lowerBound < vacancy.lowerBound }
+        let end = self.acknowledged[later...].first?.time.upperBound ?? .max
+        let first = gaps.countInFront { $0.upperBound <= vacancy.lowerBound }
+        return gaps.indices[first...].prefix { gaps[$0].lowerBound < end }
+            .max { gaps[$0].count < gaps[$1].count }
     }
 
-    /// The parts of a gap in which clients waited; usually the whole gap, or nothing.
+    private func isUnusual(_ gap: Range<Int64>, at member: Int16) -> Bool {
+        guard gap.count > History.canaryInterval, let own = self.byMember[member] else {
+            return false
+        }
+        var first = own.countInFront { $0.time.lowerBound < gap.lowerBound }
+        while first > 0, own[first - 1].time.upperBound > gap.lowerBound { first -= 1 }
+        let last = own.countInFront { $0.time.lowerBound < gap.upperBound }
+        guard first < last else { return false }
+        let inVain = gap.upperBound - max(gap.lowerBound, own[first].time.lowerBound)
+        let rate = max(
+            Self.failureRate(of: own[..<first].suffix(Self.failureSamples)),
+            Self.failureRate(of: own[last...].prefix(Self.failureSamples))
+        )
+        let chance = own[first..<last].reduce(1.0) { chance, _ in chance * rate }
+        return inVain > History.canaryInterval + 2 * self.latency(after: gap.upperBound)
+            && chance < Self.chanceMax
+    }
+
+    /// The latency of the requests that follow a gap, which did not wait for its end; 0 without any.
+    private func latency(after time: Int64) -> Int64 {
+        let next = self.acknowledged.countInFront { $0.time.lowerBound < time }
+        let times = self.acknowledged[next...].prefix(Self.latencySamples).map {
+            Int64($0.time.count)
+        }
+        return times.isEmpty ? 0 : times.sorted().percentile(50)
+    }
+
+    /// The share of acknowledgements that a failure follows.
     ///
-    /// Nothing but an acknowledgement separates two failures of the wanted class.
-    private func periods(of waits: [Wait], in gap: Range<Int64>) -> [Range<Int64>] {
-        // Requests that were only slow account for no more than twice the longest wait.
-        if waits.allSatisfy(\.wasServed) {
-            guard
-                let longest = waits.map({ $0.time.clamped(to: gap) }).max(by: {
-                    $0.count < $1.count
-                })
-            else { return [] }
-            return [
-                gap.count - longest.count <= min(longest.count, Int(Self.idleMax)) ? gap : longest
-            ]
+    /// It is about a third behind a load balancer with one of three members down. A single series of failures
+    /// is another outage, and does not count.
+    private static func failureRate(of attempts: ArraySlice<Attempt>) -> Double {
+        let series = zip(attempts, attempts.dropFirst()).count {
+            $0.isAcknowledged && !$1.isAcknowledged
         }
-        let lastFailure = waits.last { $0.hasFailed && $0.isDirect }?.time.lowerBound ?? .min
-        var periods: [Range<Int64>] = []
-        for wait in waits {
-            let end = max(
-                wait.time.upperBound,
-                wait.hasFailed && wait.isDirect ? lastFailure : .min
-            )
-            var time = (wait.time.lowerBound..<end).clamped(to: gap)
-            if let last = periods.last, time.lowerBound - last.upperBound <= Self.idleMax {
-                time = periods.removeLast().lowerBound..<max(last.upperBound, time.upperBound)
-            }
-            periods.append(time)
-        }
-        return periods.compactMap { time in
-            let start = time.lowerBound - gap.lowerBound <= Self.idleMax ? gap : time
-            let end = gap.upperBound - time.upperBound <= Self.idleMax ? gap : time
-            return end.upperBound - time.lowerBound >= self.waitMin
-                ? start.lowerBound..<end.upperBound : nil
-        }
+        return series > 1 ? Double(series) / Double(attempts.count(where: \.isAcknowledged) + 1) : 0
     }
-
-    /// Whether most of an election falls into a gap, and fills at least a quarter of it.
-    private func isElection(_ gap: Range<Int64>) -> Bool {
-        self.elections.overlapping(gap).contains {
-            let shared = $0.time.clamped(to: gap).count
-            return shared > $0.time.count / 2 && shared >= gap.count / 4
-        }
-    }
-}
-
-extension Range<Int64> {
-    fileprivate var middle: Int64 { self.lowerBound + Int64(self.count / 2) }
 }

@@ -4,47 +4,45 @@ import Histories
 
 /// Lists the figures of a run by fault.
 struct OutageTable {
+    private struct Overlap {
+        /// The times whose failed requests belong to another fault.
+        var lost: [Range<Int64>] = []
+        /// Whether an earlier fault may have failed some of the rest.
+        var isShared = false
+    }
+
     private let course: RunCourse
-    private let leaderships: Leaderships
     private let requests: RequestIndex
-    private let catchUps: CatchUps
     /// When the faults took effect, ascending.
     private let starts: [Int64]
-    /// The operations that were not acknowledged, in order of their calls.
+    /// The workload's operations that were not acknowledged, in order of their calls.
     private let unacknowledged: [Operation]
-    /// The times of the responses to writes and linearizable reads, ascending.
-    private let responses: [Int64]
-    /// Operations a second when no fault is active; nil when there was no such time.
-    private var usualRate: Double?
 
     private var history: History { self.course.history }
     private var timeline: RunTimeline { self.course.timeline }
     private var end: Int64 { self.course.duration }
 
-    init(of course: RunCourse, _ leaderships: Leaderships, _ requests: RequestIndex) {
-        let (history, loadEnd) = (course.history, course.timeline.loadEnd)
+    init(of course: RunCourse, _ requests: RequestIndex) {
         self.course = course
-        self.leaderships = leaderships
         self.requests = requests
-        self.catchUps = CatchUps(history: history, timeline: course.timeline, faults: course.faults)
         self.starts = course.faults.map { $0.window(until: course.duration).lowerBound }.sorted()
-        self.unacknowledged = history.operations.filter { $0.outcome != .ok }
-        self.responses = history.operations.lazy.filter {
-            let kind = history.operationClass($0)
-            return $0.call < loadEnd && (kind == .write || kind == .read)
-                && ($0.outcome == .ok || history.isDenied($0))
-        }.map(\.ret).sorted()
-        self.usualRate = self.medianRate()
+        self.unacknowledged = course.history.operations.filter { $0.outcome != .ok && !$0.isCanary }
     }
 
     /// One row for each fault, in their order.
     func rows() -> [FaultOutage] {
         let course = self.course
-        let elections = Dictionary(grouping: course.elections, by: \.fault)
+        let elections = Dictionary(grouping: course.vacancies, by: \.fault)
         let writes = Dictionary(grouping: course.writes.outages, by: \.fault)
         let reads = Dictionary(grouping: course.reads.outages, by: \.fault)
+        let overlaps = self.overlaps(outages: writes)
         return course.faults.enumerated().map { index, fault in
-            var row = self.row(of: index, elections: elections[index] ?? [])
+            var row = self.row(
+                of: index,
+                elections: elections[index] ?? [],
+                others: overlaps[index].lost.merged
+            )
+            row.sharesFailures = overlaps[index].isShared
             let window = row.window
             switch row.leadership {
             case .notHit: break
@@ -80,30 +78,65 @@ struct OutageTable {
         }
     }
 
+    /// The overlaps of each fault with the others, in their order.
+    ///
+    /// Of two faults that overlap, the more severe one gets the failed requests, or else the later one.
+    private func overlaps(outages: [Int?: [Outage]]) -> [Overlap] {
+        let faults = self.course.faults
+        var overlaps = faults.map { _ in Overlap() }
+        var active: [(index: Int, time: Range<Int64>)] = []
+        for (index, fault) in faults.enumerated()
+        where !fault.touches(self.course.program.instances) {
+            // A fault also fails the requests that are open when it begins, and those of its outages.
+            let end = outages[index, default: []].map(\.time.upperBound)
+                .reduce(fault.window(until: self.end).upperBound, max)
+            let time =
+                (fault.requestedStart - History.canaryInterval)..<max(fault.requestedStart, end)
+            active.removeAll { $0.time.upperBound <= time.lowerBound }
+            for earlier in active {
+                let other = faults[earlier.index]
+                if fault.fault.isMild, !other.fault.isMild {
+                    overlaps[index].lost.append(earlier.time)
+                } else {
+                    overlaps[earlier.index].lost.append(time)
+                    let isShared =
+                        other.fault.isMild == fault.fault.isMild
+                        && earlier.time.upperBound > fault.requestedStart
+                    if isShared { overlaps[index].isShared = true }
+                }
+            }
+            active.append((index, time))
+        }
+        return overlaps
+    }
+
     /// A row without its outages.
-    private func row(of index: Int, elections: [Election]) -> FaultOutage {
+    private func row(of index: Int, elections: [Election], others: [Range<Int64>]) -> FaultOutage {
         let fault = self.course.faults[index]
         let window = fault.window(until: self.end)
-        let reach = window.lowerBound..<self.reachEnd(of: window)
+        let reach = self.reachEnd(of: window)
         let worst =
-            elections.first { $0.newLeader == nil } ?? elections.max { $0.length < $1.length }
+            elections.first { $0.newLeader == nil }
+            ?? elections.max {
+                ($0.isSameTerm ? 0 : 1, $0.length) < ($1.isSameTerm ? 0 : 1, $1.length)
+            }
         let late = window.lowerBound + 5_000_000_000
         return FaultOutage(
             fault: index,
             window: window,
             leadership: self.leadership(under: fault, worst),
-            vacancy: worst?.time,
-            isElectionCutShort: worst?.isCutShort ?? false,
-            recovery: self.recovery(of: fault, window: window, reach: reach),
-            catchUp: self.catchUps.time(after: fault, reach: reach.upperBound),
-            needsCatchUp: self.catchUps.isNeeded(after: fault, window: window),
-            termsBurnt: self.termsBurnt(within: reach),
+            vacancy: worst,
+            recovery: self.recovery(of: fault, before: reach),
+            catchUp: self.course.catchUps.time(after: fault, reach: reach),
+            needsCatchUp: self.course.catchUps.isNeeded(after: fault, window: window),
+            termsBurnt: elections.reduce(0) { $0 &+ $1.newTerms },
             errors: self.errors(within: window),
             failedRequests: self.requests.failures(
-                calledIn: min(fault.requestedStart, window.lowerBound)..<window.upperBound
+                calledIn: min(fault.requestedStart, window.lowerBound)..<window.upperBound,
+                less: others
             ),
             lateFailedRequests: late < window.upperBound
-                ? self.requests.failures(calledIn: late..<window.upperBound) : nil
+                ? self.requests.failures(calledIn: late..<window.upperBound, less: others) : nil
         )
     }
 
@@ -123,81 +156,39 @@ struct OutageTable {
             guard let member = election.newLeader, let term = election.term else {
                 return .lost(after: election.length)
             }
-            return .changed(after: election.length, member: member, term: term)
+            return election.isSameTerm
+                ? .kept(member: member)
+                : .changed(after: election.length, member: member, term: term)
         }
         if fault.isRestore || fault.touches(self.course.program.instances) { return .notHit }
-        return self.leaderships.leader(hitBy: fault).map { .kept(member: $0) } ?? .notHit
+        let last = fault.isOperation ? fault.window(until: self.end).upperBound : fault.start
+        let leaders = self.timeline.leaders
+        return leaders[leaders.countInFront { $0.time.upperBound < fault.requestedStart }...]
+            .prefix { $0.time.lowerBound <= last }.map(\.member).first(where: fault.hit.contains)
+            .map { .kept(member: $0) } ?? .notHit
     }
 
-    private func termsBurnt(within reach: Range<Int64>) -> Int64 {
-        guard let before = self.timeline.lastLeader(upTo: reach.lowerBound) else { return 0 }
-        let highest = self.timeline.leaders(from: reach.lowerBound)
-            .prefix { $0.time.lowerBound < reach.upperBound && $0.epoch == before.epoch }
-            .map(\.term)
-            .max()
-        return max(0, (highest ?? before.term) - before.term)
-    }
-
-    private func recovery(
-        of fault: FaultRecord,
-        window: Range<Int64>,
-        reach: Range<Int64>
-    ) -> Int64? {
-        guard let healed = fault.effectiveEnd ?? fault.requestedEnd else { return nil }
+    private func recovery(of fault: FaultRecord, before reach: Int64) -> Int64? {
+        guard let healed = fault.end, healed < self.course.writes.load.upperBound else {
+            return nil
+        }
         var recovered = healed
-        if let rate = self.usualRate {
-            guard let moment = self.firstUsualMoment(from: healed, until: reach.upperBound, rate)
-            else { return nil }
-            recovered = moment
+        if let outage = self.course.writes.outages.overlapping(healed..<healed + 1).first {
+            guard outage.isClosed, outage.time.upperBound <= reach else { return nil }
+            recovered = outage.time.upperBound
         }
         // A learner or a removed member gets no requests.
         let servers =
             self.course.isLoadOnAPI
             ? self.course.setup.apiservers : self.timeline.voters(at: healed)
-        // A fault on a service has no member whose first answer would show the recovery.
-        if !fault.hit.contains(where: servers.contains),
-            let outage = self.course.writes.outages.first(where: {
-                $0.time.contains(healed) || !$0.isClosed && $0.time.lowerBound <= healed
-            })
-        {
-            guard outage.isClosed else { return nil }
-            recovered = max(recovered, outage.time.upperBound)
-        }
         for member in fault.hit where servers.contains(member) {
             guard let index = self.history.members.firstIndex(of: member) else { continue }
-            guard
-                let moment = self.firstAnswer(through: Int16(index), from: healed, reach.upperBound)
+            let end = min(reach, self.timeline.loadEnd)
+            guard let moment = self.firstAnswer(through: Int16(index), from: healed, end)
             else { return nil }
             recovered = max(recovered, moment)
         }
         return recovered - healed
-    }
-
-    /// The first moment from which a whole second passes with at least half the usual operations.
-    ///
-    /// Looked for in steps of 10 ms, which is finer than anything the table prints.
-    private func firstUsualMoment(from start: Int64, until end: Int64, _ rate: Double) -> Int64? {
-        let second: Int64 = 1_000_000_000
-        let step: Int64 = 10_000_000
-        let loadEnd = max(self.course.writes.load.upperBound, self.course.reads.load.upperBound)
-        var moment = start
-        while moment < end {
-            let stop = min(moment + second, loadEnd)
-            // Less than 200 ms of load says nothing about a rate.
-            guard stop - moment >= 200_000_000 else { return nil }
-            let span = moment..<stop
-            let seen = self.responses.count(in: span)
-            if Double(seen) * 1e9 >= rate / 2 * Double(stop - moment) { return moment }
-            moment += step
-            guard seen == 0 else { continue }
-            // It stays so until an answer comes into the second that is looked at.
-            guard
-                let next = self.responses[self.responses.countInFront(where: { $0 < stop })...]
-                    .first
-            else { return nil }
-            moment += (next - stop) / step * step
-        }
-        return nil
     }
 
     private func firstAnswer(through member: Int16, from start: Int64, _ end: Int64) -> Int64? {
@@ -220,35 +211,27 @@ struct OutageTable {
             labels: self.history.labels
         )
     }
+}
 
-    /// The median, over the seconds that no fault touches (nor the second after one), of the
-    /// operations acknowledged in them.
-    private func medianRate() -> Double? {
-        let second: Int64 = 1_000_000_000
-        let loads = [self.course.writes.load, self.course.reads.load].filter { !$0.isEmpty }
-        guard var moment = loads.map(\.lowerBound).min(),
-            let loadEnd = loads.map(\.upperBound).max()
+extension RunCourse {
+    /// The time from the loss of the leader to the next acknowledged operation of a class.
+    ///
+    /// A late response from the old term does not count, and neither does time without a quorum. Nil if
+    /// the fault caused no election, or the load ended first.
+    package func timeToFirst(_ wanted: OperationClass, after outage: FaultOutage) -> Int64? {
+        guard case .changed(_, _, let term) = outage.leadership, !outage.isElectionCutShort,
+            let loss = outage.vacancy?.time.lowerBound
         else { return nil }
-        // What was usual for more than a day is usual.
-        let stop = min(loadEnd, moment + 100_000 * second)
-        let windows = self.course.faults.map { $0.window(until: self.end) }.sorted {
-            $0.lowerBound < $1.lowerBound
-        }
-        // How many of them began before the second that is looked at ends, and until when they matter.
-        var begun = 0
-        var quiet = moment
-        var rates: [Int] = []
-        while moment + second <= stop {
-            let span = moment..<moment + second
-            while begun < windows.count, windows[begun].lowerBound < span.upperBound {
-                quiet = max(quiet, windows[begun].upperBound + second)
-                begun += 1
+        let (operations, loadEnd) = (self.history.operations, self.timeline.loadEnd)
+        let oldest = operations.countInFront { $0.call < loss - self.setup.clientTimeout }
+        var first = Int64.max
+        for operation in operations[oldest...] {
+            guard operation.call < min(first, loadEnd) else { break }
+            let isLater = operation.term > 0 ? operation.term >= term : operation.call > loss
+            if operation.ret >= loss, isLater, self.history.acknowledges(operation, as: wanted) {
+                first = min(first, operation.ret)
             }
-            if quiet <= moment { rates.append(self.responses.count(in: span)) }
-            moment += second
         }
-        guard !rates.isEmpty else { return nil }
-        rates.sort()
-        return Double(rates[rates.count / 2])
+        return first == .max ? nil : self.majority.length(within: loss..<first)
     }
 }

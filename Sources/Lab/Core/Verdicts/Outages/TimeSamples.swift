@@ -2,20 +2,24 @@
 package struct TimeSamples: Sendable, Codable {
     package var elections: [PercentileLimit.Wait]
     package var writeOutages: [PercentileLimit.Wait]
-    /// The number of acknowledged writes; nil if an older version did not record it.
+    /// The number of the workload's acknowledged writes; nil if an older version did not record it.
     package var writes: Int?
     package var hasObservedLeader: Bool
+    /// The resolution of the write outages, in nanoseconds; nil if an older version did not record it.
+    package var writeResolution: Int64?
 
     package init(
         elections: [PercentileLimit.Wait] = [],
         writeOutages: [PercentileLimit.Wait] = [],
         writes: Int? = nil,
-        hasObservedLeader: Bool = true
+        hasObservedLeader: Bool = true,
+        writeResolution: Int64? = nil
     ) {
         self.elections = elections
         self.writeOutages = writeOutages
         self.writes = writes
         self.hasObservedLeader = hasObservedLeader
+        self.writeResolution = writeResolution
     }
 
     package init(pooling runs: [TimeSamples]) {
@@ -24,29 +28,18 @@ package struct TimeSamples: Sendable, Codable {
             elections: runs.flatMap(\.elections),
             writeOutages: runs.flatMap(\.writeOutages),
             writes: writes.count == runs.count ? writes.reduce(0, &+) : nil,
-            hasObservedLeader: runs.contains(where: \.hasObservedLeader)
+            hasObservedLeader: runs.contains(where: \.hasObservedLeader),
+            writeResolution: runs.compactMap(\.writeResolution).max()
         )
     }
 
     init(of course: RunCourse) {
         self.init(
-            elections: course.elections.map {
-                .init(
-                    $0.length,
-                    isOver: $0.newLeader != nil && !$0.isCutShort,
-                    isCutShort: $0.isCutShort,
-                    harnessDelay: course.harnessDelay(in: $0.time)
-                )
-            },
-            writeOutages: course.writes.outages.map {
-                .init(
-                    $0.length,
-                    isOver: $0.isClosed,
-                    harnessDelay: course.harnessDelay(in: $0.time)
-                )
-            },
-            writes: course.writes.moments.count,
-            hasObservedLeader: course.hasObservedLeader
+            elections: course.vacancies.map(course.wait),
+            writeOutages: course.writes.outages.map(course.wait),
+            writes: course.workloadWrites,
+            hasObservedLeader: course.hasObservedLeader,
+            writeResolution: course.writes.resolution
         )
     }
 
@@ -55,6 +48,21 @@ package struct TimeSamples: Sendable, Codable {
         _ subject: PercentileLimit.Subject,
         limit: Int64,
         compare: ([PercentileLimit.Wait], [Evidence]) -> CheckResult
+    ) -> CheckResult {
+        let result = self.compare(subject, limit: limit, compare)
+        let resolution =
+            subject == .writeOutage ? self.writeResolution ?? 0 : Leaderships.resolution
+        guard limit < resolution, case .met(let evidence, _, _) = result else { return result }
+        return .undecided(
+            "The limit on \(subject.rawValue) is below this run's resolution of \(Figures.duration(resolution)).",
+            evidence: evidence
+        )
+    }
+
+    private func compare(
+        _ subject: PercentileLimit.Subject,
+        limit: Int64,
+        _ compare: ([PercentileLimit.Wait], [Evidence]) -> CheckResult
     ) -> CheckResult {
         switch subject {
         case .writeOutage:
@@ -77,8 +85,7 @@ package struct TimeSamples: Sendable, Codable {
                     observed: "unknown"
                 )
             }
-            // An election that a restore cut short counts only if it was too long already.
-            let waits = self.elections.filter { $0.isCutShort != true || $0.length > limit }
+            let waits = self.elections.filter { $0.counts(against: limit) }
             guard waits.isEmpty else { return compare(waits, [Evidence(waits.count, "election")]) }
             return .notApplicable(
                 self.elections.isEmpty ? "no leader change" : "no election could be timed"

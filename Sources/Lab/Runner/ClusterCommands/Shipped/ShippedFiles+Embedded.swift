@@ -124,6 +124,8 @@ workload:
   weights: {progress: 0, compact: 0}
 rate: 200
 clients: 6
+# Some bugs need a store without other requests.
+canary: false
 duration: 35s
 schedule:
   - {at: 2s, fault: "pause @any", for: 1s}
@@ -247,6 +249,8 @@ workload:
   keys: 16
 rate: 300
 clients: 6
+# Some bugs need a store without other requests.
+canary: false
 duration: 1m
 nemesis:
   weights: {kill: 8, pause: 1}
@@ -740,6 +744,8 @@ workload:
   keys: 16
 rate: 300
 clients: 9
+# Some bugs need a store without other requests.
+canary: false
 duration: 1m
 nemesis:
   weights: {power-loss: 3, slow-disk: 1}
@@ -843,6 +849,8 @@ workload:
   weights: {grant: 2, revoke: 0, keep-alive: 9}
 rate: 150
 clients: 9
+# Some bugs need a store without other requests.
+canary: false
 duration: 1m
 nemesis:
   weights: {slow-disk: 5, pause: 1}

@@ -18,6 +18,8 @@ extension ProcessLauncher {
     ) async throws {
         try await self.settle(name)
         guard let child = try self.managed(name).child else { return }
+        self.members[name]?.suspensions += 1
+        defer { self.members[name]?.suspensions -= 1 }
         let process = TracedProcess(child.identity)
         defer { if self.members[name]?.pausedChild !== child { child.signal(SIGCONT) } }
         for _ in 0..<5_000 {
@@ -43,6 +45,8 @@ extension ProcessLauncher {
         guard let managed = self.members[name], let child = managed.child,
             ![.paused, .stopping].contains(managed.state), !managed.isSignalled
         else { return nil }
+        self.members[name]?.suspensions += 1
+        defer { self.members[name]?.suspensions -= 1 }
         child.signalGroup(SIGSTOP)
         TracedProcess(child.identity).stopThreads()
         try? await Task.sleep(for: time)

@@ -31,6 +31,8 @@ package actor ProcessLauncher {
         var storage: (disk: MemberDisk, directories: [String])?
         /// The process that a pause has signalled, even if it has not stopped yet.
         var pausedChild: ChildProcess?
+        /// The number of the lab's own short stops of the process that are in progress.
+        var suspensions = 0
         var stateBeforePause = MemberState.running
         /// Keeps a member down that would otherwise be restarted.
         var isHeld = false
@@ -252,6 +254,7 @@ extension ProcessLauncher {
             if let output { await self.drain(name, child, output) }
             self.ended(name, child, exit)
         }
+        Task { await self.watchForFreezes(name, child) }
         if let limit = managed.service.unit.timeoutStart { self.expectReady(name, child, limit) }
     }
 

@@ -86,6 +86,7 @@ package final class Observer: Sendable {
         var members: [ResolvedMember]
         var tasks: [String: Task<Void, Never>] = [:]
         var catchUp = CatchUpTracker()
+        var stopping: Set<String> = []
     }
 
     private let interval: Duration
@@ -133,6 +134,15 @@ package final class Observer: Sendable {
             state.tracker.follow(names)
         }
         self.start()
+    }
+
+    /// Notes that a member's process was asked to stop, or has exited.
+    ///
+    /// A member that stops closes its client port first, and can lead for seconds after that.
+    package func note(_ member: String, isStopping: Bool) {
+        self.state.withLock {
+            if isStopping { $0.stopping.insert(member) } else { $0.stopping.remove(member) }
+        }
     }
 
     /// Forgets the cluster ID, terms and indexes.
@@ -246,6 +256,7 @@ package final class Observer: Sendable {
                 observation.clusterID = state.observations[observation.member]?.clusterID
             }
             state.observations[observation.member] = observation
+            if state.stopping.contains(observation.member) { observation.isRefused = false }
             let census = self.census(of: state)
             var news = [observation]
             if census.clusterID != state.clusterID {

@@ -64,9 +64,9 @@ struct TimelineDrawing {
         self.report.timeline.leaders.filter { self.shows($0.time.upperBound) }
     }
 
-    /// The history without the operations before the picture.
+    /// The history without the canary's operations and those before the picture.
     var shownHistory: History {
-        var history = self.report.history
+        var history = self.report.history.withoutCanary
         guard self.start > 0 else { return history }
         history.operations.removeAll { !self.shows($0.ret == .max ? $0.call : $0.ret) }
         return history

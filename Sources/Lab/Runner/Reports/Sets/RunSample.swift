@@ -37,6 +37,8 @@ package struct FaultSample: Sendable, Codable {
     var healedFirst = false
     var failedRequestsAfter5s: RequestCount?
     var failedRequests: RequestCount?
+    /// Those of an application with all endpoints; nil in the files of older versions.
+    var applicationRequests: RequestCount?
 
     package init(fault: String, times: [String: Int64]) {
         self.fault = fault
@@ -76,6 +78,8 @@ package struct RunSample: Sendable, Codable {
     /// Nil in the files of older versions, which have times only by fault.
     package var samples: TimeSamples?
     package var failedRequests: RequestCount?
+    /// Those of an application with all endpoints; nil in the files of older versions.
+    var applicationRequests: RequestCount?
     package var remarks: [String]?
     /// The percentiles `p50` and `p99` of the latency, in nanoseconds.
     package var latency: [String: Int64]?
@@ -128,10 +132,11 @@ package struct RunSample: Sendable, Codable {
             + file.expectations.filter { $0.status == .violated }.map(\.kind)
         self.violations = names.distinct
         self.faults = file.faults.filter(\.tookEffect).map(\.sample)
-        self.failedRequests = file.failedRequests
+        self.failedRequests = file.failedRequests?.clients
+        self.applicationRequests = file.failedRequests?.application
         self.remarks = file.remarks
         self.hasLostLease = file.components?.first { $0.holdsLease != nil }.map {
-            $0.lostLeases > 0
+            $0.lostLeases + ($0.expiredLeases ?? 0) > 0
         }
         self.latency = file.latency?.filter { ["p50", "p99"].contains($0.key) && $0.value > 0 }
         // The faults of a cluster that the lab only observes are unknown.
@@ -140,10 +145,11 @@ package struct RunSample: Sendable, Codable {
         self.configuration = file.run.configuration
         self.samples = file.writeOutages.map {
             TimeSamples(
-                elections: file.elections?.compactMap(\.wait) ?? [],
+                elections: ((file.elections ?? []) + (file.leaderGaps ?? [])).compactMap(\.wait),
                 writeOutages: $0.compactMap(\.wait),
                 writes: file.acknowledgedWrites,
-                hasObservedLeader: file.elections != nil
+                hasObservedLeader: file.elections != nil,
+                writeResolution: file.resolution?.writeOutages
             )
         }
     }
@@ -185,9 +191,25 @@ private struct VerdictFile: Decodable {
 
     struct Availability: Decodable {}
 
+    struct Failures: Decodable {
+        private enum Key: CodingKey { case application }
+
+        var clients: RequestCount
+        var application: RequestCount?
+
+        init(from decoder: any Decoder) throws {
+            self.clients = try RequestCount(from: decoder)
+            self.application = try decoder.container(keyedBy: Key.self)
+                .decodeIfPresent(RequestCount.self, forKey: .application)
+        }
+    }
+
+    struct Resolution: Decodable { var writeOutages: Int64? }
+
     struct Component: Decodable {
         var holdsLease: Bool?
         var lostLeases: Int
+        var expiredLeases: Int?
     }
 
     struct Expectation: Decodable {
@@ -216,15 +238,18 @@ private struct VerdictFile: Decodable {
         var lengthMin: Int64?
         var ended: Bool?
         var harnessDelay: Int64?
+        var uncertainty: Int64?
+        var lowerBound: Bool?
         var fault: Int?
 
         var wait: PercentileLimit.Wait? {
             (self.length ?? self.lengthMin).map {
                 .init(
                     $0,
-                    isOver: self.ended == true && self.length != nil,
+                    isOver: self.lowerBound.map(!) ?? (self.ended == true && self.length != nil),
                     isCutShort: self.length == nil,
-                    harnessDelay: self.harnessDelay ?? 0
+                    harnessDelay: self.harnessDelay ?? 0,
+                    uncertainty: self.uncertainty
                 )
             }
         }
@@ -241,7 +266,7 @@ private struct VerdictFile: Decodable {
         var leadership: Leadership
         var writeOutage: Span?
         var catchUp: Int64?
-        var failedRequests: RequestCount?
+        var failedRequests: Failures?
         var harnessDelays: [String: Int64]?
         var probes: [Probe]?
 
@@ -255,7 +280,8 @@ private struct VerdictFile: Decodable {
         var sample: FaultSample {
             var sample = FaultSample(fault: self.fault, times: [:])
             sample.harnessDelays = self.harnessDelays
-            sample.failedRequests = self.failedRequests
+            sample.failedRequests = self.failedRequests?.clients
+            sample.applicationRequests = self.failedRequests?.application
             sample.failedRequestsAfter5s = self.failedRequestsAfter5s
             let leadership = self.leadership
             sample.times[FaultMeasure.newLeader.rawValue] = leadership.timeToNewLeader
@@ -288,11 +314,13 @@ private struct VerdictFile: Decodable {
     var faults: [Fault]
     var remarks: [String]?
     var elections: [Span]?
+    var leaderGaps: [Span]?
+    var resolution: Resolution?
     var writeOutages: [Span]?
     var acknowledgedWrites: Int?
     var latency: [String: Int64]?
     var availability: Availability?
-    var failedRequests: RequestCount?
+    var failedRequests: Failures?
     var components: [Component]?
 
     /// The elections without a fault, and all but one of each fault; a rolling operation may need several.

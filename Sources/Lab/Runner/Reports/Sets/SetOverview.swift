@@ -86,7 +86,10 @@ extension SetOverview.Measure {
         case .failover: mean(faults.compactMap(failover))
         case .latencyP50: run.latency?["p50"].map { Double($0) }
         case .latencyP99: run.latency?["p99"].map { Double($0) }
-        case .failedRequests: run.failedRequests.flatMap { $0.requests > 0 ? $0.share * 1e6 : nil }
+        case .failedRequests:
+            (run.applicationRequests ?? run.failedRequests).flatMap {
+                $0.requests > 0 ? $0.share * 1e6 : nil
+            }
         case .needlessElections: run.needlessElections.map { Double($0) * 1e6 }
         }
     }

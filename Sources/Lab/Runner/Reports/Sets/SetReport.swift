@@ -99,7 +99,7 @@ package struct SetReport: Sendable {
                 fault: fault,
                 count: own.count,
                 measures: measures,
-                failedRequests: own.compactMap(\.failedRequests).sum
+                failedRequests: own.compactMap { $0.applicationRequests ?? $0.failedRequests }.sum
             )
         }
         let pooled = TimeSamples(pooling: measured.map(\.timeSamples))

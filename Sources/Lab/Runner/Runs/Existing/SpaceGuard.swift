@@ -44,10 +44,10 @@ final class SpaceGuard: Sendable {
         } ?? []
     }
 
-    /// Counts a write of the load; false if it must not be sent.
-    func admit(_ bytes: Int) -> Bool {
-        bytes == 0 || !self.isLoading.load(ordering: .relaxed)
-            || self.account.withLock { $0.admit(bytes) }
+    /// Counts a write of the load, or with `always` any write; false if it must not be sent.
+    func admit(_ bytes: Int, always: Bool = false) -> Bool {
+        guard bytes > 0, always || self.isLoading.load(ordering: .relaxed) else { return true }
+        return self.account.withLock { $0.admit(bytes) }
     }
 
     func noteAlarm() { self.account.withLock { $0.noteAlarm() } }

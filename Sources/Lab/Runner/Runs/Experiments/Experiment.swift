@@ -22,6 +22,8 @@ package struct Experiment: Sendable, Hashable {
     package var summary: String?
     /// The timeout of the clients' requests, in nanoseconds; nil for the default.
     package var clientTimeout: Int64?
+    /// Whether the canary's requests go beside the workload's.
+    package var hasCanary = true
     /// Whether each step waits until the cluster has recovered from the one before it.
     package var isSequential = false
     package var workload = WorkloadOptions()

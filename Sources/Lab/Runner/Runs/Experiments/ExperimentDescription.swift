@@ -131,6 +131,13 @@ package enum ExperimentDescription {
             write: { $0.clientTimeout.map(JSONText.span) }
         )
         keys.add(
+            "canary",
+            .boolean,
+            "Whether the lab sends a small write and a read to each member every 100 ms, to measure outages. Default: true.",
+            read: { $0.hasCanary = $1.boolean ?? true },
+            write: { $0.hasCanary ? nil : .boolean(false) }
+        )
+        keys.add(
             "clientPinning",
             .either([
                 .choice([Self.roundRobin]),

@@ -62,6 +62,8 @@ struct SwarmDrawing {
         var experiment = Experiment(name: "explore", file: "tern explore", clusterFile: file)
         (experiment.seed, experiment.duration) = (self.seed, Self.duration)
         experiment.store = cluster.storeKind
+        // A search has no time limits, and some bugs need an idle store.
+        experiment.hasCanary = false
         experiment.use(self.workload(on: cluster))
         // Every watch records every value, and every user has a connection for each client.
         experiment.clients = self.one(

@@ -18,6 +18,8 @@ struct ComponentJournal {
             return
         case .started where self.exited.contains(name): change = .restarted
         case .ready where name == ControlPlane.controllerManager: change = .acquiredLease
+        case .paused: change = .paused
+        case .running: change = .resumed
         case .exited:
             self.exited.insert(name)
             let lines = (try? MemberLog.lastLines(500, of: "\(self.logs)/\(name).log")) ?? []

@@ -37,6 +37,8 @@ package struct LoadConnection: Sendable {
     private let space: SpaceGuard?
     /// The apiserver that takes the key-value requests and watches in place of the member.
     var api: APIClient?
+    /// Whether its writes count against the write budget after the load too.
+    var isAlwaysBudgeted = false
     private var shared: SharedWatchStream?
     private var pause: @Sendable () async -> Void = {}
 
@@ -134,7 +136,7 @@ package struct LoadConnection: Sendable {
         _ bytes: Int,
         _ body: () async throws -> Reply
     ) async throws(Failure) -> Reply {
-        guard self.space?.admit(bytes) != false else {
+        guard self.space?.admit(bytes, always: self.isAlwaysBudgeted) != false else {
             throw Failure(
                 outcome: .fail,
                 label: History.notSent + "the run has reached its space limit"

@@ -59,7 +59,8 @@ package enum RunOutcomeText {
 
     /// The part of an election that its time leaves out.
     private static func uncounted(_ row: FaultOutage) -> String {
-        guard case .changed(let counted, _, _) = row.leadership, let whole = row.vacancy?.count,
+        guard case .changed(let counted, _, _) = row.leadership,
+            let whole = row.vacancy?.time.count,
             whole > counted
         else { return "" }
         return "plus " + Self.span(Int64(whole) - counted)

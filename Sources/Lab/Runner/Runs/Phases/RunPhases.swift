@@ -34,6 +34,7 @@ struct RunPhases: Sendable {
             users: users.all,
             recorder: recorder
         )
+        let canary = await CanaryClient(session, on: self.target)
         try await RunSession.doing {
             if let access = self.supervision?.roster.access { try await users.add(to: access) }
             try await self.programs?.start()
@@ -46,14 +47,17 @@ struct RunPhases: Sendable {
                     ? await self.supervision.map(MembershipClient.init)?.run() : nil
             }
             defer { membership.cancel() }
-            try await self.target.guarding(session) { try await session.work(load, self.nemesis) }
+            try await self.target.guarding(session) {
+                try await session.work(load, canary, self.nemesis)
+            }
             membership.cancel()
-            try await self.close()
+            try await self.close(canary)
             await (membership.value ?? self.memberListCheck)?.finish()
             session.record(recorder.delays, since: start)
             await self.supervision?.recordDelays(since: start)
         } cleanUp: { succeeded in
             if !succeeded { await self.programs?.stop() }
+            await canary?.stop(cancelling: true)
             await load.shutdown()
             // The keys can be deleted only with a quorum.
             await self.target.cleanUp(session) { if !succeeded { await self.nemesis?.healAll() } }
@@ -74,7 +78,7 @@ struct RunPhases: Sendable {
     }
 
     /// Heals, waits for the cluster to come back, and reads what it ended with.
-    private func close() async throws {
+    private func close(_ canary: CanaryClient?) async throws {
         let session = self.session
         session.enter(.recovery)
         if session.board.snapshot.commands > 0 {
@@ -108,6 +112,8 @@ struct RunPhases: Sendable {
         // The owner of a cluster may leave members down.
         let needsOnlyOne = self.supervision == nil
         if needsOnlyOne { await finale.awaitAnyMember() }
+        await canary?.awaitService()
+        await canary?.stop()
         try await self.programs?.finish()
 
         session.enter(.final)

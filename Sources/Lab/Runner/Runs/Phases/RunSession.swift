@@ -184,9 +184,14 @@ package struct RunSession: Sendable {
     }
 
     /// Runs the load, with the online check, the progress line and the faults, if there are any.
-    func work(_ load: LoadGenerator, _ nemesis: NemesisDriver? = nil) async throws {
+    func work(
+        _ load: LoadGenerator,
+        _ canary: CanaryClient?,
+        _ nemesis: NemesisDriver?
+    ) async throws {
         await load.prepare()
         self.enter(.load)
+        await canary?.start()
         let start = self.recorder.clock.now
         let end =
             nemesis != nil && self.experiment.isSequential
@@ -204,6 +209,8 @@ package struct RunSession: Sendable {
             group.addTask { await load.run(from: start, to: end, board: self.board) }
             group.addTask { await nemesis?.run(from: start) }
         }
+        // The final heal must not be what ends an outage.
+        await canary?.awaitService()
         try Task.checkCancellation()
         if let failure = self.recorder.failure { throw failure }
     }

@@ -2,6 +2,7 @@ import Verdicts
 import Checkers
 import ClusterModel
 import Clusters
+import Faults
 import Histories
 import Reports
 
@@ -57,6 +58,20 @@ extension ResolvedCluster {
                 "\($0.topology.rawValue) etcd, \(Figures.quantity($0.ports.count, "apiserver"))"
             },
             "components": self.kubernetes == nil ? nil : self.componentNames.joined(separator: " "),
+            "controllerLease": self.kubernetes?.controllerLease,
         ])
+    }
+}
+
+extension ControlPlane {
+    /// The duration of the controller-manager's lease and its retry period, in nanoseconds.
+    fileprivate var controllerLease: String? {
+        let times = [("leader-elect-lease-duration", "15s"), ("leader-elect-retry-period", "2s")]
+            .compactMap { name, standard in
+                try? SpanText.parse(
+                    self.controllerManagerFlags.last { $0.name == name }?.value ?? standard
+                )
+            }
+        return times.count == 2 ? "\(times[0]) \(times[1])" : nil
     }
 }

@@ -59,6 +59,16 @@ package final class RunRecorder: Sendable {
         var failure: WriteError?
         var isClosed = false
 
+        /// Counts an operation that has ended, unless it is the canary's.
+        mutating func count(_ id: OperationID) {
+            guard !self.history.operations[id].isCanary else { return }
+            switch self.history.operations[id].outcome {
+            case .ok: self.counts.ok += 1
+            case .fail: self.counts.fail += 1
+            case .info: self.counts.info += 1
+            }
+        }
+
         /// Tells the workload the result of a request, unless that was the lab's own.
         mutating func completed(client: Int?, result: WorkloadResult) {
             guard let client, client < History.firstFinalReadProcess else { return }
@@ -96,7 +106,7 @@ package final class RunRecorder: Sendable {
         state.writer.header(
             header,
             hasForeignWrites: hasForeignWrites,
-            versionMin: HistoryWriter.formatVersionWithTypedEvents
+            versionMin: HistoryWriter.formatVersionWithCanary
         )
         self.state = Mutex(state)
         self.state.withLock { self.flush(&$0) }
@@ -141,6 +151,17 @@ package final class RunRecorder: Sendable {
         }
     }
 
+    /// Lends the history's symbols to a source of requests other than the workload.
+    func intern<Result: Sendable>(_ body: (inout SymbolTable) -> Result) -> Result {
+        self.state.withLock { body(&$0.history.symbols) }
+    }
+
+    /// Notes that something was to happen at `due`, and happens now.
+    func noteDelay(of place: String, due: Int64) {
+        let now = self.clock.now
+        self.state.withLock { $0.delays.note(now - due, at: now, of: place) }
+    }
+
     func answered(_ id: OperationID, client: Int, lease: LeaseReply, at time: Int64) {
         self.state.withLock { state in
             guard let call = state.history.leaseCall(of: state.history.operations[id]) else {
@@ -150,7 +171,7 @@ package final class RunRecorder: Sendable {
             }
             let answer = lease.answer(to: call.request, symbols: &state.history.symbols)
             state.history.complete(id, with: answer, at: time)
-            state.counts.ok += 1
+            state.count(id)
             state.completed(client: client, result: .leaseAnswered(answer))
             state.writer.completion(id, of: state.history, at: time)
             self.flush(&state)
@@ -161,7 +182,7 @@ package final class RunRecorder: Sendable {
         self.state.withLock { state in
             let answer = lock.answer(symbols: &state.history.symbols)
             state.history.complete(id, with: answer, at: time)
-            state.counts.ok += 1
+            state.count(id)
             state.completed(client: client, result: .lockAnswered(answer))
             state.writer.completion(id, of: state.history, at: time)
             self.flush(&state)
@@ -183,7 +204,7 @@ package final class RunRecorder: Sendable {
                 return nil
             }
             state.history.complete(id, with: answer, at: time)
-            state.counts.ok += 1
+            state.count(id)
             state.completed(client: client, result: .answered(answer))
             state.writer.completion(id, of: state.history, at: time)
             self.flush(&state)
@@ -317,11 +338,7 @@ extension RunRecorder {
     ) {
         let label = state.history.label(error)
         state.history.complete(id, outcome: outcome, error: label, at: time)
-        switch outcome {
-        case .ok: state.counts.ok += 1
-        case .fail: state.counts.fail += 1
-        case .info: state.counts.info += 1
-        }
+        state.count(id)
         state.completed(client: client, result: WorkloadResult(outcome, error: error))
         state.writer.completion(id, of: state.history, at: time)
         self.flush(&state)

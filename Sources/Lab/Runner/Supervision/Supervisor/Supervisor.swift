@@ -158,7 +158,9 @@ actor Supervisor {
             }
             self.processes[event.member] = try? await self.host.snapshot(of: event.member).process
             try? self.writeRecord()
+        case .stopping, .killed: self.observer.note(event.member, isStopping: event.signal != 9)
         case .exited:
+            self.observer.note(event.member, isStopping: false)
             await self.roster.fabric.memberStopped(event.member)
             self.processes[event.member] = nil
             try? self.writeRecord()

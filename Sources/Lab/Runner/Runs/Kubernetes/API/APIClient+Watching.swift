@@ -43,11 +43,10 @@ extension APIClient {
         return LoadConnection.Watch(
             created: WatchResponse(header: ResponseHeader(revision: version), created: true)
         ) {
-            let change = await lines.first { _ in true }.flatMap {
-                try? JSONDecoder().decode(Change.self, from: Data($0))
-            }
-            guard let change, change.type != "ERROR" else {
-                throw Failure(outcome: .fail, label: change?.object.reason ?? "the watch ended")
+            var change = try await Self.nextChange(in: lines)
+            // The API has no ranges of names.
+            while change.object.keyValue.key.lexicographicallyPrecedes(request.key) {
+                change = try await Self.nextChange(in: lines)
             }
             self.revisions.learn(change.object, epoch: epoch)
             let object = change.object.keyValue
@@ -63,6 +62,16 @@ extension APIClient {
             )
         } requestProgress: {
         }
+    }
+
+    private static func nextChange(in lines: AsyncStream<[UInt8]>) async throws(Failure) -> Change {
+        let change = await lines.first { _ in true }.flatMap {
+            try? JSONDecoder().decode(Change.self, from: Data($0))
+        }
+        guard let change, change.type != "ERROR" else {
+            throw Failure(outcome: .fail, label: change?.object.reason ?? "the watch ended")
+        }
+        return change
     }
 }
 

@@ -40,10 +40,12 @@ struct APIClient: Sendable {
                 epoch
             )
             return .range(try await self.list("", epoch))
+        case .range(let range) where range.rangeEnd.isEmpty:
+            return .range(try await self.get(range.key, epoch))
         case .range(let range):
-            return .range(
-                try await range.rangeEnd.isEmpty ? self.get(range.key, epoch) : self.list("", epoch)
-            )
+            let all = try await self.list("", epoch)
+            let wanted = all.kvs.filter { !$0.key.lexicographicallyPrecedes(range.key) }
+            return .range(Self.response(wanted, at: all.header?.revision ?? 0))
         case .txn(let transaction): return .txn(try await self.write(transaction, epoch))
         default: throw Self.unsupported
         }

@@ -33,6 +33,8 @@ package struct RunTimeline: Sendable {
     package var voters: [(time: Int64, members: [String])] = []
     /// For each member, the times at which its process ended, ascending.
     private var deaths: [String: [Int64]] = [:]
+    /// For each member, the times from a request to stop until its exit, ascending.
+    private(set) var stops: [String: [Range<Int64>]] = [:]
     /// The times of the restores, ascending.
     ///
     /// Each begins a new epoch, in which terms start again.
@@ -67,6 +69,10 @@ package struct RunTimeline: Sendable {
             let spans = Self.spans(of: states[name] ?? [], until: end)
             self.members.append((name, self.whilePresent(name, spans)))
             self.deaths[name] = spans.filter { $0.state == .down }.map(\.time.lowerBound)
+            self.stops[name] =
+                states[name, default: []].filter(\.event.asksToStop).map { time, _ in
+                    time..<(self.death(of: name, after: time) ?? .max)
+                }.merged
         }
         self.leaders = LeaderSpan.all(
             in: history.events,
@@ -82,7 +88,8 @@ package struct RunTimeline: Sendable {
     var loadEnd: Int64 { self.phases.first { $0.name == "final" }?.time ?? .max }
 
     func voters(at time: Int64) -> [String] {
-        (self.voters.last { $0.time <= time } ?? self.voters.first)?.members ?? []
+        (self.voters[..<self.voters.countInFront { $0.time <= time }].last ?? self.voters.first)?
+            .members ?? []
     }
 
     /// A member's roles and stores over time, without the times in which it is absent.
@@ -120,10 +127,10 @@ package struct RunTimeline: Sendable {
             ?? false
     }
 
-    /// Whether a member's process ended at exactly that time.
-    func dies(_ member: String, at time: Int64) -> Bool {
+    /// The first end of a member's process after a time.
+    func death(of member: String, after time: Int64) -> Int64? {
         let times = self.deaths[member] ?? []
-        return times[times.countInFront { $0 < time }...].first == time
+        return times[times.countInFront { $0 <= time }...].first
     }
 
     /// Who was last seen leading, up to and including a moment.
@@ -134,11 +141,6 @@ package struct RunTimeline: Sendable {
     /// The spans that began before a moment.
     func leaders(before time: Int64) -> ArraySlice<LeaderSpan> {
         self.leaders[..<self.leaders.countInFront { $0.time.lowerBound < time }]
-    }
-
-    /// The spans that began at a moment or later.
-    func leaders(from time: Int64) -> ArraySlice<LeaderSpan> {
-        self.leaders[self.leaders.countInFront { $0.time.lowerBound < time }...]
     }
 
     private func whilePresent(_ member: String, _ spans: [MemberSpan]) -> [MemberSpan] {
@@ -172,7 +174,7 @@ package struct RunTimeline: Sendable {
                 if detail.hasPrefix("start limit") { note = detail }
                 if event.state == .started { note = "then \(detail)" }
             }
-            guard let next = Self.state(after: event) else { continue }
+            guard let next = Self.state(after: event, before: state) else { continue }
             if isFirst, next == .starting { state = .down }
             if isFirst, next == .unobserved { state = next }
             isFirst = false
@@ -188,17 +190,30 @@ package struct RunTimeline: Sendable {
         return spans
     }
 
-    private static func state(after event: MemberStateEvent) -> MemberSpan.State? {
+    private static func state(
+        after event: MemberStateEvent,
+        before: MemberSpan.State
+    ) -> MemberSpan.State? {
         switch event.state {
         case .started: .starting
-        case .ready, .running: .running
+        // A readiness notification can arrive after the freeze, and a stop thaws the process.
+        case .ready: before == .paused ? nil : .running
+        case .stopping: before == .paused ? .running : nil
+        case .running: .running
         case .paused: .paused
         case .exited: .down
         case .unreachable: .unreachable
         case .unobserved: .unobserved
         // A process may outlive any signal but SIGKILL.
         case .killed: event.signal ?? 9 == 9 ? .down : nil
-        case .stopping, .waiting, .failed: nil
+        case .waiting, .failed: nil
         }
+    }
+}
+
+extension MemberStateEvent {
+    /// Whether it is a stop, SIGINT or SIGTERM, after which a member shuts down at its own pace.
+    fileprivate var asksToStop: Bool {
+        self.state == .stopping || self.state == .killed && [2, 15].contains(self.signal)
     }
 }

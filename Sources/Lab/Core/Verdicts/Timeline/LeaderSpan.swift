@@ -110,30 +110,13 @@ extension LeaderSpan {
 }
 
 extension LeaderSpan {
-    /// The spans with each leadership ended at its loss, which the other members report only later.
-    static func ending(_ spans: [LeaderSpan], at elections: [Election]) -> [LeaderSpan] {
-        var result: [LeaderSpan] = []
-        func append(_ span: LeaderSpan) {
-            guard span.member.isEmpty, let last = result.last, last.member.isEmpty else {
-                return result.append(span)
-            }
-            result[result.count - 1].time = last.time.lowerBound..<span.time.upperBound
+    /// The given leaders, with a span without a leader in each gap until `end`.
+    static func fillingGaps(_ leaders: [LeaderSpan], until end: Int64) -> [LeaderSpan] {
+        zip(leaders, leaders.dropFirst().map(\.time.lowerBound) + [end]).flatMap { leader, next in
+            var vacant = leader
+            vacant.member = ""
+            vacant.time = leader.time.upperBound..<max(leader.time.upperBound, next)
+            return [leader, vacant].filter { !$0.time.isEmpty }
         }
-        guard !elections.isEmpty else { return spans }
-        for span in spans {
-            let next = elections.countInFront { $0.time.lowerBound <= span.time.lowerBound }
-            guard let loss = elections[next...].first, loss.oldLeader == span.member,
-                span.time.contains(loss.time.lowerBound)
-            else {
-                append(span)
-                continue
-            }
-            var (led, vacant) = (span, span)
-            led.time = span.time.lowerBound..<loss.time.lowerBound
-            (vacant.time, vacant.member) = (loss.time.lowerBound..<span.time.upperBound, "")
-            append(led)
-            append(vacant)
-        }
-        return result
     }
 }

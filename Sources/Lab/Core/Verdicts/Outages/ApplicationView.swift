@@ -1,0 +1,101 @@
+import Checkers
+import Histories
+
+/// The failed requests of an application that has all endpoints, and uses them as etcd's Go client does.
+///
+/// That client sends to the members in turn. It skips a member whose connection is down, but not one that
+/// hangs. If all connections are down, a request waits for one until its timeout.
+struct ApplicationView {
+    private enum Result { case served, failed, skipped }
+
+    /// A time in which no member's result changes.
+    private struct Slice {
+        var time: Range<Int64>
+        /// The share of the requests that fail, from 0 to 1.
+        var share: Double
+    }
+
+    /// The errors without a connection, and those of a member that sends its clients elsewhere.
+    private static let refusals = ["unavailable", "no connection", History.redirected]
+    /// The further errors after which the client repeats a read at the next member.
+    private static let readRetries = [
+        "etcdserver: leader changed", "etcdserver: no leader", "etcdserver: server stopped",
+    ]
+
+    private var slices: [Slice] = []
+    /// The times of the requests that it rests on, ascending.
+    private let calls: [Int64]
+
+    /// Takes the canary's requests, or in a run without a canary the workload's.
+    init(_ requests: LoadRequests) {
+        let canary = requests.operations.filter(\.isCanary)
+        let operations = canary.isEmpty ? requests.operations : canary
+        self.calls = operations.map(\.call)
+        var changes: [(time: Int64, result: Result, step: Int)] = []
+        for own in requests.weighted(operations).values {
+            var isDown = false
+            for (operation, weight) in own {
+                let result = Self.result(of: operation, in: requests, isDown: &isDown)
+                changes += [(operation.call, result, 1), (operation.call + weight, result, -1)]
+            }
+        }
+        // Backwards, because a request without a connection shares the result of the next that has one.
+        changes.sort { $0.time > $1.time }
+        var members: [Result: Int] = [:]
+        var next = Slice(time: Int64.max..<Int64.max, share: 1)
+        for (later, earlier) in zip(changes, changes.dropFirst()) {
+            members[later.result, default: 0] -= later.step
+            let time = earlier.time..<later.time
+            let (served, failed) = (members[.served] ?? 0, members[.failed] ?? 0)
+            guard !time.isEmpty else { continue }
+            if served + failed > 0 {
+                next = Slice(time: time, share: Double(failed) / Double(served + failed))
+                self.slices.append(next)
+            } else if members[.skipped, default: 0] > 0 {
+                let inTime = time.clamped(to: (next.time.lowerBound - requests.timeout)..<Int64.max)
+                let late = time.lowerBound..<min(inTime.lowerBound, time.upperBound)
+                self.slices += [
+                    Slice(time: inTime, share: next.share), Slice(time: late, share: 1),
+                ]
+                .filter { !$0.time.isEmpty }
+            }
+        }
+        self.slices.reverse()
+    }
+
+    /// The requests of some periods.
+    ///
+    /// Their number is that of the lab's requests, and the failures are in proportion.
+    func count(in periods: [Range<Int64>]) -> RequestCount {
+        var (time, failedTime) = (Int64(0), Int64(0))
+        for period in periods {
+            let first = self.slices.countInFront { $0.time.upperBound <= period.lowerBound }
+            for slice in self.slices[first...].prefix(while: {
+                $0.time.lowerBound < period.upperBound
+            }) {
+                let length = Int64(slice.time.clamped(to: period).count)
+                time += length
+                failedTime += Int64(slice.share * Double(length))
+            }
+        }
+        let requests = periods.map(self.calls.count(in:)).reduce(0, +)
+        var count = RequestCount(requests: requests, time: time, failedTime: failedTime)
+        count.failed = Int((count.share * Double(requests)).rounded(.up))
+        return count
+    }
+
+    /// `isDown` is the state of the member's connection, which the timeout of a read does not show.
+    private static func result(
+        of operation: Operation,
+        in requests: LoadRequests,
+        isDown: inout Bool
+    ) -> Result {
+        let error = requests.history.labels[Int(operation.error)]
+        let isWrite = requests.history.operationClass(operation) == .write
+        // Only a write that never left has a definite outcome after its timeout.
+        let isUnsent = error == "deadlineExceeded" && (isWrite || isDown)
+        isDown = operation.outcome == .fail && (Self.refusals.contains(error) || isUnsent)
+        if isDown || !isWrite && Self.readRetries.contains(error) { return .skipped }
+        return requests.hasFailed(operation) ? .failed : .served
+    }
+}

@@ -1,0 +1,80 @@
+import Checkers
+import Faults
+
+/// A time without a leader, or an outage.
+package protocol Interruption {
+    var time: Range<Int64> { get }
+    /// The parts of `time` with a quorum and without a restore, ascending.
+    var counted: [Range<Int64>] { get }
+    /// Whether the lab saw its end.
+    var isClosed: Bool { get }
+    /// The time by which the measurement can exceed the truth, in nanoseconds.
+    var error: Int64 { get }
+    /// The position of its fault in `RunCourse.faults`; nil if no fault explains it.
+    var fault: Int? { get }
+}
+
+extension Interruption {
+    /// The length that limits apply to, in nanoseconds.
+    package var length: Int64 { self.counted.length }
+}
+
+extension Array where Element: Interruption {
+    /// The elements of an ascending list that overlap a period.
+    package func overlapping(_ time: Range<Int64>) -> ArraySlice<Element> {
+        self[self.countInFront { $0.time.upperBound <= time.lowerBound }...]
+            .prefix { $0.time.lowerBound < time.upperBound }
+    }
+}
+
+/// What the lab can and cannot tell about the length of an interruption.
+extension RunCourse {
+    static let unknownQuorum = "The lab cannot tell whether the cluster had a quorum."
+
+    package func wait(of event: some Interruption) -> PercentileLimit.Wait {
+        let isCutShort = (event as? Election)?.isCutShort ?? false
+        // Without a quorum at the end, nothing was due.
+        let isOpen = !event.isClosed && event.counted.last?.upperBound == event.time.upperBound
+        let isHealed = self.finalHeal.map(event.counted.contains(time:)) ?? false
+        return PercentileLimit.Wait(
+            event.length,
+            isOver: !isOpen && !isHealed && !isCutShort,
+            isCutShort: isCutShort,
+            harnessDelay: self.harnessDelay(in: event.time),
+            uncertainty: event.error + self.majority.unknownLength(within: event.time)
+        )
+    }
+
+    /// The end of the load, if the lab then healed a fault.
+    private var finalHeal: Int64? {
+        guard let time = self.timeline.phases.first(where: { $0.name == "recovery" })?.time else {
+            return nil
+        }
+        let isHealing = self.faults.contains {
+            !$0.isOperation && $0.start <= time && time <= ($0.requestedEnd ?? .max)
+        }
+        return isHealing ? time : nil
+    }
+
+    /// Through endpoints, the time without a quorum is unknown and cannot be subtracted.
+    var quorumDoubt: String? { self.availability == nil ? nil : Self.unknownQuorum }
+
+    func harnessDoubt(during time: Range<Int64> = Int64.min..<Int64.max) -> String? {
+        if self.delay?.complaint != nil { return "The lab itself was delayed." }
+        if self.faults.contains(where: {
+            $0.earlyEnd != nil && $0.window(until: self.duration).overlaps(time)
+        }) {
+            return "A fault ended at an unknown time."
+        }
+        let hasLostHost = self.timeline.members.contains {
+            $0.spans.contains { $0.state == .unreachable && $0.time.upperBound >= time.lowerBound }
+        }
+        // Through endpoints, an unreachable member is a finding. The loss of a host is noticed late.
+        return hasLostHost && self.availability == nil ? "The lab lost a host." : nil
+    }
+
+    /// The part of a period in which there was a quorum and the lab itself was late, in nanoseconds.
+    package func harnessDelay(in time: Range<Int64>) -> Int64 {
+        self.lateness.share(of: self.majority.pieces(of: time))?.length ?? 0
+    }
+}

@@ -1,0 +1,51 @@
+import Faults
+import Histories
+
+/// The exit of a member or a Kubernetes component that the lab did not ask for.
+package struct UnplannedExit: Sendable, Hashable {
+    package var process: String
+    package var time: Int64
+    /// The exit status or the signal, in words; nil if it is unknown.
+    package var cause: String?
+
+    /// All of a run, in order of time.
+    static func all(in history: History, faults: [FaultRecord]) -> [UnplannedExit] {
+        // These operations end a member without a signal event, or make it end itself.
+        let removals = faults.filter(\.fault.discardsData)
+        var signalled: Set<String> = []
+        var exits: [UnplannedExit] = []
+        for (time, event) in history.events(of: MemberStateEvent.self) {
+            switch event.state {
+            case .started: signalled.remove(event.member)
+            case .stopping, .killed: signalled.insert(event.member)
+            // A member that was down before the recording began has an exit at time 0.
+            case .exited where !signalled.contains(event.member) && time > 0:
+                let isRemoved = removals.contains {
+                    ($0.isRestore || $0.resolved.contains(event.member))
+                        && $0.window(until: .max).contains(time)
+                }
+                if !isRemoved {
+                    exits.append(Self(process: event.member, time: time, cause: event.detail))
+                }
+            default: break
+            }
+        }
+        for (time, event) in history.events(of: ComponentEvent.self)
+        where event.change == .exited || event.change == .lostLease {
+            exits.append(Self(process: event.component, time: time))
+        }
+        return exits.sorted { $0.time < $1.time }
+    }
+}
+
+extension [UnplannedExit] {
+    /// One sentence for each process.
+    var sentences: [String] {
+        Dictionary(grouping: self, by: \.process).sorted { $0.key < $1.key }.map { name, exits in
+            let count = exits.count > 1 ? " \(Figures.count(exits.count)) times" : ""
+            let causes = Set(exits.compactMap(\.cause)).sorted().joined(separator: ", ")
+            return "\(name) exited\(count) without a signal from the lab"
+                + (causes.isEmpty ? "." : " (\(causes)).")
+        }
+    }
+}
