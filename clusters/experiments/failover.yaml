@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../experiment.schema.json
 #
 # The leader is lost in five ways. The faults outlast an election with a timeout of up to 2,500 ms.
-# There are more clients than requests in a second, so requests keep coming while others time out.
 # The partition comes last, because its heal can cause another election.
 #     tern run failover --repeat 20
 apiVersion: tern/v1
@@ -11,8 +10,7 @@ workload:
   kind: register
   keys: 32
   weights: {read: 1, write: 1, cas: 0, cas-revision: 0, list: 0, delete: 0, txn: 0}
-rate: 80
-clients: 90
+rate: 60
 duration: 33s
 schedule:
   - {at: 1s, fault: "kill @leader", for: 5s}

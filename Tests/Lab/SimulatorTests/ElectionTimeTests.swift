@@ -112,7 +112,7 @@ import Verdicts
             start <= old.time.upperBound, fault.hit.contains(old.member)
         else {
             // A fault on other members can depose a leader too.
-            let isDeposed = outage.vacancy?.time.map { vacancy in
+            let isDeposed = (outage.vacancy?.time).map { vacancy in
                 leaders.contains {
                     $0.time.upperBound <= vacancy.upperBound
                         && $0.time.upperBound + Self.tolerance >= vacancy.lowerBound
@@ -138,7 +138,8 @@ import Verdicts
             let visible = leaders.filter { $0.time.lowerBound < course.duration - Self.tolerance }
             #expect(visible.last?.term == old.term, note)
         case .changed(let length, let member, let term):
-            guard let new = leaders.first(where: { $0.term == term }), let vacancy = outage.vacancy?.time
+            guard let new = leaders.first(where: { $0.term == term }),
+                let vacancy = outage.vacancy?.time
             else {
                 Issue.record(note)
                 return false

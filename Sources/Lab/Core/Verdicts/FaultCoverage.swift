@@ -63,7 +63,8 @@ package struct FaultCoverage: Sendable {
         {
             return .leader
         }
-        let leader = timeline.leaders(before: time + 1).last
-        return leader?.member == member && leader?.time.contains(time) == true ? .leader : .follower
+        let leader = timeline.lastLeader(upTo: time)
+        return leader?.member == member && time <= leader?.time.upperBound ?? .min
+            ? .leader : .follower
     }
 }

@@ -48,8 +48,7 @@ private struct Run {
         )
     }
 
-    /// A write that takes 1 ms.
-    mutating func write(at time: Int64, term: Int64) {
+    mutating func write(at time: Int64, term: Int64, after latency: Int64 = 1) {
         let key = self.history.symbols.intern("a")
         let id = self.history.invoke(
             process: 0,
@@ -61,11 +60,13 @@ private struct Run {
             at: time * Self.millisecond
         )
         let answer = TransactionAnswer(revision: Int64(id) + 2, term: term, results: [.init()])
-        self.history.complete(id, with: answer, at: (time + 1) * Self.millisecond)
+        self.history.complete(id, with: answer, at: (time + latency) * Self.millisecond)
     }
 
     var course: RunCourse {
         var run = self
+        run.history.events += self.faults.flatMap(\.processEvents)
+        run.history.events.sort { $0.time < $1.time }
         run.event("phase", [.init("name", "final")], at: 20_000)
         return RunCourse(of: run.history, faults: self.faults)
     }
@@ -112,9 +113,7 @@ extension FaultOutage.Leadership {
         winner: String
     ) {
         self.run.hit(.kill(.leader, signal: 9), 1_000..<1_400)
-        self.run.process("killed", at: 1_000)
         self.run.leads("", 2, at: 1_030)
-        self.run.process("started", at: 1_400)
         self.run.leads("n1", 2, at: 1_900)
         self.run.leads(winner, 3, at: 4_500)
         #expect(self.run.results == [.elected(winner, 3, after: 3_500)])
@@ -133,6 +132,7 @@ extension FaultOutage.Leadership {
 
     @Test mutating func `a thawed leader's claim alone does not end the vacancy`() {
         self.run.hit(.pause(.leader), 1_000..<2_300)
+        self.run.write(at: 2_200, term: 3, after: 2_810)
         self.run.leads("n2", 3, at: 5_000)
         #expect(self.run.results == [.elected("n2", 3, after: 4_000)])
     }
@@ -162,8 +162,6 @@ extension FaultOutage.Leadership {
 
     @Test mutating func `a former leader that is killed again is not the leader`() {
         self.run.hit(.kill(.leader, signal: 9), 1_000..<1_400)
-        self.run.process("killed", at: 1_000)
-        self.run.process("started", at: 1_400)
         self.run.hit(.kill(.member("n1"), signal: 9), 2_000..<2_400)
         self.run.leads("n2", 3, at: 4_000)
         #expect(self.run.results == [.elected("n2", 3, after: 3_000), .notHit])

@@ -85,11 +85,7 @@ private struct Run {
             requestedStart: time.lowerBound * Self.millisecond,
             requestedEnd: time.upperBound * Self.millisecond
         )
-        self.event(
-            "fault",
-            record.fields(phase: .healed).map { ($0.name, $0.value) },
-            at: time.upperBound
-        )
+        self.history.events += record.events
     }
 
     var course: RunCourse { RunCourse(of: self.history) }
@@ -110,7 +106,7 @@ private struct Run {
         var run = Run { time, _ in (8_000..<16_000).contains(time) ? .timeout : .write() }
         try run.fault("kill n2", ["n2"], 2_000..<2_500)
         try run.fault("slow n1 n2 1ms", ["n1>n2"], 12_000..<13_000)
-        #expect(run.gaps == [8_020] && run.course.writes.outages.map(\.fault) == [nil])
+        #expect(run.gaps == [8_001] && run.course.writes.outages.map(\.fault) == [nil])
         let result = try run.result("writeOutage=4s")
         #expect(result.status == .violated && result.evidence == "600 writes, 1 outage")
     }
@@ -128,8 +124,8 @@ private struct Run {
         run.leads("n2", 3, at: 7_000)
         let course = run.course
         #expect(course.outages.map { $0.vacancy != nil } == [false, true, false, false])
-        #expect(course.outages.map(\.writeOutage?.gap) == [0, 6_020 * Run.millisecond, 0, 0])
-        #expect(try run.result("writeOutage=3s").observed == "5.82s")
+        #expect(course.outages.map(\.writeOutage?.gap) == [0, 6_001 * Run.millisecond, 0, 0])
+        #expect(try run.result("writeOutage=3s").observed == "5.801s")
         #expect(try run.result("newLeaderWithin.p50=9s").evidence == "1 election")
     }
 
@@ -156,23 +152,15 @@ private struct Run {
             !period.contains(time)
                 ? .write() : time % 100 == 0 ? .error("no space") : .emptyDelete()
         }
-        #expect(refused.gaps == [6_020])
+        #expect(refused.gaps == [6_001])
         #expect(Run { time, _ in period.contains(time) ? .emptyDelete() : .write() }.gaps == [])
-        let slowOnce = Run { time, _ in
-            period.contains(time) ? .emptyDelete(after: time == 5_000 ? 400 : 1) : .write()
-        }
-        #expect(slowOnce.gaps == [400])
-        let brief = Run { time, _ in
-            (3_000..<4_000).contains(time) ? .emptyDelete(after: time == 3_440 ? 120 : 1) : .write()
-        }
-        #expect(brief.gaps.allSatisfy { $0 <= 120 })
     }
 
     @Test(arguments: ["writeOutage=1s", "writeOutage.p90=1s"])
     func `a limit needs a write, and no outage`(limit: String) throws {
-        let calm = try Run(every: 2_000) { _, _ in .write() }.result(limit)
+        let calm = try Run(every: 500) { _, _ in .write() }.result(limit)
         #expect(
-            calm.status == .holds && calm.isApplicable && calm.evidence == "10 writes, 0 outages"
+            calm.status == .holds && calm.isApplicable && calm.evidence == "40 writes, 0 outages"
         )
         #expect(try Run { _, _ in .error("no space") }.result(limit).status == .inconclusive)
         #expect(
@@ -181,16 +169,9 @@ private struct Run {
         )
     }
 
-    @Test(arguments: [(Int64(20_100), RunStatus.holds), (48_000, .inconclusive)])
-    func `an outage that outlasts the load may last until the next write`(
-        write: Int64,
-        status: RunStatus
-    ) throws {
-        var run = Run { time, _ in time < 18_000 ? .write() : .timeout }
-        run.event("phase", [("name", "final")], at: write)
-        run.request(.write(), to: 0, at: write * Run.millisecond)
-        let result = try run.result("writeOutage=4s")
-        #expect(result.status == status)
+    @Test func `an outage that outlasts the requests is undecided within its limit`() throws {
+        let run = Run { time, _ in time < 18_000 ? .write() : .timeout }
+        #expect(try run.result("writeOutage=4s").status == .inconclusive)
     }
 
     @Test(arguments: [
@@ -200,7 +181,7 @@ private struct Run {
     func `an error that cannot answer a put is a failure`(error: String) {
         #expect(
             Run { time, _ in (8_000..<16_000).contains(time) ? .error(error) : .write() }.gaps == [
-                8_020
+                8_001
             ]
         )
     }
@@ -222,14 +203,16 @@ private struct Run {
         #expect(try run.result("newLeaderWithin=8s").status == .inconclusive)
     }
 
-    @Test func `a short wait is an outage if it exceeds the limit`() throws {
-        let run = Run(every: 100) { time, _ in .write(after: time == 5_000 ? 80 : 1) }
-        #expect(run.gaps == [])
+    @Test func `a limit below the resolution is undecided`() throws {
         let stalled = Run { time, _ in
             .write(after: (5_000..<5_090).contains(time) ? 5_090 - time : 1)
         }
         #expect(stalled.gaps == [])
-        #expect(try stalled.result("writeOutage=40ms").status == .violated)
+        #expect(try stalled.result("writeOutage=40ms").status == .inconclusive)
+        #expect(try stalled.result("writeOutage.p50=40ms").status == .inconclusive)
+        #expect(try stalled.result("writeOutage=200ms").status == .holds)
+        let sparse = Run(every: 2_000) { _, _ in .write() }
+        #expect(try sparse.result("writeOutage=1s").status == .inconclusive)
     }
 
     @Test(arguments: [20, 400])
@@ -264,19 +247,149 @@ private struct Run {
         #expect(run.course.program.longestGap?.length == 18_000 * Run.millisecond)
     }
 
-    @Test func `slow responses to other requests do not add up to a write outage`() throws {
-        let run = Run { time, _ in time % 2_000 == 0 ? .write(after: 130) : .emptyDelete(after: 130)
-        }
-        #expect(try #require(run.course.writes.outages.map(\.gap).max()) <= 260 * Run.millisecond)
+    @Test(arguments: [130, 900])
+    func `latency is no outage, also when it sets in`(latency: Int64) throws {
+        #expect(Run { _, _ in .write(after: latency) }.gaps == [])
+        #expect(Run { time, _ in .write(after: time < 9_000 ? 1 : latency) }.gaps == [])
     }
 
-    @Test func `a low rate does not split timeouts in a row`() {
-        var run = Run(every: 1_000) { time, _ in
-            (5_000..<13_000).contains(time) ? .timeout : .write()
+    @Test(arguments: [1, 120, 400])
+    func `added latency never makes a violated limit hold`(latency: Int64) throws {
+        var random = SeededRandom(seed: 1)
+        let run = Run { time, _ in
+            (3_000..<4_500).contains(time) || (9_000..<10_200).contains(time)
+                ? .timeout : .write(after: latency + Int64(random.below(Int(latency / 4) + 1)))
         }
-        // All but the last become reads.
-        let read = Step.range(RangeStep(key: run.history.symbols.intern("a")))
-        for id in 5..<12 { run.history.steps[run.history.operations[id].success.lowerBound] = read }
-        #expect(run.course.writes.outages.map { $0.gap >= 7_000 * Run.millisecond } == [true])
+        #expect(run.gaps.count == 2)
+        #expect(try run.result("writeOutage.p50=500ms").status == .violated)
+    }
+
+    @Test func `a load balancer with one dead backend has only its real outage`() {
+        var random = SeededRandom(seed: 1)
+        let run = Run(every: 33) { time, member in
+            guard member == 1 else { return .unsent }
+            return random.below(3) == 0 || (8_000..<11_000).contains(time) ? .timeout : .write()
+        }
+        #expect(run.gaps.count == 1 && run.gaps[0] >= 3_000)
+    }
+
+    @Test func `a leader that nobody replaces exceeds the limit while it is frozen`() throws {
+        var run = Run { time, _ in (2_000..<8_000).contains(time) ? .timeout : .write() }
+        try run.fault("pause n1", ["n1"], 2_000..<8_000)
+        #expect(
+            run.course.elections.isEmpty && run.course.outages[0].leadership == .kept(member: "n1")
+        )
+        for limit in ["newLeaderWithin=2s", "newLeaderWithin.p50=2s"] {
+            #expect(try run.result(limit).status == .violated)
+        }
+        #expect(try run.result("newLeaderWithin=7s").observed == "6s")
+    }
+
+    @Test func `a leader with a closed client port leads while it commits`() throws {
+        var run = Run { time, member in
+            member == 1 && time > 2_000 ? .error("unavailable") : .write(term: time < 9_000 ? 2 : 3)
+        }
+        run.leads("", 2, at: 2_000)
+        run.leads("n2", 3, at: 9_020)
+        #expect(try #require(run.course.elections.first).length <= 60 * Run.millisecond)
+    }
+
+    @Test func `a member that died by itself is named, and does not count towards the quorum`()
+        throws
+    {
+        var run = Run { time, _ in (9_000..<14_000).contains(time) ? .timeout : .write() }
+        run.event(
+            "member",
+            [("member", "n2"), ("state", "exited"), ("detail", "SIGKILL")],
+            at: 7_000
+        )
+        try run.fault("kill n3", ["n3"], 9_000..<14_000)
+        run.event("caughtUp", [("member", "n3")], at: 14_500)
+        #expect(try run.result("writeOutage=4s").status == .holds)
+        let judgement = Judgement(course: run.course, outcome: CheckOutcome())
+        #expect(judgement.sentence.contains("n2 exited without a signal from the lab (SIGKILL)."))
+        #expect(Assessment(of: judgement).events[0].redundancy == .notObserved)
+    }
+
+    @Test func `a pause that a restart ended excuses no later outage`() throws {
+        var run = Run { time, _ in (9_000..<15_000).contains(time) ? .timeout : .write() }
+        try run.fault("pause n2 n3", ["n2", "n3"], 1_000..<19_000)
+        for name in ["n2", "n3"] {
+            for state in ["killed", "exited", "started"] {
+                run.event("member", [("member", name), ("state", state)], at: 3_000)
+            }
+        }
+        run.history.events.sort { $0.time < $1.time }
+        #expect(try run.result("writeOutage=3s").status == .violated)
+    }
+
+    @Test(arguments: [
+        ("full-disk n2 n3", RunStatus.holds), ("full-disk n2 n3 --file db", .inconclusive),
+        ("slow-disk n2 n3 1s", .violated),
+    ])
+    func `a disk fault takes the quorum away only if it is known to stop all writes`(
+        fault: String,
+        status: RunStatus
+    ) throws {
+        var run = Run { time, _ in (4_000..<9_000).contains(time) ? .timeout : .write() }
+        try run.fault(fault, ["n2", "n3"], 4_000..<9_000)
+        #expect(try run.result("writeOutage=2s").status == status)
+    }
+
+    @Test(arguments: ["writeOutage=5s", "newLeaderWithin=5s", "writeOutage.p50=5s"])
+    func `a gap that only the final heal ends is undecided`(limit: String) throws {
+        var run = Run { time, _ in (15_000..<18_000).contains(time) ? .timeout : .write() }
+        try run.fault("pause n1", ["n1"], 15_000..<18_000)
+        #expect(try run.result(limit).status == .holds)
+        run.event("phase", [("name", "recovery")], at: 17_990)
+        #expect(try run.result(limit).status == .inconclusive)
+    }
+
+    @Test(arguments: [
+        (["unavailable"], "0%"), (["timeout"], "33.3%"), (["unavailable", "timeout"], "50.0%"),
+        (["unavailable", "unavailable", "unavailable"], "83.3%"),
+    ])
+    func `an application skips a member without a connection, but not one that hangs`(
+        errors: [String],
+        share: String
+    ) throws {
+        var run = Run { time, member in
+            member <= errors.count && (5_900..<12_000).contains(time)
+                ? .error(errors[member - 1]) : .write()
+        }
+        try run.fault("slow n1 n2 1ms", ["n1>n2"], 6_000..<12_000)
+        #expect(run.course.outages[0].failedRequests.application.text == share)
+    }
+
+    @Test func `failed requests and new terms belong to the fault that caused them`() throws {
+        var run = Run { time, _ in
+            time < 4_000 ? .write() : time < 6_500 ? .timeout : .write(term: 3)
+        }
+        try run.fault("slow n1 n2 5ms", ["n1>n2"], 1_000..<8_000)
+        try run.fault("kill @all", ["n1", "n2", "n3"], 4_000..<6_000)
+        run.leads("n2", 3, at: 6_500)
+        #expect(run.course.outages.map(\.failedRequests.application.text) == ["0%", "99.0%"])
+        #expect(run.course.outages.map(\.termsBurnt) == [0, 1])
+    }
+
+    @Test(
+        arguments: [(1_000, ["keptLease"]), (3_000, []), (10_000, ["expiredLease"])]
+            as [(Int64, [String])]
+    )
+    func `a frozen controller-manager keeps its lease only for the lease's duration`(
+        freeze: Int64,
+        findings: [String]
+    ) {
+        var run = Run { _, _ in .write() }
+        run.history.header = [
+            .init("components", "cm"), .init("controllerLease", "4000000000 2000000000"),
+        ]
+        for (change, time) in [
+            ("acquiredLease", 0), ("paused", 4_000), ("resumed", 4_000 + freeze),
+        ] {
+            run.event("component", [("component", "cm"), ("change", change)], at: time)
+        }
+        let assessment = Assessment(of: Judgement(course: run.course, outcome: CheckOutcome()))
+        #expect(assessment.findings.map(\.kind.rawValue) == findings)
     }
 }

@@ -368,7 +368,7 @@ private struct Sketch {
             effectiveStart: self.second,
             effectiveEnd: 8 * self.second
         )
-        sketch.event("fault", record.fields(phase: .healed), at: 8 * self.second)
+        sketch.history.events += record.events
         sketch.event("leader", [("member", ""), ("term", "2")], at: self.second + 1)
         if let successor {
             sketch.event("leader", [("member", "n2"), ("term", "3")], at: successor)
@@ -453,7 +453,7 @@ private struct Sketch {
     /// The successor is seen 650 ms after the kill.
     @Test(
         arguments: [
-            (nil, .violated), ((450, 1_500), .inconclusive), ((400, 1_500), .violated),
+            (nil, .violated), ((450, 1_500), .inconclusive), ((350, 1_500), .violated),
             ((450, 5_000), .violated),
         ] as [((length: Int64, end: Int64)?, RunStatus)]
     )
@@ -498,7 +498,7 @@ private struct Sketch {
             requestedStart: 1_100_000_000,
             requestedEnd: 1_500_000_000
         )
-        sketch.event("fault", record.fields(phase: .healed), at: 1_500_000_000)
+        sketch.history.events += record.events
         let delay = LabDelay(place: "client c1", time: 1_500_000_000, length: 400_000_000)
         sketch.history.events.append(delay.event)
         let result = try #require(

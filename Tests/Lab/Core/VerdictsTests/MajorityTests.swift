@@ -26,8 +26,7 @@ private struct Kills {
                 requestedStart: waits && index > 0 ? time - Self.second * 9 / 10 : time,
                 effectiveStart: time
             )
-            let fields = record.fields(phase: .bit).map { LabEvent.Field($0.name, $0.value) }
-            self.history.events.append(LabEvent(time: time, name: "fault", fields: fields))
+            self.history.events += record.events
             self.lead("", term: index + 2, from: time + 1)
             // With two kills the store is broken: the second leader has no successor, though it could.
             guard index == 0 || index == 1 && count > 2 else { continue }
@@ -62,7 +61,11 @@ private struct Kills {
                 self.history.complete(id, outcome: .fail, error: 0, at: time + 1)
                 continue
             }
-            let answer = TransactionAnswer(revision: Int64(tick) + 2, term: 2, results: [.init()])
+            let answer = TransactionAnswer(
+                revision: Int64(tick) + 2,
+                term: 2 + time / Self.second,
+                results: [.init()]
+            )
             self.history.complete(id, with: answer, at: time + 1_000_000)
         }
     }
@@ -103,8 +106,9 @@ private struct Kills {
             requestedEnd: 10 * Kills.second,
             effectiveStart: 8 * Kills.second
         )
-        let course = RunCourse(of: Kills(0).history, faults: [record])
-        #expect(course.majority.gaps == [Kills.second..<10 * Kills.second])
+        var history = Kills(0).history
+        history.events += record.events
+        #expect(RunCourse(of: history).majority.gaps == [Kills.second..<10 * Kills.second])
     }
 
     @Test func `a majority is one of those who have a vote then`() {
@@ -138,11 +142,11 @@ private struct Kills {
         #expect(judgement.evidence.hasSuffix("The fault was kill @leader → n2."))
     }
 
-    /// Each of the first two kills costs 300 ms without a write.
+    /// Each of the first two kills costs 200 ms without a write.
     @Test func `a delay of the lab excuses the outage that it was part of, and no other`() {
         var history = Kills(3).history
         var expectations = Expectations.unspoken
-        expectations.writeOutage = Kills.second * 3 / 20
+        expectations.writeOutage = Kills.second / 11
         func status() -> RunStatus? {
             Judgement(of: history, held: expectations).results.last?.status
         }

@@ -79,6 +79,8 @@ private struct Run {
             LabEvent.Field($0.name, $0.name == "fault" ? words : $0.value)
         }
         self.event("fault", fields, at: time.upperBound)
+        self.history.events +=
+            FaultRecord(fields: fields.map { ($0.name, $0.value) })?.processEvents ?? []
     }
 
     /// A write every 100 ms for 20 s, which fails during `outage`.
@@ -186,7 +188,7 @@ extension Range<Int64> {
         self.run.fault("kill @leader", ["n1"], 5_000..<8_000)
         self.run.leads("n2", 3, at: 5_400)
         let course = self.run.course
-        #expect(course.timeline.leaders.map(\.term) == [5, 0, 2, 3])
+        #expect(course.timeline.leaders.filter { !$0.member.isEmpty }.map(\.term) == [5, 2, 3])
         let time = 400 * Run.millisecond
         #expect(course.outages.map(\.leadership) == [.changed(after: time, member: "n2", term: 3)])
         #expect(course.outages.map(\.termsBurnt) == [1])
@@ -281,11 +283,11 @@ extension Range<Int64> {
         #expect(self.run.judgement.status == .inconclusive)
     }
 
-    /// With n3 down, the upgrade of n2 takes the quorum away.
-    ///
-    /// A crash of n2 is the store's own failure.
+    /// With n3 down, the quorum is gone from the stop or the crash of n2 until its next start.
     @Test(arguments: [true, false])
-    mutating func `a member that an operation stops does not count as running`(isStopped: Bool) {
+    mutating func `a member that is stopped or has crashed does not count as running`(
+        isStopped: Bool
+    ) {
         self.run.fault("kill n3", ["n3"], 1_000..<9_000)
         self.run.fault("upgrade n2 --store tern", ["n2"], 2_000..<6_000)
         if isStopped { self.run.process("n2", ["stopping": 3_000]) }
@@ -293,9 +295,12 @@ extension Range<Int64> {
         self.run.write(except: 3_000..<5_000)
         let verdict = self.run.judgement
         #expect(
-            verdict.course.majority.gaps.map(\.milliseconds) == (isStopped ? [3_000..<5_000] : [])
+            verdict.course.majority.gaps.map(\.milliseconds) == [
+                (isStopped ? 3_000 : 3_100)..<4_500
+            ]
         )
-        #expect(verdict.status == (isStopped ? .holds : .violated))
+        #expect(verdict.status == .holds)
+        #expect(verdict.sentence.contains("n2 exited without a signal from the lab.") == !isStopped)
     }
 
     @Test mutating func `a rolling upgrade has its longest election and catch-up`() {

@@ -71,7 +71,7 @@ import Verdicts
         var elections = 0
         for outage in course.outages {
             guard case .changed(_, let member, let term) = outage.leadership,
-                let vacancy = outage.vacancy
+                let vacancy = outage.vacancy?.time
             else { continue }
             elections += 1
             let logged = try Self.election(of: member, term: term, in: run, history)
@@ -83,6 +83,28 @@ import Verdicts
             #expect(vacancy.count > 1_000 * Self.millisecond, output)
         }
         #expect(elections >= 1, output)
+        withExtendedLifetime(shell) {}
+    }
+
+    /// No election can come within 5 s, and the load ends 500 ms after the freeze.
+    @Test(.timeLimit(.minutes(3)))
+    func `the canary goes on until an outage exceeds its limit`() async throws {
+        let experiment = """
+            rate: 20
+            duration: 1s
+            flags: {election-timeout: 5000}
+            schedule:
+            - {at: 500ms, fault: pause @leader}
+            expectations: {writeOutage: 1500ms, newLeaderWithin: 1500ms}
+            """
+        let shell = try Shell(experiment: experiment, cluster: "three")
+        let result = try await shell.tern("run", "try.yaml", "--store", "tern")
+        let output: Comment = "\(result.output)\(result.errors)"
+        // On a busy machine the lab's own delay makes it inconclusive.
+        #expect([1, 2].contains(result.status), output)
+        let course = RunCourse(of: try shell.history())
+        #expect(course.vacancies.contains { $0.length > 1_500 * Self.millisecond }, output)
+        #expect(course.writes.outages.contains { $0.length > 1_500 * Self.millisecond }, output)
         withExtendedLifetime(shell) {}
     }
 }

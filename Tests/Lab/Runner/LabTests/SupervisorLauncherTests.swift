@@ -135,6 +135,17 @@ private struct ScriptedMember {
         #expect(try await member.launcher.snapshot(of: "n1").lastExit == "signal 15")
     }
 
+    @Test func `A stop signal from outside shows as a pause`() async throws {
+        let member = try await ScriptedMember("exec sleep 60")
+        try await member.launcher.start("n1")
+        let pid = try #require(try await member.launcher.snapshot(of: "n1").pid)
+        kill(pid, SIGSTOP)
+        #expect(try await member.isIn(.paused))
+        kill(pid, SIGCONT)
+        #expect(try await member.isIn(.running))
+        try await member.launcher.stop("n1")
+    }
+
     @Test func `What a process has forked ends with it`() async throws {
         let member = try await ScriptedMember("sleep 60 & sleep 60 & wait")
         try await member.launcher.start("n1")

@@ -34,6 +34,10 @@ struct AssessedRun {
             effectiveEnd: end + 300_000_000
         )
         self.add(FaultStateEvent(record, origin: 0), at: time.upperBound)
+        for member in targets where record.fault.kind == .pause {
+            self.add(MemberStateEvent(.paused, of: member), at: time.lowerBound)
+            self.add(MemberStateEvent(.running, of: member), at: time.upperBound)
+        }
     }
 
     /// The first server's client waits for one request throughout `hang`.

@@ -74,11 +74,11 @@ import Verdicts
         try run.fault("pause n2", on: ["n2"], 1_000..<3_000)
         #expect(
             run.report(hang: 3_000..<4_000).text(as: .markdown).contains(
-                "no writes for 1.10 s (after the heal)"
+                "no writes for 1.00 s (after the heal)"
             )
         )
         #expect(
-            run.report(hang: 1_000..<2_000).text(as: .markdown).contains("no writes for 1.10 s;")
+            run.report(hang: 1_000..<2_000).text(as: .markdown).contains("no writes for 1.00 s;")
         )
         #expect(
             run.report(slow: 1_000..<3_000).text(as: .markdown).contains(
@@ -91,7 +91,7 @@ import Verdicts
         let course = AssessedRun(["clientTimeout": "5000000000"]).report(hang: 4_000..<9_000)
             .judgement.course
         #expect(course.failedRequests.total.text == "25.0%")
-        #expect(course.writes.outages.map(\.gap) == [5_100_000_000])
+        #expect(course.writes.outages.map(\.gap) == [5_002_000_000])
     }
 
     @Test func `apiservers have figures of their own, and are no members`() throws {
@@ -124,12 +124,12 @@ import Verdicts
         )
     }
 
-    @Test func `one waiting request is an outage at a member, but not at an apiserver`() {
+    @Test func `one waiting request is an outage at a member and at an apiserver`() {
         let run = AssessedRun(["apiservers": "api1"])
         let counts = ["n1", "api1"].map {
             run.report(through: [$0], hang: 4_000..<4_300).judgement.course.writes.outages.count
         }
-        #expect(counts == [1, 0])
+        #expect(counts == [1, 1])
         let long = AssessedRun(["apiservers": "api1", "clientTimeout": "5000000000"])
         #expect(
             long.report(through: ["api1"], hang: 4_000..<9_000).judgement.course.writes.outages

@@ -11,18 +11,18 @@ import Verdicts
         self.outage = try #require(SmallRun.report().outages.first)
     }
 
-    @Test func `a write outage runs from the last acknowledgement before to the first after`() {
-        #expect(self.outage.writeOutage?.time == Self.span(1.905, 3.055))
+    @Test func `a write outage runs from the first write in vain to the next acknowledgement`() {
+        #expect(self.outage.writeOutage?.time == Self.span(2, 3.055))
         #expect(self.outage.writeOutage?.isClosed == true)
     }
 
     @Test func `a read outage counts whole, also what lies outside the fault`() {
-        #expect(self.outage.readOutage?.time == Self.span(1.952, 3.552))
+        #expect(self.outage.readOutage?.time == Self.span(2.05, 3.552))
     }
 
-    @Test func `the new leader is timed from when the fault took effect`() {
+    @Test func `the new leader is timed from the exit of the old one`() {
         let expected = FaultOutage.Leadership.changed(
-            after: SmallRun.nanoseconds(0.99),
+            after: SmallRun.nanoseconds(0.98),
             member: "n2",
             term: 4
         )
@@ -53,7 +53,7 @@ import Verdicts
             history.complete(id, outcome: .info, error: 0, at: 0)
         }
         let outage = try #require(Self.report(history).outages.first)
-        #expect(outage.writeOutage?.time == Self.span(1.905, 6.2))
+        #expect(outage.writeOutage?.time == Self.span(2, 6.2))
         #expect(outage.writeOutage?.isClosed == false)
         #expect(outage.recovery == nil)
     }
@@ -95,7 +95,7 @@ import Verdicts
         )
         let outage = try #require(Self.report(history).outages.first)
         // The last read of the load is called at 3.15 s; n1 is down by then.
-        #expect(outage.readOutage?.time == Self.span(1.952, 3.15))
+        #expect(outage.readOutage?.time == Self.span(2.05, 3.151))
         #expect(outage.readOutage?.isClosed == false)
     }
 
@@ -109,7 +109,10 @@ import Verdicts
         #expect(outage.termsBurnt == 0)
     }
 
-    @Test func `a leader that lost only a link is timed from when it was seen no more`() throws {
+    @Test
+    func `a leader that lost only a link is timed from the first request that it did not serve`()
+        throws
+    {
         let small = SmallRun.report()
         var fault = small.faults[0]
         fault.fault = .cut(.member("n1"), .member("n3"), oneWay: false)
@@ -117,9 +120,9 @@ import Verdicts
         var history = small.history
         history.events.removeAll { $0.name == "member" }
         let report = RunCourse(of: history, faults: [fault])
-        // The leader's reign is seen to end at 2.05 s.
+        // It is seen to be lost at 2.05 s, and does not serve the write of 2 s.
         let expected = FaultOutage.Leadership.changed(
-            after: SmallRun.nanoseconds(0.95),
+            after: SmallRun.nanoseconds(1),
             member: "n2",
             term: 4
         )
@@ -140,14 +143,14 @@ import Verdicts
             faults: [fault],
             details: RunDetails()
         )
-        #expect(report.outages.first?.writeOutage?.time == Self.span(1.905, 3.055))
+        #expect(report.outages.first?.writeOutage?.time == Self.span(2, 3.055))
     }
 
     @Test func `nobody leads any more when no leader follows`() throws {
         var history = SmallRun.history()
         history.events.removeAll { $0.name == "leader" && $0.time > SmallRun.nanoseconds(2.5) }
         let outage = try #require(Self.report(history).outages.first)
-        #expect(outage.leadership == .lost(after: SmallRun.nanoseconds(6.2 - 2.01)))
+        #expect(outage.leadership == .lost(after: SmallRun.nanoseconds(6.2 - 2.02)))
     }
 
     @Test func `a link fault hits the end that all its links share`() {

@@ -118,11 +118,11 @@ import Verdicts
     @Test func `the timeline, the table and the summary say the same of an outage`() throws {
         let report = SmallRun.report()
         let outage = try #require(report.outages.first)
-        #expect(outage.writeOutage?.length == SmallRun.nanoseconds(1.15))
-        #expect(outage.readOutage?.length == SmallRun.nanoseconds(1.6))
+        #expect(outage.writeOutage?.length == SmallRun.nanoseconds(1.055))
+        #expect(outage.readOutage?.length == SmallRun.nanoseconds(1.502))
         let page = report.text(as: .html)
         let summary = report.text(as: .markdown)
-        for (name, length) in [("writes", "1.15 s"), ("reads", "1.60 s")] {
+        for (name, length) in [("writes", "1.06 s"), ("reads", "1.50 s")] {
             #expect(page.contains("no \(name) for \(length)"))
             #expect(page.contains("<td class=\"nw\">\(length)"))
             #expect(summary.contains("| \(length)"))

@@ -55,7 +55,7 @@ import Verdicts
         let report = try RunFiles(path: self.directory.path).report()
         #expect(report.details.rerunCommand == "tern run small")
         #expect(report.expectations.map(\.status) == [.holds, .violated, .holds])
-        #expect(report.expectations[1].observed == "1.15s")
+        #expect(report.expectations[1].observed == "1.055s")
     }
 
     /// `Snapshots/former` is what a judge reads of a run that such a version recorded: the leader killed.
@@ -70,7 +70,7 @@ import Verdicts
         let report = try RunFiles(path: self.directory.path).report()
         #expect(report.sentence.hasPrefix("Holds: 5 of 5 expectations met in 94 operations"))
         // A write in the new term was answered before the poll that found the leader, at 1.466s.
-        #expect(report.expectations.map(\.observed) == ["yes", "0", "1.449s", "1.51s", "yes"])
+        #expect(report.expectations.map(\.observed) == ["yes", "0", "1.449s", "1.449s", "yes"])
         #expect(report.details.rerunCommand == "tern run small.yaml --seed 7")
         #expect(report.details.store == "etcd 3.4.23")
 

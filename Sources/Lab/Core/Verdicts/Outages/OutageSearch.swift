@@ -29,6 +29,8 @@ struct OutageSearch {
     private let acknowledged: [Attempt]
     /// The times in which any attempt was open.
     private let tried: [Range<Int64>]
+    /// The time until which every member had a request to answer.
+    private let end: Int64
     /// Nil for serializable reads, which need no quorum.
     private let majority: MajorityTime?
 
@@ -48,6 +50,11 @@ struct OutageSearch {
         self.byMember = Dictionary(grouping: self.attempts, by: \.member)
         self.acknowledged = self.attempts.filter(\.isAcknowledged)
         self.tried = self.attempts.map(\.time).merged
+        let lastWaits = Dictionary(
+            requests.operations.map { ($0.member, requests.wait(of: $0).upperBound) },
+            uniquingKeysWith: max
+        )
+        self.end = lastWaits.values.min() ?? .min
         self.majority = wanted == .serializableRead ? nil : majority
     }
 
@@ -60,8 +67,7 @@ struct OutageSearch {
         let moments = answers.map(\.time.upperBound)
         // No member ends the last gap, so the one that served last stands for the cluster.
         let lastMember = answers.last?.member ?? first.member
-        let lastWait = self.byMember[lastMember]?.last?.time.upperBound ?? .min
-        let end = max(last.time.lowerBound, lastWait, moments.last ?? .min)
+        let end = max(last.time.lowerBound, self.end, moments.last ?? .min)
         let gaps = zip([first.time.lowerBound] + moments, moments + [end]).map { $0..<$1 }
         let failovers = Set(vacancies.compactMap { self.gap(of: $0, among: gaps) })
         var outages: [Outage] = []

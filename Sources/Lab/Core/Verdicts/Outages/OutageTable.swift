@@ -87,11 +87,13 @@ struct OutageTable {
         var active: [(index: Int, time: Range<Int64>)] = []
         for (index, fault) in faults.enumerated()
         where !fault.touches(self.course.program.instances) {
-            // A fault also fails the requests that are open when it begins, and those of its outages.
+            // A fault also fails the requests that are open when it begins, and those until the recovery.
+            let window = fault.window(until: self.end)
+            let recovery = self.recovery(of: fault, before: self.reachEnd(of: window)) ?? 0
             let end = outages[index, default: []].map(\.time.upperBound)
-                .reduce(fault.window(until: self.end).upperBound, max)
+                .reduce(max(fault.requestedStart, window.upperBound + recovery), max)
             let time =
-                (fault.requestedStart - History.canaryInterval)..<max(fault.requestedStart, end)
+                (fault.requestedStart - History.canaryInterval)..<(end + History.canaryInterval)
             active.removeAll { $0.time.upperBound <= time.lowerBound }
             for earlier in active {
                 let other = faults[earlier.index]
@@ -101,7 +103,7 @@ struct OutageTable {
                     overlaps[earlier.index].lost.append(time)
                     let isShared =
                         other.fault.isMild == fault.fault.isMild
-                        && earlier.time.upperBound > fault.requestedStart
+                        && other.window(until: self.end).upperBound > fault.requestedStart
                     if isShared { overlaps[index].isShared = true }
                 }
             }

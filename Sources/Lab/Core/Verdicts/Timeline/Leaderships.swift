@@ -135,20 +135,22 @@ struct Leaderships {
             let served = self.lastServed(by: leader, before: time.upperBound) ?? .min
             return min(max(time.lowerBound, served), time.upperBound)..<time.upperBound
         }
+        var periods = (unable + unserved).merged.gaps(in: term)
         // A leader that returns is still named for a moment by members that were polled before they left it.
-        var periods = (unable + unserved).merged.gaps(in: term).filter {
-            $0.lowerBound == term.lowerBound || $0.count >= Self.resolution
-                || $0.upperBound == self.end
+        func isEvidence(_ time: Range<Int64>) -> Bool {
+            time.lowerBound == term.lowerBound || time.count >= Self.resolution
+                || time.upperBound == self.end
         }
-        if periods.first?.lowerBound != term.lowerBound {
-            periods.insert(term.lowerBound..<term.lowerBound, at: 0)
-        }
-        let last = periods[periods.count - 1]
-        if last.upperBound < self.end, !unable.merged.contains(time: last.upperBound) {
+        periods = periods.filter(isEvidence)
+        if let last = periods.last, last.upperBound < self.end,
+            !unable.merged.contains(time: last.upperBound)
+        {
             let loss = max(last.lowerBound, self.loss(of: leader, noticedAt: last.upperBound))
             periods[periods.count - 1] = last.lowerBound..<loss
         }
-        return periods
+        let first =
+            periods.first?.lowerBound == term.lowerBound ? [] : [term.lowerBound..<term.lowerBound]
+        return first + periods.filter(isEvidence)
     }
 
     /// The time at which a running and connected leader was lost.
@@ -158,10 +160,9 @@ struct Leaderships {
     private func loss(of leader: Leadership, noticedAt time: Int64) -> Int64 {
         let served = self.lastServed(by: leader, before: time) ?? .min
         let lastPoll = max(served, time - LeaderTracker.pollInterval)
-        let isHandover =
-            self.transfers.contains(time: lastPoll) || self.transfers.contains(time: time)
-            || self.states.state(at: lastPoll).stopping.contains(leader.member)
-        guard !isHandover else { return lastPoll }
+        let handovers = [self.transfers, self.timeline.stops[leader.member, default: []]]
+            .flatMap { $0.parts(of: lastPoll..<max(lastPoll, time) + 1) }
+        if let request = handovers.map(\.lowerBound).min() { return request }
         // A request that may not have reached the cluster says nothing about the leader.
         let unserved = self.requests[self.requests.countInFront { $0.call <= served }...]
             .prefix { $0.call < lastPoll }.first { !self.states.state(at: $0.call).hasClientFault }

@@ -145,7 +145,7 @@ struct SetPage {
                 let figures =
                     Self.cells(["\(row.count)", variant.electionBound?.text ?? "-"], style: "nw")
                     + FaultMeasure.tabulated.map { Self.time($0, of: row) }.joined()
-                    + Self.cells([row.failedRequests.text])
+                    + Self.cells([row.applicationRequests.text])
                 return
                     "<tr><th scope=\"row\">\(HTMLReport.text(fault))</th>\(Self.cells([variant.name]))"
                     + "\(figures)</tr>"

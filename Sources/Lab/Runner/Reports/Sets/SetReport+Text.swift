@@ -92,8 +92,8 @@ extension SetReport {
         ]
         blocks.append(
             self.timedVariants.flatMap { variant in
-                let lines = variant.shownRows.filter { $0.failedRequests.failed > 0 }.map {
-                    "  \($0.failedRequests.text) during \($0.fault)"
+                let lines = variant.shownRows.filter { $0.applicationRequests.failed > 0 }.map {
+                    "  \($0.applicationRequests.text) during \($0.fault)"
                 }
                 return lines.isEmpty ? [] : ["Failed requests with \(variant.name):"] + lines
             }

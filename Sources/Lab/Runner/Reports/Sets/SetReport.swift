@@ -30,6 +30,8 @@ package struct SetReport: Sendable {
         package let count: Int
         package let measures: [String: Distribution]
         let failedRequests: RequestCount
+        /// For runs of older versions, the same as `failedRequests`.
+        let applicationRequests: RequestCount
     }
 
     package struct Variant: Sendable, Encodable {
@@ -99,7 +101,9 @@ package struct SetReport: Sendable {
                 fault: fault,
                 count: own.count,
                 measures: measures,
-                failedRequests: own.compactMap { $0.applicationRequests ?? $0.failedRequests }.sum
+                failedRequests: own.compactMap(\.failedRequests).sum,
+                applicationRequests: own.compactMap { $0.applicationRequests ?? $0.failedRequests }
+                    .sum
             )
         }
         let pooled = TimeSamples(pooling: measured.map(\.timeSamples))
