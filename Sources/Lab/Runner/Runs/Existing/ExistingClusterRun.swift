@@ -89,6 +89,7 @@ package struct ExistingClusterRun: Sendable {
             prefix: cluster.prefix
         )
         facts.settings = units?.headerFields ?? []
+        facts.extraTime = units?.extraTime ?? .zero
         self.cluster = cluster
         self.session = try RunSession(
             experiment,
