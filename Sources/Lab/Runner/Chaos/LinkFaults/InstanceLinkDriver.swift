@@ -68,7 +68,7 @@ struct InstanceLinkDriver: FaultDriver {
 
     /// A sentence if an instance reaches a member past its proxy.
     private func bypass(by instance: String, to member: String) async -> String? {
-        let processes = (try? await self.units.invocation(of: instance))?.localGroup ?? []
+        let processes = (try? await self.units.invocation(of: instance))?.localProcesses ?? []
         guard self.proxies[instance]?.isBypassed(member, by: processes) == true else { return nil }
         return "\(instance) is connected to \(member) directly; make it use only ETCDCTL_ENDPOINTS"
     }

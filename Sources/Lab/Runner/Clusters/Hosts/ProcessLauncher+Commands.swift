@@ -22,17 +22,20 @@ extension ProcessLauncher {
         if managed.state != .stopping { self.tell(.stopping, name) }
         self.members[name]?.state = .stopping
         self.members[name]?.isSignalled = true
-        self.signal(child, managed.service.unit.killSignal, managed.service.killMode)
+        switch managed.service.killMode {
+        case .controlGroup: managed.tree?.signal(managed.service.unit.killSignal)
+        case .mixed: child.signal(managed.service.unit.killSignal)
+        }
         self.members[name]?.pausedChild = nil
         // As systemd does: a frozen process would never see the signal.
-        child.signalGroup(SIGCONT)
+        managed.tree?.signal(SIGCONT)
         let deadline = managed.service.unit.timeoutStop.map { limit in
             Task {
                 guard (try? await Task.sleep(for: limit)) != nil else { return }
                 if managed.isService, child.exitStatus == nil {
                     self.broadcast.send(MemberEvent(signal: SIGKILL, to: name, pid: child.pid))
                 }
-                child.signalGroup(SIGKILL)
+                managed.tree?.signal(SIGKILL)
             }
         }
         _ = await child.wait()
@@ -50,7 +53,7 @@ extension ProcessLauncher {
             return
         }
         self.members[name]?.state = .stopping
-        child.signalGroup(SIGKILL)
+        managed.tree?.signal(SIGKILL)
         _ = await child.wait()
         await self.untilForgotten(name, child)
     }
@@ -69,7 +72,7 @@ extension ProcessLauncher {
         if managed.isService { return await self.end(service: name, child, with: number) }
         self.broadcast.send(MemberEvent(signal: number, to: name, pid: child.pid))
         if number == SIGKILL {
-            child.signalGroup(SIGKILL)
+            managed.tree?.signal(SIGKILL)
             _ = await child.wait()
             await self.untilForgotten(name, child)
         } else {
@@ -77,7 +80,7 @@ extension ProcessLauncher {
         }
     }
 
-    /// Freezes a member's process and returns when the kernel shows it stopped.
+    /// Freezes a member's processes and returns when the kernel shows them all stopped.
     package func pause(_ name: String) async throws {
         try await self.settle(name)
         let managed = try self.managed(name)
@@ -85,7 +88,7 @@ extension ProcessLauncher {
             throw LaunchError.notRunning(name, "paused", managed.state)
         }
         self.members[name]?.pausedChild = child
-        child.signalGroup(SIGSTOP)
+        managed.tree?.signal(SIGSTOP)
         TracedProcess(child.identity).stopThreads()
         guard await self.kernelShows(name, stopped: true) else {
             throw LaunchError.timedOut(name, "paused")
@@ -105,20 +108,13 @@ extension ProcessLauncher {
             throw LaunchError.notRunning(name, "unpaused", managed.state)
         }
         self.members[name]?.pausedChild = nil
-        child.signalGroup(SIGCONT)
+        managed.tree?.signal(SIGCONT)
         guard await self.kernelShows(name, stopped: false) else {
             throw LaunchError.timedOut(name, "unpaused")
         }
         if let now = self.members[name], now.child === child, now.state == .paused {
             self.members[name]?.state = now.stateBeforePause
             self.tell(.running, name)
-        }
-    }
-
-    private func signal(_ child: ChildProcess, _ number: Int32, _ mode: MemberService.KillMode) {
-        switch mode {
-        case .controlGroup: child.signalGroup(number)
-        case .mixed: child.signal(number)
         }
     }
 

@@ -4,10 +4,7 @@ package import Platform
 
 extension ProcessLauncher: Host {
     package func invocation(of member: String) throws -> UnitInvocation? {
-        let managed = try self.managed(member)
-        return managed.child.map {
-            UnitInvocation(local: $0.identity, isGroup: managed.isService)
-        }
+        try self.managed(member).tree.map(UnitInvocation.init)
     }
 
     package func launcher(of member: String) async -> ProcessLauncher? {

@@ -122,28 +122,38 @@ extension ProcessLauncher {
         return await check.wait() == .exited(0)
     }
 
-    /// Signals a service's group, and returns when its exit is recorded.
+    /// Signals a service's processes, and returns when its exit is recorded.
     func end(service name: String, _ child: ChildProcess, with signal: Int32) async {
         self.members[name]?.isSignalled = true
         for signal in [signal, SIGKILL] where child.exitStatus == nil {
             self.broadcast.send(MemberEvent(signal: signal, to: name, pid: child.pid))
-            child.signalGroup(signal)
-            child.signalGroup(SIGCONT)
+            self.members[name]?.tree?.signal(signal)
+            self.members[name]?.tree?.signal(SIGCONT)
             await pollUntil(within: Self.grace, every: .milliseconds(2)) { child.exitStatus != nil }
         }
         await self.untilForgotten(name, child)
     }
 
-    /// Waits for the children and the last lines of a service whose main process has exited.
-    func drain(_ name: String, _ child: ChildProcess, _ output: ServiceOutput) async {
-        // A shell exits at SIGTERM before its children have cleaned up.
-        if self.members[name]?.isSignalled == true {
-            await pollUntil(within: Self.grace) {
-                UnitInvocation(local: child.identity).localGroup.isEmpty
+    /// Kills what a process that has exited leaves behind, as `KillMode=control-group` does.
+    ///
+    /// A service that ends by itself may be a setup job, whose daemons stay.
+    func endDescendants(of name: String, _ child: ChildProcess, _ tree: ProcessTree) async {
+        if let managed = self.members[name], managed.isService {
+            guard managed.isSignalled || managed.pausedChild === child else {
+                child.signalGroup(SIGKILL)
+                return
+            }
+            // A shell exits at SIGTERM before its children have cleaned up.
+            if managed.isSignalled {
+                await pollUntil(within: Self.grace) { tree.processes.isEmpty }
             }
         }
-        child.signalGroup(SIGKILL)
-        // A daemon that left the group may keep the pipe open.
+        tree.signal(SIGKILL)
+    }
+
+    /// Waits for the last lines of a service that has exited.
+    func drain(_ name: String, _ output: ServiceOutput) async {
+        // A daemon may keep the pipe open.
         await pollUntil(within: .seconds(2), every: .milliseconds(2)) { output.isDrained }
         // A setup job may print its text and exit at once.
         if output.hasAwaitedText, self.members[name]?.readiness?.command == [] {

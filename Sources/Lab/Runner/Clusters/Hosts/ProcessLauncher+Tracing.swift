@@ -1,4 +1,5 @@
 import Glibc
+import LabPlatform
 import Platform
 package import Tracing
 
@@ -38,7 +39,7 @@ extension ProcessLauncher {
         throw LaunchError.timedOut(name, "stopped")
     }
 
-    /// Stops a process group for a short time, without a change of its state.
+    /// Stops a process and its descendants for a short time, without a change of its state.
     ///
     /// - Returns: Whether the kernel showed it stopped at the end; nil if it is paused, is ending or has no process.
     package func suspend(_ name: String, for time: Duration) async -> Bool? {
@@ -47,10 +48,10 @@ extension ProcessLauncher {
         else { return nil }
         self.members[name]?.suspensions += 1
         defer { self.members[name]?.suspensions -= 1 }
-        child.signalGroup(SIGSTOP)
+        managed.tree?.signal(SIGSTOP)
         TracedProcess(child.identity).stopThreads()
         try? await Task.sleep(for: time)
-        defer { if self.members[name]?.pausedChild !== child { child.signalGroup(SIGCONT) } }
+        defer { if self.members[name]?.pausedChild !== child { managed.tree?.signal(SIGCONT) } }
         // A thread in a system call that cannot be interrupted does not run either.
         return ProcessTable.state(of: child.pid).map { $0.isStopped || $0.state == "D" }
     }

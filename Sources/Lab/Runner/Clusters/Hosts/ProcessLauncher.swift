@@ -27,6 +27,8 @@ package actor ProcessLauncher {
         var wasReady = false
         var state = MemberState.stopped
         var child: ChildProcess?
+        /// `child` with its descendants.
+        var tree: ProcessTree?
         /// Its disk and the directories on it, if the lab intercepts its calls.
         var storage: (disk: MemberDisk, directories: [String])?
         /// The process that a pause has signalled, even if it has not stopped yet.
@@ -227,7 +229,9 @@ extension ProcessLauncher {
         let output = try self.output(ofService: managed)
         let input = try output?.input ?? managed.log.openInput()
         defer { close(input) }
-        let plan = try self.plan(managed.service, output: input)
+        let id = [0, 1].map { _ in String(UInt64.random(in: 1 << 60 ... .max), radix: 16) }.joined()
+        var plan = try self.plan(managed.service, output: input)
+        plan.environment?[ProcessTree.variable] = id
         let child =
             if let (disk, directories) = managed.storage {
                 try await disk.start(plan, directories: directories)
@@ -236,7 +240,9 @@ extension ProcessLauncher {
             }
         self.guardian?.watch(group: child.pid)
         if managed.namespace != nil { await NetworkNamespace.awaitProgram(of: child) }
+        let tree = ProcessTree(child.identity, id: id, guardian: self.guardian)
         self.members[name]?.child = child
+        self.members[name]?.tree = tree
         let detail = managed.isRestarting ? "restart \(managed.restarts)" : nil
         var started = MemberEvent(.started, member: name, pid: child.pid, detail: detail)
         started.logOffset = logOffset
@@ -244,6 +250,8 @@ extension ProcessLauncher {
         if managed.isService { started.time = now }
         self.broadcast.send(started)
         if let output, let readiness = managed.readiness {
+            // A readiness check is not one of the service's processes.
+            plan.environment?[ProcessTree.variable] = nil
             self.watch(readiness, of: name, child, plan: plan, output: output)
         } else if managed.service.unit.type != .notify {
             self.becomeReady(name)
@@ -251,7 +259,8 @@ extension ProcessLauncher {
         self.members[name]?.watching = Task {
             let exit = await child.wait()
             managed.storage?.disk.processEnded()
-            if let output { await self.drain(name, child, output) }
+            await self.endDescendants(of: name, child, tree)
+            if let output { await self.drain(name, output) }
             self.ended(name, child, exit)
         }
         Task { await self.watchForFreezes(name, child) }
@@ -265,7 +274,7 @@ extension ProcessLauncher {
             guard let managed = self.members[name], managed.child === child,
                 managed.state == .starting
             else { return }
-            child.signalGroup(SIGKILL)
+            managed.tree?.signal(SIGKILL)
         }
     }
 
@@ -347,12 +356,11 @@ extension ProcessLauncher {
     }
 
     private func ended(_ name: String, _ child: ChildProcess, _ exit: ProcessExit) {
-        // What the process had forked goes with it (KillMode=control-group).
-        child.signalGroup(SIGKILL)
         self.guardian?.forget(group: child.pid)
         guard let managed = self.members[name], managed.child === child else { return }
         self.members[name]?.lastExit = exit.description
         self.members[name]?.child = nil
+        self.members[name]?.tree = nil
         self.broadcast.send(MemberEvent(exit: exit, of: name, pid: child.pid))
         if managed.state == .stopping {
             self.members[name]?.state = .stopped

@@ -1,4 +1,5 @@
-package import Platform
+package import LabPlatform
+import Platform
 
 /// One start of a member's unit, as in systemd's invocation ID.
 ///
@@ -13,24 +14,21 @@ package struct UnitInvocation: Hashable, Sendable, CustomStringConvertible {
 
     /// The pid on the member's host.
     let pid: Int32
-    /// The process, if it is a child of the lab.
-    private let process: ProcessIdentity?
+    /// The process and its descendants, if it is a child of the lab.
+    private let tree: ProcessTree?
     /// The member and the start time on its host, if systemd started the process.
     private(set) var member: String?
     private(set) var start: Int64?
-    /// Whether it stands for the whole process group, as of a shell script.
-    private var isGroup = false
 
     /// The invocation that a child of the lab represents.
-    package init(local process: ProcessIdentity, isGroup: Bool = false) {
-        self.isGroup = isGroup
-        self.pid = process.pid
-        self.process = process
+    package init(local tree: ProcessTree) {
+        self.pid = tree.root.pid
+        self.tree = tree
     }
 
     init(member: String, pid: Int32, start: Int64) {
         self.pid = pid
-        self.process = nil
+        self.tree = nil
         self.member = member
         self.start = start
     }
@@ -39,16 +37,10 @@ package struct UnitInvocation: Hashable, Sendable, CustomStringConvertible {
 
     /// The condition according to this machine's process table.
     package var localCondition: Condition {
-        guard self.process?.isAlive == true else { return .ended }
-        guard self.isGroup else { return ProcessTable.isFrozen(self.pid) ? .frozen : .running }
-        // A parent in vfork waits for its stopped child without being stopped itself.
-        let states = self.localGroup.compactMap(ProcessTable.state(of:))
-        return states.contains(where: \.isStopped)
-            && states.allSatisfy { $0.isStopped || $0.state == "D" } ? .frozen : .running
+        guard let tree = self.tree, tree.root.isAlive else { return .ended }
+        return tree.isFrozen ? .frozen : .running
     }
 
-    /// The live processes of its group on this machine.
-    package var localGroup: [Int32] {
-        ProcessTable.all().filter { $0.group == self.pid && !$0.isZombie }.map(\.pid)
-    }
+    /// Its live processes on this machine.
+    package var localProcesses: [Int32] { self.tree?.processes.map(\.pid) ?? [] }
 }

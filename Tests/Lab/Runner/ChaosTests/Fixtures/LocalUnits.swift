@@ -1,4 +1,5 @@
 import Clusters
+import LabPlatform
 import Platform
 
 /// Units whose processes a test starts itself, and knows by pid.
@@ -18,6 +19,6 @@ extension LocalUnits {
 
 extension UnitInvocation {
     init(pid: Int32) {
-        self.init(local: ProcessIdentity(pid: pid))
+        self.init(local: ProcessTree(ProcessIdentity(pid: pid)))
     }
 }
