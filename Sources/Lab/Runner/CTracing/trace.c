@@ -51,6 +51,20 @@ int tern_trace_set_breakpoint(int32_t thread, uint64_t address) {
     return error != 0 ? error : set_debug_register(thread, 7, 1);
 }
 
+uint64_t tern_trace_goroutine(int32_t thread) {
+#ifdef __x86_64__
+    struct user_regs_struct registers;
+    if (ptrace(PTRACE_GETREGS, thread, NULL, &registers) == 0) return registers.r14;
+#endif
+    return 0;
+}
+
+bool tern_trace_must_yield(int32_t thread) {
+    // The offset of g.stackguard0, and stackPreempt, in Go's runtime/runtime2.go and runtime/stack.go.
+    enum { STACK_GUARD = 16, STACK_PREEMPT = -1314 };
+    return ptrace(PTRACE_PEEKDATA, thread, tern_trace_goroutine(thread) + STACK_GUARD, NULL) == STACK_PREEMPT;
+}
+
 int tern_trace_check(void) {
     pid_t parent = getpid(), child = fork();
     if (child < 0) return errno;

@@ -57,6 +57,24 @@ package struct TracedProcess: Sendable {
         }
     }
 
+    /// Whether a Go function begins with a stack check against the goroutine in r14.
+    ///
+    /// Small leaf functions have none, and Go 1.16 keeps the goroutine elsewhere.
+    package func isPreemptible(at address: Int) -> Bool {
+        guard let code = try? [UInt8](self.read(address..<address + 16)) else { return false }
+        let compareR12: [UInt8] = [0x4D, 0x3B, 0x66, 0x10]
+        return switch Array(code.prefix(4)) {
+        // cmp rsp, [r14+16]
+        case [0x49, 0x3B, 0x66, 0x10]: true
+        // lea r12, [rsp-frame] with an offset of one byte or of four; cmp r12, [r14+16]
+        case [0x4C, 0x8D, 0x64, 0x24]: code[5...].starts(with: compareR12)
+        case [0x4C, 0x8D, 0xA4, 0x24]: code[8...].starts(with: compareR12)
+        // mov r12, rsp; sub r12, frame: the check of a frame that may wrap around
+        case [0x49, 0x89, 0xE4, 0x49]: code[4...].starts(with: [0x81, 0xEC])
+        default: false
+        }
+    }
+
     /// The first mapping with this name, such as `[vdso]`.
     func mapping(named name: String) throws -> Range<Int> {
         let lines = try Files.readText(self.path("maps")).split(separator: "\n")

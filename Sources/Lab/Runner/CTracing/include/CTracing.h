@@ -30,6 +30,12 @@ int tern_trace_next(struct tern_trace_stop *stop);
 /// Sets the breakpoint of a stopped thread.
 int tern_trace_set_breakpoint(int32_t thread, uint64_t address);
 
+/// The goroutine of a stopped thread, which Go keeps in r14 since version 1.17; 0 if it cannot be read.
+uint64_t tern_trace_goroutine(int32_t thread);
+
+/// Whether Go's runtime has asked the goroutine of a stopped thread to yield at its next stack check.
+bool tern_trace_must_yield(int32_t thread);
+
 /// Tries a breakpoint on a short-lived child.
 int tern_trace_check(void);
 
