@@ -125,6 +125,51 @@ import Verdicts
         )
     }
 
+    @Test(arguments: [
+        ([String](), ["cut @clients n1"], 0..<6, true),
+        (["kill n1"], ["kill n1 n2"], 0..<6, true),
+        // An optional fault that one variant skipped in most runs.
+        (["pause n1"], ["pause n1"], 0..<1, true),
+        (["pause n1"], ["pause n1"], 0..<5, false),
+        (["kill n1", "compact 17"], ["kill n3", "compact 25"], 0..<6, false),
+    ])
+    func `variants that ran different faults have no winner`(
+        _ ofFaster: [String],
+        _ ofSlower: [String],
+        _ runs: Range<Int>,
+        _ differ: Bool
+    ) {
+        var set = self.set(Array(100..<106), Array(900..<906))
+        for index in runs {
+            set.runs[index].faults += ofFaster.map { .init(fault: $0, times: [:]) }
+        }
+        for index in 6..<12 {
+            set.runs[index].faults += ofSlower.map { .init(fault: $0, times: [:]) }
+        }
+        let sentence = SetReport(set).sentence
+        #expect(sentence.contains("is better than") != differ, "\(sentence)")
+        #expect(sentence.contains("<b>=1 had \"\(ofSlower[0])\"") == differ, "\(sentence)")
+    }
+
+    @Test func `the answer has what restores rolled back`() {
+        var set = self.set([1, 2, 3])
+        #expect(!SetReport(set).sentence.contains("rolled back"))
+        (set.runs[0].rolledBackWrites, set.runs[1].rolledBackWrites) = (40, 2)
+        #expect(
+            SetReport(set).sentence.hasSuffix(
+                "Restores rolled back 42 acknowledged writes in 2 runs."
+            )
+        )
+        (set.runs[0].variant, set.runs[0].silentWatchers, set.runs[2].verdict) = (
+            ["a"], 3, .violated
+        )
+        #expect(
+            SetReport(set).sentence.contains(
+                "With a, restores rolled back 40 acknowledged writes in 1 run, and did not notify 3 watchers."
+            )
+        )
+    }
+
     @Test func `a set takes needless elections and the figures of Kubernetes from its runs`() throws
     {
         var run = AssessedRun(["apiservers": "api1 api2", "components": "manager"])

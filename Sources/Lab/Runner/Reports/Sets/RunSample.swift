@@ -84,6 +84,10 @@ package struct RunSample: Sendable, Codable {
     /// The percentiles `p50` and `p99` of the latency, in nanoseconds.
     package var latency: [String: Int64]?
     package var needlessElections: Int?
+    /// The acknowledged writes that its restores rolled back; nil without a restore.
+    package var rolledBackWrites: Int?
+    /// The watchers that its restores did not notify; nil without a restore.
+    package var silentWatchers: Int?
     /// Whether the controller-manager lost its lease; nil if it never had one.
     var hasLostLease: Bool?
     /// The cluster's settings other than its store and flags, as text by name.
@@ -131,7 +135,12 @@ package struct RunSample: Sendable, Codable {
             file.violations.map(\.kind)
             + file.expectations.filter { $0.status == .violated }.map(\.kind)
         self.violations = names.distinct
-        self.faults = file.faults.filter(\.tookEffect).map(\.sample)
+        self.faults = file.faults.filter { $0.outcome == "effective" && $0.tookEffect != false }
+            .map(\.sample)
+        if let restores = file.restores, !restores.isEmpty {
+            self.rolledBackWrites = restores.reduce(0) { $0 + Int($1.lostWrites) }
+            self.silentWatchers = restores.reduce(0) { $0 + $1.silentWatchers.count }
+        }
         self.failedRequests = file.failedRequests?.clients
         self.applicationRequests = file.failedRequests?.application
         self.remarks = file.remarks
@@ -255,7 +264,12 @@ private struct VerdictFile: Decodable {
         }
     }
 
-    struct Probe: Decodable { var mark: ProbeResult.Mark? }
+    struct Restore: Decodable {
+        struct Watcher: Decodable {}
+
+        var lostWrites: UInt32
+        var silentWatchers: [Watcher]
+    }
 
     struct Fault: Decodable {
         var id: Int?
@@ -268,14 +282,7 @@ private struct VerdictFile: Decodable {
         var catchUp: Int64?
         var failedRequests: Failures?
         var harnessDelays: [String: Int64]?
-        var probes: [Probe]?
-
-        var tookEffect: Bool {
-            let isMissedDelay =
-                (try? Faults.Fault(parsing: self.fault))?.kind == .delay
-                && self.probes?.contains { $0.mark == .missedPoint } == true
-            return self.outcome == "effective" && !isMissedDelay
-        }
+        var tookEffect: Bool?
 
         var sample: FaultSample {
             var sample = FaultSample(fault: self.fault, times: [:])
@@ -312,6 +319,7 @@ private struct VerdictFile: Decodable {
     var violations: [Violation]
     var expectations: [Expectation]
     var faults: [Fault]
+    var restores: [Restore]?
     var remarks: [String]?
     var elections: [Span]?
     var leaderGaps: [Span]?

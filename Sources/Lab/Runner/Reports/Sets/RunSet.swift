@@ -56,6 +56,9 @@ package struct RunSet: Sendable, Codable {
                 $0.faults.allSatisfy {
                     $0.times.values.allSatisfy { $0 >= 0 && $0 < Int64.max / 2 }
                 }
+                    && [$0.rolledBackWrites, $0.silentWatchers].allSatisfy {
+                        (0..<1 << 32).contains($0 ?? 0)
+                    }
             }
     }
 

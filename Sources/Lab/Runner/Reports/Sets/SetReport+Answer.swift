@@ -9,7 +9,8 @@ extension SetReport {
             && ["newLeaderWithin", "writeOutage", "failedRequests"].contains(where: kind.hasPrefix)
     }
 
-    /// A sentence for each pair of variants that differ, the largest gain in failover time first.
+    /// A sentence for each pair of variants that differ, the largest gain in failover time first,
+    /// and for each pair that ran different faults.
     var answers: [String] {
         guard self.variants.count > 1 else { return [] }
         func gain(_ advantage: SetOverview.Advantage) -> Int64 {
@@ -23,11 +24,43 @@ extension SetReport {
             .filter { seen.insert([$0.better, $0.worse]).inserted }.map {
                 self.answer($0.better, $0.worse)
             }
-        guard sentences.isEmpty else { return sentences }
+        let mismatches = self.mismatches.map(self.answer)
+        guard sentences.isEmpty, mismatches.isEmpty else { return sentences + mismatches }
         let rest =
             self.comparisons.contains(where: \.significant)
             ? " overall, but single faults differ" : ""
         return ["The samples cannot tell which variant is better\(rest)."]
+    }
+
+    /// What restores cost, for each variant that had one.
+    var rollbacks: [String] {
+        guard self.set.sought == nil, self.set.findings == nil else { return [] }
+        return self.variants.compactMap { variant in
+            let runs = self.set.runs.filter { $0.variant == variant.settings }
+            let writes = runs.compactMap(\.rolledBackWrites)
+            guard !writes.isEmpty else { return nil }
+            let watchers = runs.compactMap(\.silentWatchers).reduce(0, +)
+            let subject = self.variants.count > 1 ? "With \(variant.name), restores" : "Restores"
+            return
+                "\(subject) rolled back \(Figures.quantity(writes.reduce(0, +), "acknowledged write"))"
+                + " in \(Figures.quantity(writes.count, "run"))"
+                + (watchers == 0
+                    ? "." : ", and did not notify \(Figures.quantity(watchers, "watcher")).")
+        }
+    }
+
+    private func answer(_ mismatch: FaultMismatch) -> String {
+        let names = (self.variants[mismatch.pair.0].name, self.variants[mismatch.pair.1].name)
+        let parts = [(names.0, mismatch.surplus.0), (names.1, mismatch.surplus.1)].compactMap {
+            name,
+            faults in
+            faults.first.map {
+                "\(name) had \"\($0)\"\(faults.count > 1 ? " and \(faults.count - 1) more" : "")"
+            }
+        }
+        return
+            "No winner between \(names.0) and \(names.1), which ran different faults: beyond those in"
+            + " common, \(parts.joined(separator: ", and "))."
     }
 
     /// For each variant with a control plane, its lasting failures and its lost leases.

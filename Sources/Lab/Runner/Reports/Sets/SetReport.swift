@@ -59,6 +59,7 @@ package struct SetReport: Sendable {
     package private(set) var variants: [Variant] = []
     package private(set) var comparisons: [Comparison] = []
     private(set) var overview = SetOverview([], pairs: [])
+    private(set) var mismatches: [FaultMismatch] = []
     /// For each variant and fault, the samples of each run.
     private var samples: [[String: [[FaultSample]]]] = []
 
@@ -67,9 +68,12 @@ package struct SetReport: Sendable {
         for settings in set.runs.map(\.variant).distinct {
             self.add(settings, set.runs.filter { $0.variant == settings })
         }
+        let runs = self.variants.map { variant in set.runs.filter { $0.variant == variant.settings }
+        }
+        self.mismatches = self.pairs.compactMap { FaultMismatch($0, among: runs) }
         self.overview = SetOverview(
-            self.variants.map { variant in set.runs.filter { $0.variant == variant.settings } },
-            pairs: self.pairs
+            runs,
+            pairs: self.pairs.filter { pair in !self.mismatches.contains { $0.pair == pair } }
         )
         let all = self.pairs.flatMap { self.compare($0.0, $0.1) }
         let threshold = RankTest.threshold(of: all.map(\.pValue)) ?? -1
@@ -189,7 +193,8 @@ package struct SetReport: Sendable {
     /// The comparison comes first, unless a run or a limit did not hold.
     var reasons: [String] {
         let answer = Array(self.answers.prefix(1))
-        return self.status == .holds ? answer + [self.outcome] : [self.outcome] + answer
+        return (self.status == .holds ? answer + [self.outcome] : [self.outcome] + answer)
+            + self.rollbacks
     }
 
     var reason: String { self.reasons.joined(separator: " ") }
