@@ -377,6 +377,9 @@ extension HistoryReader {
         if self.version ?? 0 < HistoryWriter.formatVersionWithTypedEvents {
             event.migrateFromVersion4()
         }
+        if self.version ?? 0 <= HistoryWriter.formatVersionWithTypedEvents {
+            event.migrateFromVersion5()
+        }
         self.history.events.append(event)
     }
 

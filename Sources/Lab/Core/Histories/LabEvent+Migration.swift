@@ -19,6 +19,17 @@ extension LabEvent {
         }
     }
 
+    /// Marks the prevented probes, which versions 1 to 5 told apart only by their text.
+    mutating func migrateFromVersion5() {
+        guard self.name == "fault" else { return }
+        self.fields = self.fields.enumerated().flatMap { index, field in
+            let isPrevented =
+                field.name == "probe" && self.fields.dropFirst(index + 1).first?.name != "mark"
+                && ["not probed: ", "not asked: "].contains { field.value.contains($0) }
+            return isPrevented ? [field, Field("mark", "prevented")] : [field]
+        }
+    }
+
     /// From `SIGKILL` or `signal 11`; 0 for a sent signal whose number makes no difference.
     private var formerSignal: Int? {
         guard let detail = self["detail"] else { return nil }

@@ -34,6 +34,23 @@ extension CheckOutcome {
         if !self.undecided.contains(sentence) { self.undecided.append(sentence) }
     }
 
+    /// Doubts a run that lacks a final read through a member from which it demands progress.
+    mutating func requireFinalReads(in history: History) {
+        guard let plan = history.events(of: ProgressEvent.self).last?.event else { return }
+        let start = history.events(of: RunPhase.self).last { $0.event == .final }?.time ?? .min
+        let label = history.labels.firstIndex(of: "final")
+        let served = history.operations.filter {
+            Int($0.label) == label && $0.outcome == .ok && $0.call >= start
+                && history.operationClass($0) == .read
+        }.map { Int($0.member) }
+        let unread = plan.members.filter {
+            history.members.firstIndex(of: $0).map(served.contains) != true
+        }
+        guard plan.needsOnlyOne ? served.isEmpty : !unread.isEmpty else { return }
+        let names = plan.needsOnlyOne ? "any endpoint" : unread.joined(separator: ", ")
+        self.doubt("No final read succeeded through \(names).")
+    }
+
     /// Doubts a run with too few successful operations, unless it shows a violation.
     mutating func weigh(_ history: History, least: Int, results: [ExpectationResult]) {
         let end = history.events(of: ProgressEvent.self).last?.time

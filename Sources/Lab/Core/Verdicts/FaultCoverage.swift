@@ -22,7 +22,7 @@ package struct FaultCoverage: Sendable {
     package init(of course: RunCourse) {
         let timeline = course.timeline
         let members = timeline.members.map(\.name)
-        let faults = course.faults.filter(Self.tookEffect)
+        let faults = course.faults.filter { $0.tookEffect && $0.effectiveStart != nil }
         var rows: [String: Row] = [:]
         for fault in faults {
             let verb = fault.fault.kind.rawValue
@@ -39,13 +39,6 @@ package struct FaultCoverage: Sendable {
         self.roles = Role.allCases.filter { $0 != .learner || hasLearner }
         let used = Set(faults.map(\.fault.kind))
         self.unused = FaultKind.allCases.filter { !used.contains($0) }
-    }
-
-    /// A fault whose probes were all prevented may have done nothing.
-    private static func tookEffect(_ fault: FaultRecord) -> Bool {
-        let probes = fault.probes.filter { $0.phase == .during }
-        return fault.outcome != .ineffective && fault.effectiveStart != nil
-            && (probes.isEmpty || probes.contains(where: \.wasAsked))
     }
 
     /// The role at the fault's request; nil for a client, and for a member that the fault adds.

@@ -22,7 +22,9 @@ extension Judgement {
             ]
         }
         guard causes.isEmpty else { return causes }
-        if self.course.faults.contains(where: { $0.outcome != .effective && !$0.isOperation }) {
+        if self.course.faults.contains(where: { $0.outcome != .effective && !$0.isOperation })
+            || FaultEffects(self.course.faults).doubt != nil
+        {
             return [
                 "Next: read the fault's probes in the report, and check this machine with tern doctor."
             ]

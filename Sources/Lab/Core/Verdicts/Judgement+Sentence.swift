@@ -63,11 +63,13 @@ extension Judgement {
         }
         let unsupported = self.course.history.events(of: UnsupportedEvent.self).count
         let missed = self.course.faults.count(where: \.missedItsPoint)
+        let late = self.course.faults.count(where: \.missedItsCondition)
         let parts = [
             skipped > 0 ? "skipped \(Figures.quantity(skipped, "optional fault"))" : nil,
             unsupported > 0
                 ? "left out \(Figures.quantity(unsupported, "unsupported fault"))" : nil,
             missed > 0 ? "missed \(Figures.quantity(missed, "crash point"))" : nil,
+            late > 0 ? "missed \(Figures.quantity(late, "condition"))" : nil,
         ].compactMap(\.self)
         return parts.isEmpty ? "" : "The run \(parts.joined(separator: " and "))."
     }
@@ -84,13 +86,8 @@ extension Judgement {
             : "\(count) of \(Figures.quantity(count, "expectation")) met in \(operations)."
         let changes = self.course.faults.count(where: \.isOperation)
         let faults =
-            switch self.course.faults.count(where: { !$0.didNothing }) - changes {
-            case 0 where changes > 0: ""
-            case 0: self.course.availability?.summary ?? "No fault was injected."
-            case 1: "The fault took effect and was healed."
-            case 2: "Both faults took effect and were healed."
-            case let count: "All \(Figures.count(count)) faults took effect and were healed."
-            }
+            FaultEffects(self.course.faults).summary
+            ?? (changes > 0 ? "" : self.course.availability?.summary ?? "No fault was injected.")
         let completed =
             switch changes {
             case 0: ""

@@ -68,6 +68,9 @@ package struct Judgement: Sendable {
         for result in results where result.status == .inconclusive && checks.sweep.ok > 0 {
             outcome.doubt(result.statement)
         }
+        outcome.requireFinalReads(in: history)
+        let effects = FaultEffects(course.faults)
+        if let doubt = effects.doubt { outcome.doubt(doubt) }
         self.init(
             course: course,
             outcome: outcome,
@@ -78,7 +81,7 @@ package struct Judgement: Sendable {
         )
         self.remarks =
             (self.status == .holds ? [] : course.exits.sentences) + crashes.remarks + pauses.remarks
-            + self.advice
+            + effects.remarks.filter { !outcome.undecided.contains($0) } + self.advice
             + UnsupportedEvent.remarks(on: history)
     }
 

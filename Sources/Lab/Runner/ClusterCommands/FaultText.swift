@@ -42,9 +42,10 @@ package enum FaultText {
             let gone = record.outcome != .notHealed
             let lasted = (record.effectiveEnd ?? 0) - (record.effectiveStart ?? 0)
             let after = Figures.duration(max(0, lasted))
+            let doubt = record.tookEffect ? "" : ", and was not seen to take effect"
             let verdict =
                 record.earlyEnd != nil
-                ? "ENDED EARLY" : gone ? "healed after \(after)" : "DID NOT HEAL"
+                ? "ENDED EARLY" : gone ? "healed after \(after)\(doubt)" : "DID NOT HEAL"
             let probes = self.probes(record, only: .after)
             return (["fault \(record.id): \(record.fault) \(verdict)"] + probes)
                 .joined(separator: "\n")
@@ -76,13 +77,11 @@ package enum FaultText {
             return record.fault.threadDelay == nil
                 ? "took effect, but missed its crash point" : "held no thread"
         }
+        guard !record.isUnverified else { return "is active, but was not seen to take effect" }
         let during = record.probes.filter { $0.phase == .during }
-        let silent = during.filter { !$0.wasAsked }
-        guard let reason = silent.first?.hindrance else { return "took effect" }
-        guard silent.count < during.count else {
-            return "is active according to the rules; not probed: \(reason)"
-        }
-        return "took effect (\(during.count - silent.count) of \(during.count) probes could run)"
+        let asked = during.count(where: \.wasAsked)
+        return "took effect"
+            + (asked < during.count ? " (\(asked) of \(during.count) probes could run)" : "")
     }
 
     private static func healing(

@@ -58,7 +58,9 @@ struct JUnitXML {
             }
             return fault.probes.map { probe in
                 let title = "\(name), \(probe.phase.rawValue): \(probe.name)"
-                if probe.passed { return (title, probe.hindrance.map { .skipped($0) } ?? .passed) }
+                if probe.passed {
+                    return (title, probe.wasAsked ? .passed : .skipped(probe.detail))
+                }
                 return (title, .error(probe.detail.isEmpty ? "The probe failed." : probe.detail))
             }
         }

@@ -21,7 +21,9 @@ package struct OutageWords {
     /// Nil if the fault took effect and was healed.
     package static func problem(_ fault: FaultRecord) -> String? {
         switch fault.outcome {
-        case .effective: fault.missedItsPoint ? "missed its point" : nil
+        case .effective where fault.missedItsCondition: "missed its condition"
+        case .effective where fault.missedItsPoint: "missed its point"
+        case .effective: fault.isUnverified ? "not seen to take effect" : nil
         case _ where fault.isOperation: "failed"
         case .ineffective: fault.earlyEnd == nil ? "did not take effect" : "ended early"
         case .notHealed: "did not heal"

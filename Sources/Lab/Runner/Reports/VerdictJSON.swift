@@ -171,6 +171,7 @@ enum VerdictJSON {
             ("requested", Self.span(fault.requestedStart, fault.requestedEnd)),
             ("effective", Self.span(fault.effectiveStart, fault.effectiveEnd)),
             ("outcome", .string(fault.outcome.rawValue)),
+            ("tookEffect", .boolean(fault.tookEffect)),
             ("leadership", Self.leadership(outage, report.judgement.course)),
             ("writeOutage", Self.gap(isCutShort ? nil : outage.writeOutage)),
             ("readOutage", Self.gap(isCutShort ? nil : outage.readOutage)),

@@ -38,17 +38,101 @@ import Verdicts
     }
 
     @Test(arguments: [
-        ("delay n1 1ms", "No fault was injected."), ("pause n1", "The fault took effect"),
+        ("delay n1 1ms", "", "Inconclusive: The fault delay n1 1ms --at @wal was not seen"),
+        (
+            "pause n1", #","probe":"during passed process n1""#,
+            "The fault took effect and was healed. The run missed 1 crash point."
+        ),
     ])
-    func `a delay that misses its point has not taken effect`(fault: String, words: String) throws {
+    func `a delay that misses its point has not taken effect`(
+        fault: String,
+        probe: String,
+        words: String
+    ) throws {
         let event = """
             {"type":"event","time":9,"event":"fault","id":1,"fault":"\(fault) --at @wal","phase":"healed","resolved":"n1",\
             "requested":1,"effective":2,"requestedEnd":3,"effectiveEnd":4,"outcome":"effective",\
-            "probe":"during passed point n1: not probed: @wal was not reached","mark":"missedPoint"}
+            "probe":"during passed point n1: not probed: @wal was not reached","mark":"missedPoint"\(probe)}
 
             """
         let sentence = try self.judge(Self.sample + event).sentence
-        #expect(sentence.contains(words) && sentence.contains("missed 1 crash point"))
+        #expect(sentence.contains(words), "\(sentence)")
+    }
+
+    private static let seen = #""probe":"during passed link n1>n2: no answer""#
+    private static let prevented =
+        #""probe":"during passed link n1>n3: n3 is down","mark":"prevented""#
+    private static let formerlyPrevented =
+        #""probe":"during passed link n1>n3: not probed: n3 is down""#
+
+    /// A healed fault for each list of probes, numbered from 1.
+    private static func faults(_ probes: [String]) -> String {
+        probes.enumerated().map { index, probes in
+            """
+            {"type":"event","time":9,"event":"fault","id":\(index + 1),"fault":"isolate n1","resolved":"n1",\
+            "requested":1,"effective":2,"requestedEnd":3,"effectiveEnd":4,"outcome":"effective",\(probes)}
+
+            """
+        }.joined()
+    }
+
+    @Test(arguments: [
+        (
+            [prevented], RunStatus.inconclusive, "The fault isolate n1 was not seen to take effect",
+            1
+        ),
+        ([formerlyPrevented, prevented], .inconclusive, "None of the 2 faults was seen", 2),
+        ([seen, prevented], .holds, "Only 1 of 2 faults was seen to take effect", 1),
+        (["\(seen),\(prevented)", seen], .holds, "Both faults took effect", 0),
+    ])
+    func `a fault whose probes were all prevented has not taken effect`(
+        _ probes: [String],
+        _ status: RunStatus,
+        _ words: String,
+        _ named: Int
+    ) throws {
+        let verdict = try self.judge(Self.sample + Self.faults(probes))
+        #expect(verdict.status == status && verdict.sentence.contains(words), "\(verdict.sentence)")
+        #expect(verdict.remarks.count { $0.contains("n3 is down") } == named)
+    }
+
+    @Test func `a fault that missed its condition has not taken effect`() throws {
+        let note =
+            #"{"type":"event","time":9,"event":"note","text":"It was late.","lateFault":"2"}"#
+        let verdict = try self.judge(
+            Self.sample + Self.faults([Self.seen, Self.seen]) + note + "\n"
+        )
+        #expect(verdict.course.faults.map(\.tookEffect) == [true, false])
+        #expect(
+            verdict.sentence.hasSuffix(
+                "1 of 2 faults was seen to take effect as planned. The run missed 1 condition."
+            )
+        )
+        #expect(verdict.remarks == ["It was late."])
+    }
+
+    @Test func `a delay that Go cannot preempt is named`() throws {
+        let verdict = try self.judge(
+            Self.sample + Self.faults([Self.seen + #","mark":"notPreemptible""#])
+        )
+        #expect(verdict.remarks.contains { $0.contains("may have stalled the whole member") })
+    }
+
+    @Test(arguments: [
+        (#""f":"final""#, #""f":"get""#, "n1"),
+        (#""member":"n1","f":"final""#, #""member":"n2","f":"final""#, "n1"),
+        (#""members":"n1""#, #""members":"n1,n2,n3""#, "n2, n3"),
+        (
+            #"{"type":"event","time":10,"#,
+            #"{"type":"event","time":10,"event":"phase","name":"final"}\#n{"type":"event","time":10,"#,
+            "n1"
+        ),
+    ])
+    func `each voter must serve a final read`(_ old: String, _ new: String, _ names: String) throws
+    {
+        let verdict = try self.judge(Self.sample.replacing(old, with: new))
+        #expect(verdict.status == .inconclusive)
+        #expect(verdict.doubts.contains("No final read succeeded through \(names)."))
     }
 
     @Test func `each met expectation has counts, and one that does not apply is not met`() throws {

@@ -30,6 +30,22 @@ extension FaultInjectorTests {
         try await cluster.start("n2")
     }
 
+    @Test func `a link fault is probed again when the fault in its way has ended`() async throws {
+        let cluster = try await self.cluster()
+        let injector = FaultInjector(
+            members: cluster.members,
+            fabric: cluster.fabric,
+            units: cluster,
+            observation: cluster
+        )
+        let pause = try await injector.inject(Fault(parsing: "pause n2"), seed: 1)
+        let cut = try await injector.inject(Fault(parsing: "cut n1 n2"), seed: 1)
+        #expect(!cut.tookEffect, cut.seen)
+        await injector.heal(pause.id)
+        #expect(try await eventually { await injector.activeRecords.first?.tookEffect == true })
+        await injector.healAll()
+    }
+
     @Test func `a cancelled caller leaves no fault half done or half healed`() async throws {
         let cluster = try await self.cluster()
         let injector = FaultInjector(

@@ -105,6 +105,50 @@ struct ClockAndPointTests {
         }
     }
 
+    @Test func `a delay holds its goroutine, and lets garbage collections pass`() async throws {
+        try await Shell.use { shell in
+            try shell.write(
+                Self.cluster.replacing("store: {", with: "store: {environment: {GOGC: '1'}, "),
+                to: "ops.yaml"
+            )
+            try await shell.succeed("up", "ops.yaml", "--store", "etcd")
+            try await shell.succeed(
+                "delay",
+                "n1",
+                "1m",
+                "--at",
+                "etcdserver.EtcdServer.applyEntryNormal"
+            )
+            let endpoint = try "--endpoints=\(shell.record().members[0].advertiseClientURL)"
+            let put = [endpoint, "--command-timeout=300ms", "put", "key", "late"]
+            #expect(try await BuiltTool.run(BuiltTool.path("ternctl"), put).status != 0)
+            // Large requests fill the heap.
+            for _ in 0..<5 {
+                try await shell.ternctl(
+                    "get",
+                    "--consistency=s",
+                    String(repeating: "k", count: 100_000)
+                )
+            }
+            #expect(try await !shell.ternctl("get", "--consistency=s", "key").contains("late"))
+            try await shell.succeed("heal")
+            #expect(try await shell.value() == "late")
+        }
+    }
+
+    @Test func `a disk fault on a later file is judged at its heal`() async throws {
+        try await Self.withMember("tern") { shell in
+            for (latency, file, status) in [("1ms", "db.tmp*", Int32(0)), ("forever", "absent", 2)]
+            {
+                try await shell.succeed("slow-disk", "n1", latency, "--file", file)
+                try await shell.succeed("defrag", "n1")
+                let result = try await shell.tern("heal")
+                #expect(result.status == status, "\(result.output)\(result.errors)")
+                #expect(result.errors.contains("no sync was affected") == (status == 2))
+            }
+        }
+    }
+
     @Test func `functions are found in a table without its own section`() async throws {
         let (scratch, etcd) = (try TemporaryDirectory(), try ToolLookup.etcd())
         let merged = "\(scratch.path)/etcd"

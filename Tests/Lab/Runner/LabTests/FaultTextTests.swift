@@ -3,8 +3,12 @@ import Faults
 import Testing
 
 @Suite struct FaultTextTests {
-    private static let blind =
-        "rule active, 0 bytes passed; not probed: fault 8 (kill n3) interferes"
+    private static let blind = ProbeResult(
+        phase: .during,
+        name: "link n1>n3",
+        preventedBy: "fault 8 (kill n3) interferes",
+        seen: "rule active, 0 bytes passed"
+    )
 
     private func done(_ probes: [ProbeResult]) -> [String] {
         let record = FaultRecord(
@@ -26,11 +30,11 @@ import Testing
 
     @Test func `a probe that could not ask is not called ok`() {
         let seen = self.probe("link n1>n2", "did not answer within 300 ms")
-        let blind = self.probe("link n1>n3", Self.blind)
+        let blind = Self.blind
         let lines = self.done([seen, blind])
         #expect(lines[0] == "fault 9: ring took effect (1 of 2 probes could run)")
         #expect(lines[2] == "  during  link n1→n2  ok      did not answer within 300 ms")
-        #expect(lines[3] == "  during  link n1→n3  --      \(Self.blind)")
+        #expect(lines[3] == "  during  link n1→n3  --      \(blind.detail)")
         #expect(self.done([seen])[0] == "fault 9: ring took effect")
     }
 
@@ -60,11 +64,8 @@ import Testing
     }
 
     @Test func `a fault that no probe could ask about is only in force by the rules`() {
-        let blind = self.probe("link n1>n3", Self.blind)
-        #expect(
-            self.done([blind])[0]
-                == "fault 9: ring is active according to the rules; not probed: fault 8 (kill n3) interferes"
-        )
+        let blind = Self.blind
+        #expect(self.done([blind])[0] == "fault 9: ring is active, but was not seen to take effect")
         let failed = self.probe("link n1>n2", "answered in 0.4 ms", passed: false)
         #expect(self.done([blind, failed])[0] == "fault 9: ring DID NOT TAKE EFFECT")
     }

@@ -15,6 +15,12 @@ public struct ProbeResult: Codable, Hashable, Sendable {
         case keepsDamage
         /// No thread was held at the fault's crash point.
         case missedPoint
+        /// The fault may have begun only after the activity that its step waited for.
+        case missedCondition
+        /// The probe could not observe its subject, for example because of another fault.
+        case prevented
+        /// The Go runtime could not preempt the held thread, and may have stopped the others for it.
+        case notPreemptible
     }
 
     public var phase: Phase
@@ -28,29 +34,21 @@ public struct ProbeResult: Codable, Hashable, Sendable {
     /// The name of the failed probe of a fault that could not be undone.
     public static let undoName = "undoing"
 
-    /// The words before the reason in the detail of a probe that another fault prevented.
-    public static let notAsked = "not probed: "
-    /// The same in older histories.
-    private static let formerNotAsked = "not asked: "
+    /// Whether it observed what it is about; one that did not is neither good nor bad news.
+    public var wasAsked: Bool { ![.prevented, .missedPoint, .missedCondition].contains(self.mark) }
 
-    /// Whether the look could ask whom it is about; one that could not is neither good nor bad news.
-    public var wasAsked: Bool { self.hindrance == nil }
-
-    /// What stood in the way of asking; nil when nothing did.
-    public var hindrance: String? {
-        let detail = self.detail.utf8
-        guard
-            let start = detail.firstRange(of: Self.notAsked.utf8)
-                ?? detail.firstRange(of: Self.formerNotAsked.utf8)
-        else { return nil }
-        return String(self.detail[start.upperBound...])
-    }
-
-    public init(phase: Phase, name: String, passed: Bool, detail: String = "") {
+    public init(phase: Phase, name: String, passed: Bool, detail: String = "", mark: Mark? = nil) {
         self.phase = phase
         self.name = name
         self.passed = passed
         self.detail = detail
+        self.mark = mark
+    }
+
+    /// A probe that could not observe its subject; `seen` is what it could tell nevertheless.
+    public init(phase: Phase, name: String, preventedBy reason: String, seen: String? = nil) {
+        let detail = (seen.map { "\($0); " } ?? "") + "not probed: \(reason)"
+        self.init(phase: phase, name: name, passed: true, detail: detail, mark: .prevented)
     }
 }
 
@@ -60,7 +58,7 @@ public struct ProbeResult: Codable, Hashable, Sendable {
 /// the change, *effective* when the change was known to be in force.
 public struct FaultRecord: Codable, Hashable, Sendable {
     public enum Outcome: String, Codable, Hashable, Sendable, CaseIterable {
-        /// Every probe so far passed.
+        /// No probe has failed so far; `tookEffect` tells whether one saw the fault at work.
         case effective
         /// A probe before or during it failed: the run says nothing about this fault.
         case ineffective

@@ -38,6 +38,19 @@ extension History {
         for (_, event) in self.events(of: FaultStateEvent.self) {
             records[event.record.id] = event.record
         }
+        // The run watches the conditions, so the supervisor's records lack this.
+        for (_, note) in self.events(of: NoteEvent.self) {
+            guard let id = note.lateFault else { continue }
+            records[id]?.probes.append(
+                ProbeResult(
+                    phase: .during,
+                    name: "condition",
+                    passed: true,
+                    detail: note.text,
+                    mark: .missedCondition
+                )
+            )
+        }
         return records.values.sorted { $0.id < $1.id }
     }
 }

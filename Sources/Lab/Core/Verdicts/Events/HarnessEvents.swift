@@ -20,17 +20,28 @@ package struct NoteEvent: RunEvent {
     package var text: String
     /// The step of the schedule that the run skipped, if that is the subject.
     package var skipped: String?
+    /// The number of the fault that missed its condition, if that is the subject.
+    package var lateFault: Int?
 
-    package init(text: String, skipped: String? = nil) {
+    package init(text: String, skipped: String? = nil, lateFault: Int? = nil) {
         self.text = text
         self.skipped = skipped
+        self.lateFault = lateFault
     }
 
     package init(_ event: LabEvent) {
-        self.init(text: event["text"] ?? "", skipped: event["skipped"])
+        self.init(
+            text: event["text"] ?? "",
+            skipped: event["skipped"],
+            lateFault: event["lateFault"].flatMap { Int($0) }
+        )
     }
 
-    package var fields: [LabEvent.Field] { .present(["text": self.text, "skipped": self.skipped]) }
+    package var fields: [LabEvent.Field] {
+        .present([
+            "text": self.text, "skipped": self.skipped, "lateFault": self.lateFault,
+        ])
+    }
 }
 
 /// A reason for an Inconclusive verdict that no operation shows.

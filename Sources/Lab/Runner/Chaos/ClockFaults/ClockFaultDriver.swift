@@ -113,41 +113,39 @@ actor ClockFaultDriver: FaultDriver {
     }
 
     func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {
-        await fault.action.members.probeEach { member in
-            let (passed, detail) = await self.probe(member, fault, phase)
-            return [
-                ProbeResult(phase: phase, name: "clock \(member)", passed: passed, detail: detail)
-            ]
-        }
+        await fault.action.members.probeEach { [await self.probe($0, phase)] }
     }
 
     /// Reads the patch back, and during the fault waits for the process to execute it.
-    private func probe(
-        _ member: String,
-        _ fault: ActiveFault,
-        _ phase: ProbeResult.Phase
-    ) async -> (Bool, String) {
-        if phase == .during, let failure = self.failures[member] { return (false, "\(failure)") }
+    private func probe(_ member: String, _ phase: ProbeResult.Phase) async -> ProbeResult {
+        let name = "clock \(member)"
+        func result(_ passed: Bool, _ detail: String) -> ProbeResult {
+            ProbeResult(phase: phase, name: name, passed: passed, detail: detail)
+        }
+        if phase == .during, let failure = self.failures[member] {
+            return result(false, "\(failure)")
+        }
         guard let reading = await self.reading(of: member) else {
-            return (true, ProbeResult.notAsked + "\(member) has no process")
+            return ProbeResult(phase: phase, name: name, preventedBy: "\(member) has no process")
         }
         guard let (offset, rate) = reading.error else {
-            return (phase != .during, "shows the true time")
+            return result(phase != .during, "shows the true time")
         }
         let distance = SpanText.print(abs(offset) / 1_000_000 * 1_000_000)
         let speed =
             rate == 1 ? "" : " and runs at \((rate * 1e6).rounded() / 1e6) times the true speed"
         let seen = "is \(distance) \(offset < 0 ? "behind" : "ahead")\(speed)"
-        guard phase == .during else { return (false, seen) }
+        guard phase == .during else { return result(false, seen) }
         let breakpoint = Breakpoint(in: reading.process, at: reading.clock.codeAddress)
         let outcome = await breakpoint.outcome(within: self.injector.limits.working)
         await breakpoint.release()
         return switch outcome {
-        case .holding: (true, seen)
+        case .holding: result(true, seen)
         case .armed where ProcessTable.isFrozen(reading.process.pid), .missed:
-            (true, "\(seen); \(ProbeResult.notAsked)the process is stopped")
-        case .arming, .armed: (false, "the process does not read the time through the vDSO")
-        case .failed(let error): (true, "\(seen); \(ProbeResult.notAsked)\(error)")
+            ProbeResult(phase: phase, name: name, preventedBy: "the process is stopped", seen: seen)
+        case .arming, .armed: result(false, "the process does not read the time through the vDSO")
+        case .failed(let error):
+            ProbeResult(phase: phase, name: name, preventedBy: "\(error)", seen: seen)
         }
     }
 }

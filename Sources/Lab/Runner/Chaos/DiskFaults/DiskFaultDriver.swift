@@ -16,6 +16,8 @@ package actor DiskFaultDriver: FaultDriver {
     private var disks: [String: MemberDisk] = [:]
     /// The members that this fault has restarted; a second exit is the store's own.
     private var restarted: Set<String> = []
+    /// The other causes that have kept members from using their disks.
+    private var obstacles: [String: String] = [:]
 
     /// `propose` tries to append an entry to the Raft log, so that an idle member uses its disk.
     package init?(
@@ -42,15 +44,25 @@ package actor DiskFaultDriver: FaultDriver {
     private var stopsMember: Bool { if case .slow(.some) = self.condition { false } else { true } }
 
     package func apply(_ fault: ActiveFault) async {
+        let file = fault.record.fault.disk?.file
         for member in fault.action.members {
             // A member with a slow disk still answers the probes of other faults.
-            if self.stopsMember { await self.injector.noteStruck(member, by: fault.id) }
-            self.disks[member]?.set(
-                self.condition,
-                for: fault.id,
-                files: fault.record.fault.disk?.file
-            )
+            if self.stopsMember, file == nil {
+                await self.injector.noteStruck(member, by: fault.id)
+            } else if self.stopsMember {
+                Task { await self.noteFirstHit(at: member, fault) }
+            }
+            self.disks[member]?.set(self.condition, for: fault.id, files: file)
         }
+    }
+
+    /// A member is healthy until it uses a file of the fault, so the operation that creates one can start.
+    private func noteFirstHit(at member: String, _ fault: ActiveFault) async {
+        while self.spared(by: fault).contains(member) {
+            guard await self.injector.fault(fault.id)?.isUndone == false else { return }
+            try? await Task.sleep(for: .milliseconds(5))
+        }
+        await self.injector.noteStruck(member, by: fault.id)
     }
 
     package func recheck(_ fault: ActiveFault) async -> [String] {
@@ -100,8 +112,11 @@ package actor DiskFaultDriver: FaultDriver {
     private func probeRecovery(of member: String, _ fault: ActiveFault) async -> ProbeResult {
         guard !self.hasFailedCalls(fault), await self.injector.absence(of: member) == "stopped"
         else { return await self.processes.look(at: member, .after, fault) }
-        let detail = ProbeResult.notAsked + "\(member) is stopped"
-        return ProbeResult(phase: .after, name: "process \(member)", passed: true, detail: detail)
+        return ProbeResult(
+            phase: .after,
+            name: "process \(member)",
+            preventedBy: "\(member) is stopped"
+        )
     }
 
     private func hasFailedCalls(_ fault: ActiveFault) -> Bool {
@@ -121,14 +136,16 @@ package actor DiskFaultDriver: FaultDriver {
     }
 
     /// Waits until the fault has affected a call of each member.
+    ///
+    /// A file that it is limited to may appear only later, so such a fault is judged at its heal.
     private func probeCalls(_ fault: ActiveFault) async -> [ProbeResult] {
-        let limit = min(fault.duration ?? .seconds(5), .seconds(5))
-        // An obstacle that ends meanwhile may leave too little time.
-        let earlier = Dictionary(
-            uniqueKeysWithValues: fault.action.members.map { member in
-                (member, Task { await self.obstacle(at: member, fault) })
-            }
+        let file = fault.record.fault.disk?.file
+        let limit = min(
+            fault.duration ?? .seconds(5),
+            file == nil ? .seconds(5) : .milliseconds(500)
         )
+        // An obstacle that ends meanwhile may leave too little time.
+        let earlier = Task { await self.noteObstacles(fault) }
         let proposals = Task {
             while true {
                 // A member under load needs none.
@@ -136,44 +153,61 @@ package actor DiskFaultDriver: FaultDriver {
                 await self.propose()
             }
         }
-        await pollUntil(within: limit, every: .milliseconds(5)) {
-            self.disks.values.allSatisfy { $0.hits(of: fault.id) > 0 }
-        }
+        await pollUntil(within: limit, every: .milliseconds(5)) { self.spared(by: fault).isEmpty }
         proposals.cancel()
-        return await fault.action.members.probeEach {
-            [await self.result(at: $0, fault, earlier[$0])]
+        if !self.spared(by: fault).isEmpty {
+            await earlier.value
+            await self.noteObstacles(fault)
+        }
+        return self.results(fault, excuse: file.map { "no \(self.call) of \($0) has come yet" })
+    }
+
+    /// A fault on some files has taken effect if it has hit one of them on any of its members.
+    package func review(_ fault: ActiveFault) -> [ProbeResult] {
+        let hasHit = self.spared(by: fault) != fault.action.members
+        let file = hasHit ? fault.record.fault.disk?.file : nil
+        return self.results(fault, excuse: file.map { "there was no \(self.call) of \($0)" })
+    }
+
+    private var call: String { self.condition == .full ? "write" : "sync" }
+
+    /// The members none of whose calls the fault has affected.
+    private func spared(by fault: ActiveFault) -> [String] {
+        fault.action.members.filter { self.disks[$0]?.hits(of: fault.id) ?? 0 == 0 }
+    }
+
+    /// A spared member fails its probe, unless there is an obstacle or an excuse.
+    private func results(_ fault: ActiveFault, excuse: String?) -> [ProbeResult] {
+        let spared = self.spared(by: fault)
+        let effect =
+            switch self.condition {
+            case .slow(let latency): "a sync \(latency == nil ? "hangs" : "was delayed")"
+            case .full: "a write failed with ENOSPC"
+            case .failing: "a sync failed with EIO"
+            }
+        return fault.action.members.map { member in
+            let (name, isHit) = ("disk \(member)", !spared.contains(member))
+            if !isHit, let reason = self.obstacles[member] ?? excuse {
+                return ProbeResult(phase: .during, name: name, preventedBy: reason)
+            }
+            let detail = isHit ? effect : "no \(self.call) was affected"
+            return ProbeResult(phase: .during, name: name, passed: isHit, detail: detail)
         }
     }
 
-    private func result(
-        at member: String,
-        _ fault: ActiveFault,
-        _ earlier: Task<String?, Never>?
-    ) async -> ProbeResult {
-        func result(_ passed: Bool, _ detail: String) -> ProbeResult {
-            ProbeResult(phase: .during, name: "disk \(member)", passed: passed, detail: detail)
-        }
-        let call = self.condition == .full ? "write" : "sync"
-        guard self.disks[member]?.hits(of: fault.id) ?? 0 == 0 else {
-            switch self.condition {
-            case .slow(let latency):
-                return result(true, "a sync \(latency == nil ? "hangs" : "was delayed")")
-            case .full: return result(true, "a write failed with ENOSPC")
-            case .failing: return result(true, "a sync failed with EIO")
+    private func noteObstacles(_ fault: ActiveFault) async {
+        await withDiscardingTaskGroup { group in
+            for member in self.spared(by: fault) where self.obstacles[member] == nil {
+                group.addTask { await self.noteObstacle(at: member, fault) }
             }
         }
-        var obstacle = await earlier?.value
-        if obstacle == nil { obstacle = await self.obstacle(at: member, fault) }
-        return obstacle.map { result(true, ProbeResult.notAsked + $0) }
-            ?? result(false, "no \(call) was affected")
     }
 
-    /// The other cause that keeps a member from using its disk; nil if there is none.
-    private func obstacle(at member: String, _ fault: ActiveFault) async -> String? {
+    private func noteObstacle(at member: String, _ fault: ActiveFault) async {
         if let other = await self.injector.hindrance(of: member, besides: fault.id) {
-            return "\(other.title) interferes"
+            self.obstacles[member] = "\(other.title) interferes"
+        } else if let reason = await self.processes.separation(of: member, besides: fault.id) {
+            self.obstacles[member] = "\(member) gets no entries, \(reason)"
         }
-        return await self.processes.separation(of: member, besides: fault.id)
-            .map { "\(member) gets no entries, \($0)" }
     }
 }

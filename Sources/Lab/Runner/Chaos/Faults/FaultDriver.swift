@@ -16,6 +16,9 @@ package protocol FaultDriver: Sendable {
     /// Observes the cluster: it works before the fault, is affected during it, and works again after it.
     func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult]
 
+    /// What the fault has done by the time of its heal; these results replace probes that were prevented.
+    func review(_ fault: ActiveFault) async -> [ProbeResult]
+
     /// Verifies the fault again just before its heal, and returns the evidence that it has ended early.
     ///
     /// It reads state and waits for no timeout, so that a sound fault lasts no longer than planned.
@@ -30,6 +33,7 @@ package protocol FaultDriver: Sendable {
 extension FaultDriver {
     package func widen(_ action: FaultAction) async -> FaultAction { action }
 
+    package func review(_ fault: ActiveFault) async -> [ProbeResult] { [] }
 }
 
 /// Makes the driver for a fault; nil for a fault of another class.

@@ -7,11 +7,34 @@ extension FaultInjector {
             .filter {
                 !$0.isUndone && !$0.record.fault.isInstant && $0.record.outcome == .effective
             }
-            .map { fault in (fault.id, Task { await fault.driver.recheck(fault) }) }
+            .map { fault in
+                (fault.id, Task { await (fault.driver.review(fault), fault.driver.recheck(fault)) })
+            }
         for (id, check) in checks {
-            let evidence = await check.value
-            // Another heal may have been faster.
-            self.update(id) { if !$0.isUndone { $0.record.noteEarlyEnd(evidence) } }
+            let (results, evidence) = await check.value
+            self.update(id) { fault in
+                // Another heal may have been faster.
+                guard !fault.isUndone else { return }
+                fault.record.revise(results)
+                fault.record.noteEarlyEnd(evidence)
+            }
+        }
+    }
+
+    /// Repeats the probes of the link faults that none has seen yet, after another fault has ended.
+    ///
+    /// No heal waits for them. They can only confirm a fault, because a member that has just come
+    /// back may fail them for reasons of its own.
+    func probeUnverifiedLinks() {
+        for fault in self.active
+        where fault.record.isUnverified && fault.record.fault.link != nil && !fault.isUndone
+            && !fault.record.fault.isInstant && !fault.record.fault.runsToCompletion
+        {
+            Task {
+                let results = await fault.driver.probe(fault, .during)
+                guard results.allSatisfy(\.passed) else { return }
+                self.update(fault.id) { if !$0.isUndone { $0.record.revise(results) } }
+            }
         }
     }
 

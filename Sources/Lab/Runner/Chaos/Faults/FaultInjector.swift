@@ -280,6 +280,7 @@ package actor FaultInjector {
         self.active.removeAll { $0.id == id }
         self.finished.append(record)
         self.tell(record.outcome == .effective ? .healed : .failed, record)
+        self.probeUnverifiedLinks()
     }
 
     // State, by number, because every wait may have changed it.

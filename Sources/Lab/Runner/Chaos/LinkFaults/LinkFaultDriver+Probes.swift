@@ -62,22 +62,21 @@ extension LinkFaultDriver {
         because reason: String
     ) async -> ProbeResult {
         guard phase == .during else {
-            let detail = ProbeResult.notAsked + reason
-            return ProbeResult(phase: phase, name: "link \(link)", passed: true, detail: detail)
+            return ProbeResult(phase: phase, name: "link \(link)", preventedBy: reason)
         }
         let wanted = self.condition(of: link, in: fault)
         let inForce = await self.isInForce(wanted, on: link)
         let carried = await self.carried(over: link)
         let leaks = wanted.blockage != .none && carried > 0
-        let detail =
-            "\(inForce ? "rule active" : "rule not active"), \(carried) bytes passed; "
-            + ProbeResult.notAsked + reason
-        return ProbeResult(
+        let seen = "\(inForce ? "rule active" : "rule not active"), \(carried) bytes passed"
+        var result = ProbeResult(
             phase: phase,
             name: "link \(link)",
-            passed: inForce && !leaks,
-            detail: detail
+            preventedBy: reason,
+            seen: seen
         )
+        result.passed = inForce && !leaks
+        return result
     }
 
     private func isInForce(_ condition: LinkCondition, on link: Link) async -> Bool {
@@ -195,10 +194,14 @@ extension LinkFaultDriver {
         let name = "link \(link) stays open"
         guard case .member = link.target else {
             let isOpen = await self.fabric.condition(of: link).blockage == .none
-            let detail =
-                "\(isOpen ? "open" : "blocked") by the rules; " + ProbeResult.notAsked
-                + "a member sends only responses to a client, and no request reaches it"
-            return ProbeResult(phase: .during, name: name, passed: isOpen, detail: detail)
+            var result = ProbeResult(
+                phase: .during,
+                name: name,
+                preventedBy: "a member sends only responses to a client, and no request reaches it",
+                seen: "\(isOpen ? "open" : "blocked") by the rules"
+            )
+            result.passed = isOpen
+            return result
         }
         // No answer comes back, so each attempt takes its whole time, which a busy machine may exceed.
         let deadline = ContinuousClock.now + self.limits.working
@@ -274,7 +277,8 @@ extension LinkFaultDriver {
                 phase: .during,
                 name: "link \(link)",
                 passed: found <= rate,
-                detail: "limited to \(found) bytes/s by the active rules"
+                detail: "limited to \(found) bytes/s by the active rules",
+                mark: .prevented
             )
         }
         // A quarter of a second's worth; etcd's HTTP server takes a megabyte of headers.

@@ -241,12 +241,21 @@ package actor PacketFaultDriver: LinkDriver {
                 let rules =
                     packets.map { "its rules have dropped \($0) packets" }
                     ?? "the fault has no rules"
-                let isBlocked =
-                    reply == .silent && packets ?? 0 > 0 || reply != .answered && other != nil
-                return result(packets != nil && isBlocked, "\(seen); \(rules)")
+                let isBlocked = reply == .silent && packets ?? 0 > 0
+                guard !isBlocked, packets != nil, reply != .answered, let other else {
+                    return result(isBlocked, "\(seen); \(rules)")
+                }
+                return ProbeResult(
+                    phase: phase,
+                    name: "link \(link)",
+                    preventedBy: other,
+                    seen: "\(seen); \(rules)"
+                )
             }
             if reply == .answered { return result(true, seen) }
-            if let other { return result(true, ProbeResult.notAsked + other) }
+            if let other {
+                return ProbeResult(phase: phase, name: "link \(link)", preventedBy: other)
+            }
             guard ContinuousClock.now < deadline else { return result(false, seen) }
             try? await Task.sleep(for: .milliseconds(50))
         }
@@ -276,7 +285,11 @@ package actor PacketFaultDriver: LinkDriver {
                 return result(false, "\(error)")
             }
             guard let lost else {
-                return result(true, ProbeResult.notAsked + "a member was removed")
+                return ProbeResult(
+                    phase: phase,
+                    name: "link \(link)",
+                    preventedBy: "a member was removed"
+                )
             }
             let seen = "\(lost) of \(probe.count) test packets were lost"
             if lost < expected.lowerBound { return result(false, seen) }
@@ -285,7 +298,12 @@ package actor PacketFaultDriver: LinkDriver {
             }
             if lost <= expected.upperBound { return result(true, seen) }
             if let other = await self.injector.linkFault(on: link, besides: fault.id) {
-                return result(true, "\(seen); \(other.title) interferes")
+                return ProbeResult(
+                    phase: phase,
+                    name: "link \(link)",
+                    preventedBy: "\(other.title) interferes",
+                    seen: seen
+                )
             }
             // The rules of a fault that was just healed may still be there.
             guard ContinuousClock.now < deadline else { return result(false, seen) }

@@ -60,8 +60,11 @@ package struct InstanceLinks: Sendable {
         if phase != .during,
             await !self.fabric.condition(of: Link(from: .clients, to: .member(member))).isOpen
         {
-            result.detail = ProbeResult.notAsked + "another fault interferes"
-            return result
+            return ProbeResult(
+                phase: phase,
+                name: result.name,
+                preventedBy: "another fault interferes"
+            )
         }
         let answer = await self.fabric.probe(
             from: .clients,

@@ -55,13 +55,14 @@ package actor CrashPointDriver: FaultDriver {
     /// A group's point may be out of reach under other faults, and then the fault is injected without it.
     package func apply(_ fault: ActiveFault) async throws {
         var random = SeededRandom(seed: ~fault.seed)
-        let (point, arm) = self.candidates[random.below(self.candidates.count)]
+        let found = self.candidates[random.below(self.candidates.count)]
+        let point = found.point
         let needsCompaction = self.point.group == .compaction && point.fileCall != nil
         if needsCompaction, await !self.awaitCompaction(after: fault.id) {
             self.noteMiss("no compact began within \(SpanText.print(self.point.waitMax))")
             return try await self.strike(fault, isHeld: false)
         }
-        let trap = arm()
+        let trap = found.arm()
         do {
             let isHeld = try await self.awaitHit(of: trap, at: point, in: fault.action.members[0])
             try await self.strike(fault, isHeld: isHeld)
@@ -128,7 +129,7 @@ package actor CrashPointDriver: FaultDriver {
         self.result =
             self.point.group == nil
             ? (false, miss)
-            : (true, "\(ProbeResult.notAsked)\(miss), so the fault was injected without it")
+            : (true, "\(miss), so the fault was injected without it")
     }
 
     package func probe(_ fault: ActiveFault, _ phase: ProbeResult.Phase) async -> [ProbeResult] {

@@ -2,12 +2,19 @@ import ClusterModel
 import Clusters
 import Disks
 import Faults
+import Platform
 import Tracing
 
 /// Finds crash points in one process.
 struct CrashPointFinder: Sendable {
-    /// A point that the process has, and the function that starts to wait for it.
-    typealias Found = (point: CrashPoint, arm: @Sendable () -> any ThreadTrap)
+    /// A point that the process has.
+    struct Found: Sendable {
+        let point: CrashPoint
+        /// Whether a thread that is held there keeps Go's garbage collector waiting.
+        var blocksRuntime = false
+        /// Starts to wait for the point.
+        let arm: @Sendable () -> any ThreadTrap
+    }
 
     private let fault: Fault
     private let member: String
@@ -35,7 +42,7 @@ struct CrashPointFinder: Sendable {
             member: member,
             process: process,
             disk: await launcher.disk(of: member),
-            functions: point.fileCall == nil ? try GoFunctions(of: process) : nil
+            functions: point.fileCall == nil ? try await Self.functions(of: process) : nil
         )
         let results = point.candidates.map { point in Result { try finder.find(point) } }
         let found = results.compactMap { try? $0.get() }
@@ -43,16 +50,31 @@ struct CrashPointFinder: Sendable {
         return found.isEmpty ? try results.suffix(1).map { try $0.get() } : found
     }
 
+    /// Reading the table takes up to seconds, in which a thread of the shared pool would serve no task.
+    private static func functions(of process: TracedProcess) async throws -> GoFunctions? {
+        try await withCheckedThrowingContinuation { continuation in
+            DetachedThread.start {
+                continuation.resume(with: Result { try GoFunctions(of: process) })
+            }
+        }
+    }
+
     private func find(_ point: CrashPoint) throws -> Found {
         switch point {
         case .function(let name, let count):
             let address = try self.address(of: name)
-            return (point, { [process] in Breakpoint(in: process, at: address, count: count) })
+            // A kill or a pause stops the process soon anyway.
+            let yields = self.fault.threadDelay != nil && self.process.isPreemptible(at: address)
+            return Found(point: point, blocksRuntime: !yields) { [process] in
+                Breakpoint(in: process, at: address, count: count, yields: yields)
+            }
         case .file(let call, let pattern, let count):
             guard let disk = self.disk, disk.interception == .writes || call == .sync else {
                 throw ChaosError.notIntercepted(self.fault)
             }
-            return (point, { disk.arm(FileCallTrap(call, pattern: pattern, count: count)) })
+            return Found(point: point) {
+                disk.arm(FileCallTrap(call, pattern: pattern, count: count))
+            }
         case .group: preconditionFailure("\(point) is not a single point")
         }
     }

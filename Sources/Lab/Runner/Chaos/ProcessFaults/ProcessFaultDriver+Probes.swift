@@ -61,12 +61,14 @@ extension ProcessFaultDriver {
         var runs = false
         repeat {
             if let other = await self.injector.hindrance(of: member, besides: fault.id) {
-                let detail = ProbeResult.notAsked + "\(other.title) interferes"
-                return ProbeResult(phase: phase, name: name, passed: true, detail: detail)
+                return ProbeResult(
+                    phase: phase,
+                    name: name,
+                    preventedBy: "\(other.title) interferes"
+                )
             }
             if await self.injector.member(member) == nil {
-                let detail = ProbeResult.notAsked + "\(member) was removed"
-                return ProbeResult(phase: phase, name: name, passed: true, detail: detail)
+                return ProbeResult(phase: phase, name: name, preventedBy: "\(member) was removed")
             }
             if let process = try? await self.units.invocation(of: member) {
                 let answer = await self.version(of: member, within: .seconds(1))
@@ -97,8 +99,11 @@ extension ProcessFaultDriver {
             return ![.starting, .waiting].contains(state)
         }
         if let other = await self.injector.hindrance(of: name, besides: fault.id) {
-            result.detail = ProbeResult.notAsked + "\(other.title) interferes"
-            return result
+            return ProbeResult(
+                phase: phase,
+                name: result.name,
+                preventedBy: "\(other.title) interferes"
+            )
         }
         // A program may finish as soon as it runs again.
         let mayHaveEnded = await self.injector.isInstance(name) && phase == .after

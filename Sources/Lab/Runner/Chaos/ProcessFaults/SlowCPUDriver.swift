@@ -73,8 +73,7 @@ actor SlowCPUDriver: FaultDriver {
                 return ProbeResult(
                     phase: phase,
                     name: "cpu \(name)",
-                    passed: true,
-                    detail: ProbeResult.notAsked + "\(other.title) interferes"
+                    preventedBy: "\(other.title) interferes"
                 )
             }
             return ProbeResult(
@@ -90,6 +89,12 @@ actor SlowCPUDriver: FaultDriver {
             name: "cpu \(name)",
             passed: true,
             detail: "could run for \(share)% of the first \(tally.elapsed.milliseconds) ms"
+        )
+    }
+
+    func review(_ fault: ActiveFault) async -> [ProbeResult] {
+        await fault.action.members.probeEach { [await self.result(for: $0, fault)] }.filter(
+            \.passed
         )
     }
 

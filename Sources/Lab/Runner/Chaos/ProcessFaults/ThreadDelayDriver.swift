@@ -11,6 +11,7 @@ package actor ThreadDelayDriver: FaultDriver {
     private let provoke: @Sendable (String, CrashPointGroup) async -> Void
     private var candidates: [CrashPointFinder.Found] = []
     private var point: CrashPoint
+    private var blocksRuntime = false
     private var holding: Task<Void, Never>?
     private var holds = 0
     private var failure: String?
@@ -56,9 +57,9 @@ package actor ThreadDelayDriver: FaultDriver {
         var index = random.below(self.candidates.count)
         self.holding = Task {
             while !Task.isCancelled {
-                let (point, arm) = self.candidates[index % self.candidates.count]
-                self.point = point
-                guard await self.hold(in: arm()) else { return }
+                let found = self.candidates[index % self.candidates.count]
+                (self.point, self.blocksRuntime) = (found.point, found.blocksRuntime)
+                guard await self.hold(in: found.arm()) else { return }
                 if self.holds == 0 { index += 1 }
             }
         }
@@ -106,15 +107,14 @@ package actor ThreadDelayDriver: FaultDriver {
         ) { self.holds > 0 || self.failure != nil }
         provoking.cancel()
         result.detail = "a thread was held at \(self.point)"
+        if self.blocksRuntime { result.mark = .notPreemptible }
         guard self.holds == 0 else { return [result] }
         // A later hold would contradict the record.
         self.holding?.cancel()
         (result.passed, result.mark) = (
             self.delay.point.group != nil && self.failure == nil, .missedPoint
         )
-        result.detail =
-            self.failure
-            ?? "\(result.passed ? ProbeResult.notAsked : "")\(self.delay.point) was not reached"
+        result.detail = self.failure ?? "\(self.delay.point) was not reached"
         return [result]
     }
 

@@ -90,7 +90,8 @@ final class NemesisDriver: Sendable {
             {
                 let sentence =
                     "The fault \"\(record.fault)\" may have taken effect only after \(member) had finished \(condition); use more data, or a crash point."
-                if step.isOptional { self.recorder.note(sentence) } else { self.doubt(sentence) }
+                self.recorder.record(NoteEvent(text: sentence, lateFault: record.id))
+                if !step.isOptional { self.doubt(sentence) }
             }
             if let duration = step.duration {
                 await self.awaitEnd(of: record, after: duration, start: start)

@@ -51,7 +51,11 @@ struct ExpiredCertificateDriver: FaultDriver {
                     of: member.name,
                     besides: fault.id
                 ) {
-                    result.detail = ProbeResult.notAsked + "\(other.title) interferes"
+                    result = ProbeResult(
+                        phase: phase,
+                        name: result.name,
+                        preventedBy: "\(other.title) interferes"
+                    )
                     return true
                 }
                 let failure = await self.admin.connectionFailure(to: member)

@@ -1,0 +1,25 @@
+extension FaultRecord {
+    /// Whether it was seen to act, and at the moment that its step asked for.
+    ///
+    /// Verdicts, the coverage table and sets count only such faults.
+    public var tookEffect: Bool {
+        self.outcome != .ineffective && !self.isUnverified && !self.missedItsCondition
+    }
+
+    /// Whether it has probes for its effect, none of which could observe anything.
+    public var isUnverified: Bool {
+        let probes = self.probes.filter { $0.phase == .during && $0.mark != .missedCondition }
+        return !probes.isEmpty && probes.allSatisfy { $0.passed && !$0.wasAsked }
+    }
+
+    public var missedItsCondition: Bool { self.probes.contains { $0.mark == .missedCondition } }
+
+    /// Replaces the probes that were prevented by later ones of the same phase and name.
+    public mutating func revise(_ later: [ProbeResult]) {
+        self.probes = self.probes.map { probe in
+            guard probe.passed, probe.mark == .prevented else { return probe }
+            return later.first { $0.phase == probe.phase && $0.name == probe.name } ?? probe
+        }
+        self.outcome = Self.outcome(of: self.probes)
+    }
+}

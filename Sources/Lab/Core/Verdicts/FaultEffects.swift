@@ -1,0 +1,56 @@
+import Faults
+
+/// What a verdict may claim about the faults of a run, by what their probes saw.
+struct FaultEffects {
+    /// The most faults that the remarks name.
+    private static let namesMax = 5
+
+    private let records: [FaultRecord]
+
+    init(_ records: [FaultRecord]) { self.records = records }
+
+    /// A reason for doubt if the run injected faults and saw none of them act.
+    var doubt: String? {
+        guard let first = self.records.first, self.records.allSatisfy(\.isUnverified) else {
+            return nil
+        }
+        return self.records.count == 1
+            ? "The fault \(first.title) was not seen to take effect."
+            : "None of the \(Figures.count(self.records.count)) faults was seen to take effect."
+    }
+
+    /// The faults of a run that holds, in one sentence; nil if it had only cluster operations, or nothing.
+    var summary: String? {
+        let faults = self.records.filter { !$0.isOperation }
+        let (total, count) = (faults.count, faults.count(where: \.tookEffect))
+        return switch (count, total) {
+        case (_, 0): nil
+        case (1, 1): "The fault took effect and was healed."
+        case (2, 2): "Both faults took effect and were healed."
+        case (total, _): "All \(Figures.count(total)) faults took effect and were healed."
+        case (0, _): "No fault was seen to take effect as planned."
+        default:
+            "Only \(Figures.count(count)) of \(Figures.count(total)) faults \(count == 1 ? "was" : "were") seen to take effect as planned."
+        }
+    }
+
+    /// A sentence for each fault that failed no probe, but did not demonstrably do what was planned.
+    var remarks: [String] {
+        let all = self.records.filter { $0.outcome != .ineffective }.compactMap(Self.remark)
+        let omitted = all.count - Self.namesMax
+        return all.prefix(Self.namesMax)
+            + (omitted > 0 ? ["The report's probes show \(omitted) more of these."] : [])
+    }
+
+    private static func remark(on fault: FaultRecord) -> String? {
+        if let probe = fault.probes.first(where: { $0.mark == .missedCondition }) {
+            return probe.detail
+        }
+        if fault.isUnverified, let probe = fault.probes.first(where: { $0.phase == .during }) {
+            return "No probe saw \(fault.title) take effect (\(probe.name): \(probe.detail))."
+        }
+        guard fault.probes.contains(where: { $0.mark == .notPreemptible }) else { return nil }
+        return "The fault \(fault.title) may have stalled the whole member, because Go's garbage"
+            + " collector waits for a thread that is held in this function."
+    }
+}
