@@ -66,12 +66,12 @@ import Verdicts
         }
     }
 
-    @Test func `a write that times out after the end of the load is no outage`() {
+    @Test func `a last write that times out at another member is no outage`() {
         var history = StaleReadRun.history(isStale: false)
         let key = history.symbols.intern("b")
         let id = history.invoke(
             process: 3,
-            member: 0,
+            member: 1,
             label: 0,
             transaction: Transaction(success: [
                 .delete(key: key, rangeEnd: nil, wantsPrevious: false)

@@ -95,7 +95,7 @@ import Verdicts
         )
         let outage = try #require(Self.report(history).outages.first)
         // The last read of the load is called at 3.15 s; n1 is down by then.
-        #expect(outage.readOutage?.time == Self.span(2.05, 3.151))
+        #expect(outage.readOutage?.time == Self.span(2.05, 3.15))
         #expect(outage.readOutage?.isClosed == false)
     }
 

@@ -113,9 +113,7 @@ extension FaultRecord {
 
     /// A fault on some files only may or may not keep its member from working.
     fileprivate var isVerified: Bool {
-        let probes = self.probes.filter { $0.phase == .during }
-        return self.outcome != .ineffective && self.fault.disk?.file == nil
-            && (probes.isEmpty || probes.contains(where: \.wasAsked))
+        self.outcome != .ineffective && !self.isUnverified && self.fault.disk?.file == nil
     }
 }
 

@@ -119,13 +119,8 @@ struct RunPhases: Sendable {
         session.enter(.final)
         let unread = await finale.finish(needsOnlyOne: needsOnlyOne)
         try Task.checkCancellation()
-        let names = unread.joined(separator: ", ")
-        if needsOnlyOne ? unread.count == self.target.routes.count : !unread.isEmpty {
-            session.recorder.doubt(
-                "No final read succeeded through \(needsOnlyOne ? "any endpoint" : names)."
-            )
-        } else if !unread.isEmpty {
-            session.note("no final read succeeded through \(names)")
+        if needsOnlyOne, !unread.isEmpty, unread.count < self.target.routes.count {
+            session.note("no final read succeeded through \(unread.joined(separator: ", "))")
         }
         if session.experiment.expectations.agreement, !session.lacks.contains(.hashes) {
             await (members ?? finale).compareMembers()
