@@ -15,8 +15,8 @@ package struct Expectations: Sendable, Hashable {
     /// The longest time without a leader while a quorum exists, in nanoseconds;
     /// nil for no promise.
     package var newLeaderWithin: Int64?
-    /// The longest time without an acknowledged write during the load, in nanoseconds; nil for no
-    /// promise.
+    /// The longest time in which writes were tried and none was acknowledged while a quorum exists,
+    /// in nanoseconds; nil for no promise.
     package var writeOutage: Int64?
     package var percentiles: [PercentileLimit] = []
     package var failedRequests: FailureLimit?

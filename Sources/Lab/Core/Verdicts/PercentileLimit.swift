@@ -17,6 +17,8 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
         package var harnessDelay: Int64
         /// The part of it that the resolution or an unknown quorum may account for.
         package var uncertainty: Int64?
+        /// True for a time after which the same leader returned.
+        var isSameTerm: Bool?
 
         package init(
             _ length: Int64,
@@ -30,6 +32,12 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
             self.isCutShort = isCutShort ? true : nil
             self.harnessDelay = harnessDelay
             self.uncertainty = uncertainty
+        }
+
+        package var inSameTerm: Wait {
+            var wait = self
+            wait.isSameTerm = true
+            return wait
         }
 
         /// The part of it that can be held against the store.
@@ -73,7 +81,12 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
 
     /// The result is undecided if it depends on harness delays, or on the real lengths of unfinished waits.
     private func check(_ samples: TimeSamples) -> CheckResult {
-        samples.check(self.subject, limit: self.limit) { waits, evidence in
+        samples.check(self.subject, limit: self.limit) { all, evidence in
+            // A short pause of the leader is no fast election.
+            let relevant = all.filter {
+                $0.isSameTerm != true || $0.length > self.limit || !$0.isOver
+            }
+            let waits = relevant.isEmpty ? all : relevant
             func percentile(_ length: (Wait) -> Int64) -> Int64 {
                 waits.map(length).sorted().percentile(self.percent)
             }

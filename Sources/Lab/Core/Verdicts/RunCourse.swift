@@ -29,6 +29,8 @@ package struct RunCourse: Sendable {
     package let lateness: LabLateness
     package let program: ProgramCourse
     let epochs: Epochs
+    /// The end of the load, if the lab then healed a fault.
+    let finalHeal: Int64?
     let states: ClusterStates
     let catchUps: CatchUps
     private let requests: LoadRequests
@@ -83,6 +85,12 @@ package struct RunCourse: Sendable {
         self.duration = duration
         self.timeline = timeline
         self.states = states
+        self.finalHeal = timeline.phases.first { $0.name == "recovery" }.flatMap { _, time in
+            let isHealing = faults.contains {
+                !$0.isOperation && $0.start <= time && time <= ($0.requestedEnd ?? .max)
+            }
+            return isHealing ? time : nil
+        }
         self.majority = majority
         self.requests = requests
         self.vacancies = labelled.filter { !$0.isSameTerm || $0.length > Leaderships.resolution }

@@ -37,7 +37,7 @@ package struct OutageWords {
         case .notHit: self.report.leaderText(sparedBy: self.report.faults[outage.fault])
         case .kept(let member):
             if let vacancy = outage.vacancy {
-                "none for \(Figures.duration(vacancy.length)), then \(member) again"
+                "\(Figures.duration(vacancy.length)) (\(member) returned)"
             } else {
                 self.report.judgement.course.elections.overlapping(outage.window).isEmpty
                     ? "still \(member)" : Self.otherCause

@@ -311,6 +311,31 @@ private struct Run {
         #expect(Assessment(of: judgement).events[0].redundancy == .notObserved)
     }
 
+    @Test func `a stop from outside the lab is named, and ends with the next start`() throws {
+        var run = Run { time, _ in (9_000..<14_000).contains(time) ? .timeout : .write() }
+        for (state, time) in [("stopping", Int64(2_000)), ("exited", 2_000), ("started", 3_000)] {
+            run.event(
+                "member",
+                [("member", "n2"), ("state", state), ("external", "yes")],
+                at: time
+            )
+        }
+        try run.fault("kill n3", ["n3"], 9_000..<14_000)
+        #expect(run.course.exits.map(\.process) == ["n2"])
+        #expect(try run.result("writeOutage=4s").status == .violated)
+    }
+
+    @Test func `short pauses of the leader do not lower a percentile of elections`() throws {
+        var run = Run { time, _ in .write(term: time < 15_000 ? 2 : 3) }
+        for time: Int64 in [1_000, 3_000, 5_000] {
+            try run.fault("pause n1", ["n1"], time..<time + 300)
+        }
+        try run.fault("kill n1", ["n1"], 12_000..<19_000)
+        #expect(run.course.vacancies.count == 4)
+        run.leads("n2", 3, at: 15_000)
+        #expect(try run.result("newLeaderWithin.p50=1s").status == .violated)
+    }
+
     @Test func `a pause that a restart ended excuses no later outage`() throws {
         var run = Run { time, _ in (9_000..<15_000).contains(time) ? .timeout : .write() }
         try run.fault("pause n2 n3", ["n2", "n3"], 1_000..<19_000)

@@ -453,7 +453,7 @@ private struct Sketch {
     /// The successor is seen 650 ms after the kill.
     @Test(
         arguments: [
-            (nil, .violated), ((450, 1_500), .inconclusive), ((350, 1_500), .violated),
+            (nil, .violated), ((450, 1_500), .inconclusive), ((300, 1_500), .violated),
             ((450, 5_000), .violated),
         ] as [((length: Int64, end: Int64)?, RunStatus)]
     )

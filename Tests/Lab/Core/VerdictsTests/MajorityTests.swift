@@ -146,7 +146,7 @@ private struct Kills {
     @Test func `a delay of the lab excuses the outage that it was part of, and no other`() {
         var history = Kills(3).history
         var expectations = Expectations.unspoken
-        expectations.writeOutage = Kills.second / 11
+        expectations.writeOutage = Kills.second / 20
         func status() -> RunStatus? {
             Judgement(of: history, held: expectations).results.last?.status
         }

@@ -50,6 +50,8 @@ package struct MemberStateEvent: RunEvent {
     package var signal: Int32?
     /// Text for people.
     package var detail: String?
+    /// For `stopping`, whether the request came from outside the lab.
+    package var isExternal = false
 
     package init(_ state: State, of member: String) {
         self.member = member
@@ -64,12 +66,13 @@ package struct MemberStateEvent: RunEvent {
         self.pid = event.number("pid")
         self.signal = event.number("signal")
         self.detail = event["detail"]
+        self.isExternal = event.flag("external")
     }
 
     package var fields: [LabEvent.Field] {
         .present([
             "member": self.member, "state": self.state.rawValue, "pid": self.pid,
-            "detail": self.detail, "signal": self.signal,
+            "detail": self.detail, "signal": self.signal, "external": self.isExternal,
         ])
     }
 }

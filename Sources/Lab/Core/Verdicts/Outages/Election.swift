@@ -1,5 +1,3 @@
-import Faults
-
 /// A time without a leader.
 ///
 /// Usually an election ends it.
@@ -21,6 +19,5 @@ package struct Election: Interruption, Sendable, Hashable {
     package var fault: Int?
 
     package var isClosed: Bool { self.newLeader != nil }
-    /// The evidence of the next leader can be one poll late.
-    package var error: Int64 { LeaderTracker.pollInterval }
+    package var error: Int64 { Leaderships.resolution }
 }

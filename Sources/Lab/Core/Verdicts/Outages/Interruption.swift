@@ -36,24 +36,14 @@ extension RunCourse {
         // Without a quorum at the end, nothing was due.
         let isOpen = !event.isClosed && event.counted.last?.upperBound == event.time.upperBound
         let isHealed = self.finalHeal.map(event.counted.contains(time:)) ?? false
-        return PercentileLimit.Wait(
+        let wait = PercentileLimit.Wait(
             event.length,
             isOver: !isOpen && !isHealed && !isCutShort,
             isCutShort: isCutShort,
             harnessDelay: self.harnessDelay(in: event.time),
             uncertainty: event.error + self.majority.unknownLength(within: event.time)
         )
-    }
-
-    /// The end of the load, if the lab then healed a fault.
-    private var finalHeal: Int64? {
-        guard let time = self.timeline.phases.first(where: { $0.name == "recovery" })?.time else {
-            return nil
-        }
-        let isHealing = self.faults.contains {
-            !$0.isOperation && $0.start <= time && time <= ($0.requestedEnd ?? .max)
-        }
-        return isHealing ? time : nil
+        return (event as? Election)?.isSameTerm == true ? wait.inSameTerm : wait
     }
 
     /// Through endpoints, the time without a quorum is unknown and cannot be subtracted.

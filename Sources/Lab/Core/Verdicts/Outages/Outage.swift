@@ -1,3 +1,5 @@
+import Histories
+
 /// A period in which one class of operation was tried, and none was acknowledged.
 package struct Outage: Interruption, Sendable, Hashable {
     /// From the first request that was open after an acknowledgement to the next acknowledgement.
@@ -6,11 +8,13 @@ package struct Outage: Interruption, Sendable, Hashable {
     package var isClosed = true
     package var counted: [Range<Int64>] = []
     /// The longest counted time without an open request, in which the store may have served.
-    package var error: Int64 = 0
+    var untried: Int64 = 0
     package var fault: Int?
 
     /// The length of the whole gap, in nanoseconds.
     package var gap: Int64 { Int64(self.time.count) }
+    /// Even the canary notices the end of an outage only with its next request.
+    package var error: Int64 { max(self.untried, History.canaryInterval) }
     package var withoutQuorum: Int64 { self.gap - self.length }
 
     /// The figure of a period with requests and no outage.

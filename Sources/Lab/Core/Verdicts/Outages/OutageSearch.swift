@@ -84,7 +84,7 @@ struct OutageSearch {
                         time: time,
                         isClosed: index < answers.count,
                         counted: self.quorum(time),
-                        error: self.tried.gaps(in: time).map { self.quorum($0).length }.max() ?? 0
+                        untried: self.tried.gaps(in: time).map { self.quorum($0).length }.max() ?? 0
                     )
                 )
                 unlisted = gap.lowerBound..<start

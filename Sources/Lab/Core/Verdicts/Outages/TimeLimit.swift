@@ -20,10 +20,13 @@ struct TimeLimit: Checker {
             let waits = all.map { (event: $0, wait: course.wait(of: $0)) }
                 .filter { $0.wait.counts(against: self.limit) }
                 .sorted { $0.wait.length > $1.wait.length }
-            let results = waits.prefix { $0.wait.length > self.limit }.map {
-                self.excess($0.event, $0.wait, evidence, course)
+            var undecided: CheckResult?
+            for (event, wait) in waits where wait.length > self.limit {
+                let result = self.excess(event, wait, evidence, course)
+                if result.isViolation { return result }
+                undecided = undecided ?? result
             }
-            if let worst = results.first(where: \.isViolation) ?? results.first { return worst }
+            if let undecided { return undecided }
             let observed = Self.observed(waits[0].wait)
             if let open = waits.first(where: { !$0.wait.isOver })?.event {
                 let subject = self.isElection ? "a time without a leader" : "a write outage"

@@ -71,13 +71,12 @@ package struct TimeSamples: Sendable, Codable {
                 (self.writes.map { [Evidence($0, "write")] } ?? []) + [
                     Evidence(waits.count, "outage")
                 ]
-            guard evidence[0].count > 0 else {
-                return .undecided(
-                    "No write was acknowledged, so write outages cannot be measured.",
-                    observed: "unknown"
-                )
-            }
-            return waits.isEmpty ? .met(evidence, observed: "none") : compare(waits, evidence)
+            let result = waits.isEmpty ? .met(evidence, observed: "none") : compare(waits, evidence)
+            if evidence[0].count > 0 || result.isViolation { return result }
+            return .undecided(
+                "No write of the workload was acknowledged, so the limit on write outages has no evidence.",
+                observed: "unknown"
+            )
         case .newLeaderWithin:
             guard self.hasObservedLeader else {
                 return .undecided(

@@ -69,10 +69,7 @@ package struct RunTimeline: Sendable {
             let spans = Self.spans(of: states[name] ?? [], until: end)
             self.members.append((name, self.whilePresent(name, spans)))
             self.deaths[name] = spans.filter { $0.state == .down }.map(\.time.lowerBound)
-            self.stops[name] =
-                states[name, default: []].filter(\.event.asksToStop).map { time, _ in
-                    time..<(self.death(of: name, after: time) ?? .max)
-                }.merged
+            self.stops[name] = Self.stops(in: states[name] ?? [])
         }
         self.leaders = LeaderSpan.all(
             in: history.events,
@@ -188,6 +185,18 @@ package struct RunTimeline: Sendable {
         }
         if start < end { spans.append(MemberSpan(time: start..<end, state: state, note: note)) }
         return spans
+    }
+
+    /// A stop lasts until the member's next exit or start.
+    private static func stops(in events: [(time: Int64, event: MemberStateEvent)]) -> [Range<Int64>]
+    {
+        var stops: [Range<Int64>] = []
+        var end = Int64.max
+        for (time, event) in events.reversed() {
+            if event.state == .exited || event.state == .started { end = time }
+            if event.asksToStop, time < end { stops.append(time..<end) }
+        }
+        return stops.merged
     }
 
     private static func state(

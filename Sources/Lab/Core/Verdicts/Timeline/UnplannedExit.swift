@@ -17,7 +17,7 @@ package struct UnplannedExit: Sendable, Hashable {
         for (time, event) in history.events(of: MemberStateEvent.self) {
             switch event.state {
             case .started: signalled.remove(event.member)
-            case .stopping, .killed: signalled.insert(event.member)
+            case .stopping, .killed: if !event.isExternal { signalled.insert(event.member) }
             // A member that was down before the recording began has an exit at time 0.
             case .exited where !signalled.contains(event.member) && time > 0:
                 let isRemoved = removals.contains {

@@ -62,6 +62,8 @@ package struct MemberEvent: Codable, Hashable, Sendable {
     package var exitStatus: Int32?
     /// For `exited`, whether systemd ended the process because its watchdog timed out.
     package var isWatchdogTimeout: Bool?
+    /// For `stopping`, whether the request came from outside the lab.
+    package var isExternal: Bool?
 
     /// An event that happens now.
     package init(_ kind: Kind, member: String, pid: Int32?, detail: String? = nil) {

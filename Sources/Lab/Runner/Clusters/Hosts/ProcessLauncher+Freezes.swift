@@ -8,7 +8,7 @@ extension ProcessLauncher {
         while (try? await Task.sleep(for: .milliseconds(50))) != nil,
             let managed = self.members[name], managed.child === child
         {
-            guard managed.pausedChild == nil, managed.suspensions == 0 else { continue }
+            guard managed.pausedChild !== child, managed.suspensions == 0 else { continue }
             // A tracer's stop has the state t.
             let isStopped = ProcessTable.state(of: child.pid)?.state == "T"
             if isStopped, [.starting, .running].contains(managed.state) {

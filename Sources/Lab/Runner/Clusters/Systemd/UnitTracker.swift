@@ -83,7 +83,9 @@ struct UnitTracker: Sendable {
         var events = self.followProcess()
         let next = self.nextState(isSettled: isSettled)
         if next != self.state, let (kind, detail) = self.transition(to: next) {
-            events.append(self.event(kind, detail))
+            var event = self.event(kind, detail)
+            if kind == .stopping, !self.isStopRequested { event.isExternal = true }
+            events.append(event)
             self.isAtStartLimit = detail?.hasPrefix(Self.startLimit) == true
         }
         if self.text("SubState") == "auto-restart" { self.awaitsRestart = true }

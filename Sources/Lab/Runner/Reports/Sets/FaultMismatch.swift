@@ -52,8 +52,7 @@ struct FaultMismatch: Sendable {
 
         func surplus(over other: Tally) -> [String] {
             self.examples.filter { pattern, _ in
-                other.examples[pattern] == nil && self.runs.contains { $0[pattern] != nil }
-                    || self.medians(of: pattern).low > other.medians(of: pattern).high
+                self.medians(of: pattern).low > other.medians(of: pattern).high
             }.values.sorted()
         }
     }

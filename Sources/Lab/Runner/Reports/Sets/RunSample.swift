@@ -135,7 +135,7 @@ package struct RunSample: Sendable, Codable {
             file.violations.map(\.kind)
             + file.expectations.filter { $0.status == .violated }.map(\.kind)
         self.violations = names.distinct
-        self.faults = file.faults.filter { $0.outcome == "effective" && $0.tookEffect != false }
+        self.faults = file.faults.filter { $0.outcome == "effective" && $0.wasSeen }
             .map(\.sample)
         if let restores = file.restores, !restores.isEmpty {
             self.rolledBackWrites = restores.reduce(0) { $0 + Int($1.lostWrites) }
@@ -154,7 +154,8 @@ package struct RunSample: Sendable, Codable {
         self.configuration = file.run.configuration
         self.samples = file.writeOutages.map {
             TimeSamples(
-                elections: ((file.elections ?? []) + (file.leaderGaps ?? [])).compactMap(\.wait),
+                elections: (file.elections ?? []).compactMap(\.wait)
+                    + (file.leaderGaps ?? []).compactMap(\.wait?.inSameTerm),
                 writeOutages: $0.compactMap(\.wait),
                 writes: file.acknowledgedWrites,
                 hasObservedLeader: file.elections != nil,
@@ -271,6 +272,8 @@ private struct VerdictFile: Decodable {
         var silentWatchers: [Watcher]
     }
 
+    struct Probe: Decodable { var mark: ProbeResult.Mark? }
+
     struct Fault: Decodable {
         var id: Int?
         var failedRequestsAfter5s: RequestCount?
@@ -283,6 +286,15 @@ private struct VerdictFile: Decodable {
         var failedRequests: Failures?
         var harnessDelays: [String: Int64]?
         var tookEffect: Bool?
+        var probes: [Probe]?
+
+        /// The files of older versions mark only a delay that held no thread.
+        var wasSeen: Bool {
+            let isMissedDelay =
+                (try? Faults.Fault(parsing: self.fault))?.kind == .delay
+                && self.probes?.contains { $0.mark == .missedPoint } == true
+            return self.tookEffect ?? !isMissedDelay
+        }
 
         var sample: FaultSample {
             var sample = FaultSample(fault: self.fault, times: [:])
