@@ -8,6 +8,9 @@ import Histories
 struct ApplicationView {
     private enum Result { case served, failed, skipped }
 
+    /// A member's result begins (1) or ends (-1).
+    private typealias Change = (time: Int64, result: Result, step: Int)
+
     /// A time in which no member's result changes.
     private struct Slice {
         var time: Range<Int64>
@@ -22,7 +25,8 @@ struct ApplicationView {
         "etcdserver: leader changed", "etcdserver: no leader", "etcdserver: server stopped",
     ]
 
-    private var slices: [Slice] = []
+    /// The canary's writes and its reads, which count equally, or all of the workload's requests.
+    private let streams: [[Slice]]
     /// The times of the requests that it rests on, ascending.
     private let calls: [Int64]
 
@@ -31,16 +35,31 @@ struct ApplicationView {
         let canary = requests.operations.filter(\.isCanary)
         let operations = canary.isEmpty ? requests.operations : canary
         self.calls = operations.map(\.call)
-        var changes: [(time: Int64, result: Result, step: Int)] = []
+        var changes = [[Change]](repeating: [], count: canary.isEmpty ? 1 : 2)
         for own in requests.weighted(operations).values {
             var isDown = false
+            // A result stands until the next request of its stream.
+            var results = [Result?](repeating: nil, count: changes.count)
             for (operation, weight) in own {
-                let result = Self.result(of: operation, in: requests, isDown: &isDown)
-                changes += [(operation.call, result, 1), (operation.call + weight, result, -1)]
+                let isRead =
+                    operation.isCanary && requests.history.operationClass(operation) == .read
+                results[isRead ? 1 : 0] = Self.result(of: operation, in: requests, isDown: &isDown)
+                for case (let stream, let result?) in results.enumerated() {
+                    changes[stream] += [
+                        (operation.call, result, 1), (operation.call + weight, result, -1),
+                    ]
+                }
             }
         }
+        self.streams = changes.filter { !$0.isEmpty }.map {
+            Self.slices(of: $0, timeout: requests.timeout)
+        }
+    }
+
+    private static func slices(of changes: [Change], timeout: Int64) -> [Slice] {
         // Backwards, because a request without a connection shares the result of the next that has one.
-        changes.sort { $0.time > $1.time }
+        let changes = changes.sorted { $0.time > $1.time }
+        var slices: [Slice] = []
         var members: [Result: Int] = [:]
         var next = Slice(time: Int64.max..<Int64.max, share: 1)
         for (later, earlier) in zip(changes, changes.dropFirst()) {
@@ -50,17 +69,17 @@ struct ApplicationView {
             guard !time.isEmpty else { continue }
             if served + failed > 0 {
                 next = Slice(time: time, share: Double(failed) / Double(served + failed))
-                self.slices.append(next)
+                slices.append(next)
             } else if members[.skipped, default: 0] > 0 {
-                let inTime = time.clamped(to: (next.time.lowerBound - requests.timeout)..<Int64.max)
+                let inTime = time.clamped(to: (next.time.lowerBound - timeout)..<Int64.max)
                 let late = time.lowerBound..<min(inTime.lowerBound, time.upperBound)
-                self.slices += [
+                slices += [
                     Slice(time: inTime, share: next.share), Slice(time: late, share: 1),
                 ]
                 .filter { !$0.time.isEmpty }
             }
         }
-        self.slices.reverse()
+        return slices.reversed()
     }
 
     /// The requests of some periods.
@@ -68,14 +87,15 @@ struct ApplicationView {
     /// Their number is that of the lab's requests, and the failures are in proportion.
     func count(in periods: [Range<Int64>]) -> RequestCount {
         var (time, failedTime) = (Int64(0), Int64(0))
-        for period in periods {
-            let first = self.slices.countInFront { $0.time.upperBound <= period.lowerBound }
-            for slice in self.slices[first...].prefix(while: {
-                $0.time.lowerBound < period.upperBound
-            }) {
-                let length = Int64(slice.time.clamped(to: period).count)
-                time += length
-                failedTime += Int64(slice.share * Double(length))
+        for slices in self.streams {
+            for period in periods {
+                let first = slices.countInFront { $0.time.upperBound <= period.lowerBound }
+                for slice in slices[first...] {
+                    guard slice.time.lowerBound < period.upperBound else { break }
+                    let length = Int64(slice.time.clamped(to: period).count / self.streams.count)
+                    time += length
+                    failedTime += Int64(slice.share * Double(length))
+                }
             }
         }
         let requests = periods.map(self.calls.count(in:)).reduce(0, +)
