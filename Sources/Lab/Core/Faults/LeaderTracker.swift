@@ -18,6 +18,8 @@ public struct LeaderTracker: Sendable {
     private var members: [String]
     /// Each member's last answer since the newest election; nil when it is unknown.
     private var answers: [Answer?]
+    /// The members that have named the winner of the newest election, or were down since.
+    private var informed: Set<String> = []
     /// The winner of the newest election.
     private var elected: (member: String, term: UInt64)?
 
@@ -45,6 +47,10 @@ public struct LeaderTracker: Sendable {
         for (member, answer) in zip(self.members, self.answers) {
             switch answer {
             case .status(leader, _), .silent, nil: continue
+            // A voter names no leader until the winner's first message arrives.
+            case .status(nil, self.elected?.term)
+            where member != leader && !self.informed.contains(member):
+                continue
             case .status: deserted += 1
             case .down: down += 1
             }
@@ -71,12 +77,18 @@ public struct LeaderTracker: Sendable {
             return
         }
         self.answers[index] = answer
+        if answer == .down || answer == self.followingAnswer { self.informed.insert(member) }
         guard case .status(let leader?, let term) = answer,
             term > self.elected?.term ?? 0 || self.isRestored(leader: leader, term: term)
         else { return }
         self.elected = (leader, term)
         // Earlier answers predate the election.
         self.answers = self.answers.map { $0 == answer || $0 == .down ? $0 : nil }
+        self.informed = Set(zip(self.members, self.answers).filter { $1 != nil }.map(\.0))
+    }
+
+    private var followingAnswer: Answer? {
+        self.elected.map { .status(leader: $0.member, term: $0.term) }
     }
 
     /// Whether the terms have started over, as after a restore from a backup: a majority agrees on a

@@ -37,6 +37,17 @@ import Testing
         #expect(self.seen == "none 5")
     }
 
+    @Test mutating func `voters that have not yet heard from the winner have not left it`() {
+        self.take("n2", follows: "n2", in: 5)
+        for member in ["n1", "n3"] { self.take(member, follows: nil, in: 5) }
+        #expect(self.seen == "n2 5")
+        for member in ["n1", "n3"] {
+            self.take(member, follows: "n2", in: 5)
+            self.take(member, follows: nil, in: 5)
+        }
+        #expect(self.seen == "none 5")
+    }
+
     @Test mutating func `a claim about an old term is no evidence`() {
         self.take("n2", follows: "n2", in: 5)
         self.take("n1", follows: "n1", in: 4)

@@ -133,6 +133,7 @@ extension FaultOutage.Leadership {
     @Test mutating func `a thawed leader's claim alone does not end the vacancy`() {
         self.run.hit(.pause(.leader), 1_000..<2_300)
         self.run.write(at: 2_200, term: 3, after: 2_810)
+        self.run.leads("", 3, at: 2_340)
         self.run.leads("n2", 3, at: 5_000)
         #expect(self.run.results == [.elected("n2", 3, after: 4_000)])
     }

@@ -129,11 +129,8 @@ private struct Run {
         #expect(try run.result("newLeaderWithin.p50=9s").evidence == "1 election")
     }
 
-    @Test(arguments: [(false, Int64(3_000)), (true, 50)])
-    func `an election starts when the leader stops serving clients that reach it`(
-        isCutOff: Bool,
-        length: Int64
-    ) throws {
+    @Test(arguments: [false, true])
+    func `a leader that is followed leads, even while requests fail`(isCutOff: Bool) throws {
         var run = Run { time, _ in
             time < 2_000 ? .write() : time < 5_000 ? .timeout : .write(term: 3)
         }
@@ -143,7 +140,8 @@ private struct Run {
             2_000..<9_000
         )
         run.leads("n2", 3, at: 5_000)
-        #expect(run.course.elections.map(\.length) == [length * Run.millisecond])
+        #expect(run.course.elections.map(\.length) == [50 * Run.millisecond])
+        #expect(run.course.writes.outages.contains { $0.length >= 3_000 * Run.millisecond })
     }
 
     @Test func `empty deletes neither end an outage nor create one`() {

@@ -29,10 +29,18 @@ struct LoadRequests: Sendable {
             && !self.history.isDenied(operation)
     }
 
-    /// The time for which a request was open; one with an unknown outcome is taken to have timed out.
+    /// The time for which a request is known to have been open.
+    ///
+    /// The history has no time for the end of an unknown outcome. Any error but the client's timeout may have come at once.
     func wait(of operation: Operation) -> Range<Int64> {
-        let end =
-            operation.ret == .max ? min(operation.call + self.timeout, self.end) : operation.ret
+        var end = operation.ret
+        if end == .max {
+            let error = self.history.labels[Int(operation.error)].lowercased()
+            let hasTimedOut =
+                error.isEmpty
+                || ["deadline", "timeout"].contains { error.contains($0) }
+            end = min(operation.call + (hasTimedOut ? self.timeout : 1), self.end)
+        }
         return operation.call..<max(operation.call, end)
     }
 

@@ -69,7 +69,7 @@ struct OutageSearch {
         let lastMember = answers.last?.member ?? first.member
         let end = max(last.time.lowerBound, self.end, moments.last ?? .min)
         let gaps = zip([first.time.lowerBound] + moments, moments + [end]).map { $0..<$1 }
-        let failovers = Set(vacancies.compactMap { self.gap(of: $0, among: gaps) })
+        let failovers = Set(vacancies.flatMap { self.gaps(of: $0, among: gaps) })
         var outages: [Outage] = []
         var resolution: Int64 = 0
         for (index, gap) in gaps.enumerated() where !gap.isEmpty {
@@ -105,25 +105,36 @@ struct OutageSearch {
         self.majority?.pieces(of: time) ?? [time]
     }
 
-    /// The position of the gap that clients saw of a vacancy; nil if none of them tried in that time.
+    /// The positions of the gaps that clients saw of a vacancy; none if no client tried in that time.
     ///
-    /// Responses that are under way can still arrive after the loss of the leader, so it is the longest gap
-    /// until a later request is acknowledged.
-    private func gap(of vacancy: Range<Int64>, among gaps: [Range<Int64>]) -> Int? {
-        guard !self.tried.parts(of: vacancy).isEmpty else { return nil }
-        let later = self.acknowledged.countInFront { $0.time.lowerBound < vacancy.lowerBound }
-        let end = self.acknowledged[later...].first?.time.upperBound ?? .max
+    /// Clients see a vacancy one latency late, and responses that were under way divide it into several gaps.
+    /// The longest that reaches its end counts, and so does every other that is clearly inside it.
+    private func gaps(of vacancy: Range<Int64>, among gaps: [Range<Int64>]) -> [Int] {
+        guard !self.tried.parts(of: vacancy).isEmpty else { return [] }
+        let end = vacancy.upperBound + self.latency(after: vacancy.upperBound)
         let first = gaps.countInFront { $0.upperBound <= vacancy.lowerBound }
-        return gaps.indices[first...].prefix { gaps[$0].lowerBound < end }
-            .max { gaps[$0].count < gaps[$1].count }
+        let seen = gaps.indices[first...].prefix { gaps[$0].lowerBound < end }
+            .map { (index: $0, tried: self.tried.parts(of: gaps[$0])) }
+            .filter { $0.tried.first?.lowerBound ?? .max < end }
+        let longest = seen.filter { gaps[$0.index].upperBound >= vacancy.upperBound }
+            .max { $0.tried.length < $1.tried.length }?.index
+        return seen.filter {
+            $0.index == longest || $0.tried.parts(of: vacancy).length > Leaderships.resolution
+        }.map(\.index)
     }
 
     private func isUnusual(_ gap: Range<Int64>, at member: Int16) -> Bool {
         guard gap.count > History.canaryInterval, let own = self.byMember[member] else {
             return false
         }
+        let ordinary = History.canaryInterval + 2 * self.latency(after: gap.upperBound)
         var first = own.countInFront { $0.time.lowerBound < gap.lowerBound }
-        while first > 0, own[first - 1].time.upperBound > gap.lowerBound { first -= 1 }
+        // A request that failed, and was overdue while others were served, was lost before the gap.
+        while let earlier = own[..<first].last, earlier.time.upperBound > gap.lowerBound,
+            earlier.isAcknowledged || earlier.time.lowerBound >= gap.lowerBound - ordinary
+        {
+            first -= 1
+        }
         let last = own.countInFront { $0.time.lowerBound < gap.upperBound }
         guard first < last else { return false }
         let inVain = gap.upperBound - max(gap.lowerBound, own[first].time.lowerBound)
@@ -132,14 +143,16 @@ struct OutageSearch {
             Self.failureRate(of: own[last...].prefix(Self.failureSamples))
         )
         let chance = own[first..<last].reduce(1.0) { chance, _ in chance * rate }
-        return inVain > History.canaryInterval + 2 * self.latency(after: gap.upperBound)
-            && chance < Self.chanceMax
+        return inVain > ordinary && chance < Self.chanceMax
     }
 
     /// The latency of the requests that follow a gap, which did not wait for its end; 0 without any.
+    ///
+    /// At the end of the load, it is that of the last requests.
     private func latency(after time: Int64) -> Int64 {
         let next = self.acknowledged.countInFront { $0.time.lowerBound < time }
-        let times = self.acknowledged[next...].prefix(Self.latencySamples).map {
+        let first = max(0, min(next, self.acknowledged.count - Self.latencySamples))
+        let times = self.acknowledged[first...].prefix(Self.latencySamples).map {
             Int64($0.time.count)
         }
         return times.isEmpty ? 0 : times.sorted().percentile(50)

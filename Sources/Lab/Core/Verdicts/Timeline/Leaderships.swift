@@ -33,6 +33,7 @@ struct Leaderships {
     private let timeline: RunTimeline
     private let states: ClusterStates
     private let end: Int64
+    private let isOfExistingCluster: Bool
     /// The longest time for which a member follows a leader that it does not hear; nil if it is unknown.
     private let followerPatience: Int64?
     /// The times in which the lab had asked for a transfer of the leadership.
@@ -52,6 +53,7 @@ struct Leaderships {
         self.timeline = timeline
         self.states = states
         self.end = end
+        self.isOfExistingCluster = history.isOfExistingCluster
         self.followerPatience = RecordedSetup(of: history).electionTimeout.map { 2 * $0 }
         self.transfers = faults.filter(\.isLeaderTransfer).map { $0.window(until: end) }.merged
         self.requests = history.operations.filter {
@@ -135,34 +137,40 @@ struct Leaderships {
             let served = self.lastServed(by: leader, before: time.upperBound) ?? .min
             return min(max(time.lowerBound, served), time.upperBound)..<time.upperBound
         }
-        var periods = (unable + unserved).merged.gaps(in: term)
-        // A leader that returns is still named for a moment by members that were polled before they left it.
-        func isEvidence(_ time: Range<Int64>) -> Bool {
-            time.lowerBound == term.lowerBound || time.count >= Self.resolution
-                || time.upperBound == self.end
+        // A leader that returns is still named for one poll by members that were asked before they left it.
+        var periods = (unable + unserved).merged.gaps(in: term).filter {
+            $0.lowerBound == term.lowerBound || $0.count > LeaderTracker.pollInterval
+                || $0.upperBound == self.end
         }
-        periods = periods.filter(isEvidence)
         if let last = periods.last, last.upperBound < self.end,
             !unable.merged.contains(time: last.upperBound)
         {
-            let loss = max(last.lowerBound, self.loss(of: leader, noticedAt: last.upperBound))
-            periods[periods.count - 1] = last.lowerBound..<loss
+            let loss = self.loss(of: leader, noticedAt: last.upperBound, nextStart: term.upperBound)
+            periods[periods.count - 1] = last.lowerBound..<max(last.lowerBound, loss)
         }
         let first =
             periods.first?.lowerBound == term.lowerBound ? [] : [term.lowerBound..<term.lowerBound]
-        return first + periods.filter(isEvidence)
+        return first + periods.filter { !$0.isEmpty || $0.lowerBound == term.lowerBound }
     }
 
-    /// The time at which a running and connected leader was lost.
+    /// The time at which a leader was lost that no exit, pause or cut explains.
     ///
-    /// A leader that hands over leads until then. One that stalls keeps its followers until their election
-    /// timeout, so its loss is the first request that it no longer served.
-    private func loss(of leader: Leadership, noticedAt time: Int64) -> Int64 {
+    /// That is when its followers left it, because a request can fail for many reasons while it leads. Only
+    /// where the lab cannot see its process does the first request that it no longer served date the loss.
+    private func loss(of leader: Leadership, noticedAt time: Int64, nextStart: Int64) -> Int64 {
         let served = self.lastServed(by: leader, before: time) ?? .min
         let lastPoll = max(served, time - LeaderTracker.pollInterval)
+        let isUnseen =
+            self.isOfExistingCluster
+            || self.timeline.spans(of: leader.member).contains {
+                $0.state == .unreachable && $0.time.overlaps(served..<max(served, nextStart))
+            }
+        // A whole election can fall between two polls.
+        guard isUnseen || time == nextStart else { return time }
         let handovers = [self.transfers, self.timeline.stops[leader.member, default: []]]
             .flatMap { $0.parts(of: lastPoll..<max(lastPoll, time) + 1) }
         if let request = handovers.map(\.lowerBound).min() { return request }
+        guard isUnseen else { return lastPoll }
         // A request that may not have reached the cluster says nothing about the leader.
         let unserved = self.requests[self.requests.countInFront { $0.call <= served }...]
             .prefix { $0.call < lastPoll }.first { !self.states.state(at: $0.call).hasClientFault }
