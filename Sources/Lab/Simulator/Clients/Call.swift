@@ -20,6 +20,7 @@ struct Call {
         case setup(Int, left: Int)
         case login(Int, user: String)
         case chore(ChoreKind)
+        case canary(process: Int32)
         /// The read of everything at the end, through one member.
         case final
     }
@@ -30,6 +31,8 @@ struct Call {
     var node: Int
     /// The life of the node's process when the request left.
     var life: UInt32
+    /// When the request left.
+    var sent: Int64
     var state = State.sent
     var message: CallMessage
     var operation: OperationID

@@ -142,6 +142,7 @@ extension World {
                 serial: 0,
                 node: node,
                 life: self.nodes[node].life,
+                sent: self.now,
                 message: message,
                 operation: operation
             )
@@ -324,7 +325,7 @@ extension World {
             self.release(number)
         case .client(let number) where self.history.leaseCall(of: call) != nil:
             self.leaseAnswered(number, call)
-        case .client, .final:
+        case .client, .canary, .final:
             guard let response = try? call.message.response(call.answer),
                 let answer = response.answer(symbols: &self.history.symbols)
             else {
@@ -333,12 +334,16 @@ extension World {
                     "n\(call.node + 1) sent an invalid response to \(call.message.shape.name)"
                 )
             }
+            self.recordAttempt(call, response: response)
             self.history.complete(call.operation, with: answer, at: self.now)
             self.answeredCall = max(
                 self.answeredCall,
                 self.history.operations[call.operation].call
             )
             self.note(answer.revision)
+            if case .canary(let process) = call.asker {
+                return self.completeCanary(process, result: .answered(answer))
+            }
             guard case .client(let number) = call.asker else {
                 self.finalReads -= 1
                 return
@@ -376,9 +381,13 @@ extension World {
             )
         )
         let isUnknown = rule.outcome == .unknown
+        self.recordAttempt(call, response: nil)
         switch call.asker {
         case .chore(let kind): self.choreFailed(kind, call, ending, isUnknown: isUnknown)
         case .setup(let number, _), .login(let number, _): self.prepared(number, call, ending)
+        case .canary(let process):
+            self.end(call, ending, isUnknown)
+            self.completeCanary(process, result: isUnknown ? .unknown : .failed)
         case .final:
             self.end(call, ending, isUnknown)
             self.readAgain(call)

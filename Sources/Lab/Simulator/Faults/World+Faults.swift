@@ -162,6 +162,7 @@ extension World {
             case .signal:
                 effect.restarts.append(node.place)
                 node.staysDown = true
+                self.recordSignal(to: node)
                 self.kill(node, cutsPower: false, restarts: false)
             case .stop:
                 effect.restarts.append(node.place)
@@ -172,6 +173,7 @@ extension World {
                 self.pause(node, for: nil)
             case .restart:
                 effect.struck.append(node.place)
+                self.recordSignal(to: node)
                 self.kill(node, cutsPower: false)
             }
         }

@@ -64,6 +64,8 @@ package final class Node {
     var reign = Reign()
     var stall = StallRecord()
     var lag: LagRecord?
+    /// Kept only in measured runs.
+    var allegiance = Allegiance()
     var renewals = RenewalRecord()
     package var commit: UInt64?
     package var install: StoredFile?

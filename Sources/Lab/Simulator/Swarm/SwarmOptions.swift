@@ -109,6 +109,8 @@ package struct SwarmOptions: Sendable {
 
     /// Whether the history also tells what processes, leaders, faults and messages did, for reports.
     package var recordsWorld = false
+    /// Whether the world keeps its `Truth`, and the history has the lab's records of processes and faults.
+    package var isMeasured = false
 
     /// What the world lies about; nil but for tests of the checks.
     package var sabotage: Sabotage?

@@ -17,6 +17,7 @@ extension World {
             node.fuseCutsPower = self.random.chance(0.5)
         }
         if node.release == .older, self.random.chance(0.3) { node.release = .newer }
+        if self.options.isMeasured { self.record(node, .started) }
         do throws(Node.StartFailure) {
             try node.start(&self.random)
         } catch {
@@ -30,7 +31,7 @@ extension World {
             core.commitIndex,
             at: self.now
         )
-        self.record(node, .ready)
+        if self.options.isMeasured { self.recordTruth() } else { self.record(node, .ready) }
         if let finding = self.logCheck.observe(place, core) { self.fail(finding) }
         node.lastTick = self.now
         node.isTickPlanned = true
@@ -66,9 +67,10 @@ extension World {
             node.core?.appliedIndex ?? 0,
             at: self.now
         )
+        if !node.isEnding { self.truth?.unplannedExits.append((node.name, self.now)) }
         self.dropHeld(node)
         node.crash(cutsPower: cutsPower, &self.random)
-        self.record(node, .killed)
+        self.record(node, self.options.isMeasured ? .exited : .killed)
         if wasUp {
             self.breakConnections(of: node)
             self.breakCalls(of: node)
@@ -119,6 +121,7 @@ extension World {
     func end(_ node: Node) {
         guard node.isAwake, !node.isEnding, let core = node.core else { return }
         node.isEnding = true
+        self.record(node, .stopping)
         core.request(CallTable.ending, .handOver)
         self.planTurn(node)
         self.plan(.end(Int32(node.place), life: node.life), within: 300_000_000)

@@ -28,6 +28,7 @@ extension World {
         self.phase = phase
         self.phaseBegan = self.now
         self.trace.began(phase, at: self.now)
+        if self.options.isMeasured, phase == .reading { self.record(RunPhase.final) }
     }
 
     private func lookAtFaults() {
@@ -36,7 +37,8 @@ extension World {
         let hasEnough = self.history.operations.count >= self.options.operations
         guard hasEnough || self.now >= 5 * self.options.faultPhase else { return }
         self.endFaults()
-        self.abandonSome()
+        // The lab would have no record of these faults.
+        if !self.options.isMeasured { self.abandonSome() }
         self.enter(.quorum)
     }
 
@@ -156,7 +158,7 @@ extension World {
 
     private func lookAtReading() {
         let patience = self.now - self.phaseBegan
-        if self.clients.contains(where: \.isOpen) {
+        if self.clients.contains(where: \.isOpen) || !self.canaryRequests.isEmpty {
             guard patience > self.options.recoveryTime else { return }
             return self.fail(.answeredInTime, "a client is still waiting for a response")
         }

@@ -17,15 +17,23 @@ extension World {
         )
     }
 
-    private func record(_ event: some RunEvent) {
+    func record(_ event: some RunEvent) {
         self.history.events.append(event.event(at: self.now))
     }
 
-    /// Tells what a member's process does now: `ready`, `paused`, `running`, `killed`.
+    /// Records what a member's process does now.
     func record(_ node: Node, _ state: MemberStateEvent.State) {
-        guard self.options.recordsWorld else { return }
+        guard self.options.recordsWorld || self.options.isMeasured else { return }
         self.record(MemberStateEvent(state, of: node.name))
         self.recordLeader()
+        self.recordTruth()
+    }
+
+    /// Records that the exit which follows is planned.
+    func recordSignal(to node: Node) {
+        guard self.options.isMeasured else { return }
+        node.isEnding = true
+        self.record(node, .killed)
     }
 
     /// Tells who leads, and who votes as far as the leader knows, if that is somebody else than before.
@@ -50,7 +58,9 @@ extension World {
     }
 
     func record(fault number: Int, _ effect: FaultEffect, isOver: Bool) {
-        guard self.options.recordsWorld, let fault = effect.fault else { return }
+        guard self.options.recordsWorld || self.options.isMeasured, let fault = effect.fault else {
+            return
+        }
         let links = effect.cuts.map { "n\($0.from + 1)>n\($0.to + 1)" }
         let delays = effect.delays.map { "n\($0.from + 1)>n\($0.to + 1)" }
         let clients = Set(effect.clientCuts).sorted().map { "n\($0 + 1)>clients" }

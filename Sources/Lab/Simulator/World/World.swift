@@ -52,6 +52,9 @@ package final class World {
     var calls = CallTable()
     var streams = WatchTable()
     var watches = WatchRegister()
+    var canary = Canary()
+    /// The canary's open requests, by their process numbers.
+    var canaryRequests: [Int32: Canary.Request] = [:]
 
     // What goes wrong, and what is done about it.
     var schedule: [ScheduledFault] = []
@@ -78,6 +81,8 @@ package final class World {
     var finalHash: UInt64 = 0
     /// What the whole history amounts to; nil until it is judged.
     package var judgement: Judgement?
+    /// Nil unless the run is measured.
+    var truth: Truth?
 
     package init(_ options: SwarmOptions) {
         self.options = options
@@ -86,6 +91,7 @@ package final class World {
             clients: options.clients,
             seed: self.random.next()
         )
+        if options.isMeasured { self.truth = Truth() }
         self.found()
         self.addClients()
         self.planFaults()
@@ -184,6 +190,7 @@ package final class World {
         self.digest.mix(event.number)
         self.trace.event(event, at: time)
         self.handle(event)
+        if self.options.isMeasured { self.recordTruth(after: event) }
     }
 
     /// Notes the first thing that must not be.

@@ -1,0 +1,148 @@
+import Basics
+import Faults
+import Histories
+import ReplicaCore
+import Verdicts
+
+/// A simulated run, both as the lab would record it and as it really was.
+///
+/// The history has only what the lab can see: requests, the states of processes, the records of its own
+/// faults, and the leaders that status polls find.
+package struct MeasuredRun {
+    package let result: SimulationResult
+    package let truth: Truth
+
+    /// Runs the options of `SwarmOptions(measured:)` to their end.
+    package init(_ options: SwarmOptions, hasCanary: Bool) {
+        let world = World(options)
+        var lab = SimulatedLab(world, hasCanary: hasCanary)
+        lab.run()
+        guard let truth = world.truth else {
+            preconditionFailure("the options of seed \(options.seed) are not measured")
+        }
+        self.truth = truth
+        self.result = SimulationResult(of: world, traceLines: 40)
+    }
+}
+
+/// What the lab does beside the workload: status polls, the canary and disk faults.
+private struct SimulatedLab {
+    private enum Action {
+        case poll(Node)
+        case canary(Node, isWrite: Bool)
+        case breakDisk(Node, isFull: Bool)
+        case healDisk(FaultRecord)
+    }
+
+    /// How long a new process may listen without answering, in nanoseconds.
+    private static let startTimeMax: Int64 = 200_000_000
+
+    private let world: World
+    private var random: SeededRandom
+    private var agenda = Heap<(time: Int64, action: Action)>()
+    private var tracker: LeaderTracker
+    /// For each node, the last life that a poll found, and from when it answers; nil once it has.
+    private var starts: [(life: UInt32?, readyAt: Int64?)]
+
+    init(_ world: World, hasCanary: Bool) {
+        let options = world.options
+        self.world = world
+        self.random = SeededRandom(seed: options.seed ^ 0x4C41_42)
+        self.tracker = LeaderTracker(members: world.nodes.map(\.name))
+        self.starts = world.nodes.map { _ in (nil, nil) }
+        let electionTimeout = 1_000 * options.electionTicks / options.ticksPerSecond
+        world.history.header += [
+            .init("clientTimeout", "\(options.clientTimeout)"),
+            .init("election-timeout", "\(electionTimeout)"),
+        ]
+        let spacing = History.canaryInterval / Int64(2 * world.nodes.count)
+        for node in world.nodes {
+            self.plan(.poll(node), at: self.random.upTo(LeaderTracker.pollInterval))
+            guard hasCanary else { continue }
+            let start = 200_000_000 + 2 * spacing * Int64(node.place)
+            self.plan(.canary(node, isWrite: true), at: start)
+            self.plan(.canary(node, isWrite: false), at: start + spacing)
+        }
+        for node in world.nodes where self.random.chance(0.15) {
+            self.plan(
+                .breakDisk(node, isFull: self.random.chance(0.5)),
+                at: options.faultPhase / 8 + self.random.upTo(options.faultPhase / 2)
+            )
+        }
+    }
+
+    mutating func run() {
+        let world = self.world
+        while world.violation == nil, world.phase != .over,
+            let (time, action) = self.agenda.pop(by: { $0.time < $1.time })
+        {
+            world.run(for: time - world.now)
+            self.perform(action)
+        }
+        if world.violation == nil { world.judge() }
+    }
+
+    private mutating func plan(_ action: Action, at time: Int64) {
+        self.agenda.push((time, action)) { $0.time < $1.time }
+    }
+
+    private mutating func perform(_ action: Action) {
+        let now = self.world.now
+        switch action {
+        case .poll(let node):
+            self.poll(node)
+            self.plan(action, at: now + LeaderTracker.pollInterval)
+        case .canary(let node, let isWrite):
+            guard self.world.phase.rawValue < World.Phase.reading.rawValue else { return }
+            self.world.sendCanary(isWrite: isWrite, to: node)
+            self.plan(action, at: now + History.canaryInterval)
+        case .breakDisk(let node, let isFull):
+            let words = isFull ? "full-disk \(node.name)" : "slow-disk \(node.name) forever"
+            guard let fault = try? Fault(parsing: words) else {
+                preconditionFailure("\(words) is not a fault")
+            }
+            let end = now + 1 + self.random.upTo(self.world.options.faultPhase / 3)
+            if isFull { node.fullUntil = end } else { node.stalledUntil = end }
+            let record = FaultRecord(
+                id: self.world.schedule.count + 1 + node.place,
+                fault: fault,
+                resolved: [node.name],
+                requestedStart: now,
+                effectiveStart: now
+            )
+            self.note(record)
+            self.plan(.healDisk(record), at: end)
+        case .healDisk(var record):
+            (record.requestedEnd, record.effectiveEnd) = (now, now)
+            self.note(record)
+        }
+    }
+
+    private func note(_ record: FaultRecord) {
+        self.world.record(FaultStateEvent(record, origin: 0))
+        self.world.recordTruth()
+    }
+
+    private mutating func poll(_ node: Node) {
+        let before = (self.tracker.leader, self.tracker.term)
+        self.tracker.take(self.answer(of: node), from: node.name)
+        guard before != (self.tracker.leader, self.tracker.term) else { return }
+        self.world.record(LeaderEvent(member: self.tracker.leader ?? "", term: self.tracker.term))
+    }
+
+    /// As etcd, a member does not answer while it starts or stops.
+    private mutating func answer(of node: Node) -> LeaderTracker.Answer {
+        guard let core = node.core else { return .down }
+        let now = self.world.now
+        if self.starts[node.place].life != node.life {
+            self.starts[node.place] = (node.life, now + self.random.upTo(Self.startTimeMax))
+        }
+        guard !node.isPaused, !node.isEnding else { return .silent }
+        if let readyAt = self.starts[node.place].readyAt {
+            guard now >= readyAt else { return .silent }
+            self.starts[node.place].readyAt = nil
+            self.world.record(node, .ready)
+        }
+        return .status(leader: core.leader == 0 ? nil : "n\(core.leader)", term: core.term)
+    }
+}

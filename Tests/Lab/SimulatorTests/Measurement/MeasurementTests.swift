@@ -1,0 +1,36 @@
+import Platform
+import Simulator
+import Testing
+
+/// The lab's time figures, compared with what the simulator knows.
+@Suite struct MeasurementTests {
+    /// `scripts/accept elections` asks for 500 seeds.
+    private static var seeds: Range<UInt64> {
+        let first = Environment.get("TERN_MEASURED_FIRST").flatMap { UInt64($0) } ?? 1
+        return first..<first + (Environment.get("TERN_MEASURED_SEEDS").flatMap { UInt64($0) } ?? 8)
+    }
+
+    @Test func `elections and outages agree with the simulator's truth`() {
+        var tallies: [Bool: Tally] = [:]
+        for seed in Self.seeds {
+            let hasCanary = seed % 2 == 1
+            let run = MeasuredRun(SwarmOptions(measured: seed), hasCanary: hasCanary)
+            guard run.result.violation == nil, let course = run.result.judgement?.course else {
+                Issue.record("seed \(seed): \(run.result.violation?.sentence ?? "not judged")")
+                continue
+            }
+            if run.result.isUndecided {
+                print("seed \(seed) is undecided: \(run.result.judgement?.outcome.undecided ?? [])")
+            }
+            var comparison = TruthComparison(course, with: run, hasCanary: hasCanary)
+            comparison.compare(counting: &tallies[hasCanary, default: Tally()])
+            for difference in comparison.differences { Issue.record("seed \(seed): \(difference)") }
+        }
+        let (with, without) = (tallies[true] ?? Tally(), tallies[false] ?? Tally())
+        print("odd seeds, with the canary: \(with)\neven seeds, without it: \(without)")
+        #expect(with.undecided <= without.undecided)
+        for tally in [with, without] {
+            #expect(min(tally.elections, tally.outages) >= Self.seeds.count / 4)
+        }
+    }
+}

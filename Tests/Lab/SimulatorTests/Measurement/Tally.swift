@@ -1,0 +1,38 @@
+/// What the comparisons of many runs covered, and their greatest errors in nanoseconds.
+struct Tally: CustomStringConvertible {
+    var elections = 0
+    var vacancies = 0
+    var outages = 0
+    var quorumGaps = 0
+    var exits = 0
+    var undecided = 0
+    /// The times without a commit that a late acknowledgement of an earlier commit divides.
+    var dividedOutages = 0
+    /// With a quorum: the time without a leader, and the time in which the definition allows both answers.
+    var leaderless: Int64 = 0
+    var doubt: Int64 = 0
+    /// The lab's length less the true one.
+    var vacancyErrors: [Int64] = []
+    var outageErrors: [Int64] = []
+    /// The resolutions that the lab stated for writes.
+    var resolutions: [Int64] = []
+
+    var description: String {
+        """
+        \(self.elections) elections among \(self.vacancies) times without a leader \
+        (errors \(Self.spread(self.vacancyErrors))), \(self.outages) outages \
+        (errors \(Self.spread(self.outageErrors)); resolutions \(Self.spread(self.resolutions))), \
+        \(self.dividedOutages) divided by late acknowledgements, \
+        \(self.leaderless.milliseconds) without a leader, \(self.doubt.milliseconds) in doubt, \
+        \(self.quorumGaps) times without a quorum, \(self.exits) unplanned exits, \
+        \(self.undecided) undecided runs
+        """
+    }
+
+    private static func spread(_ times: [Int64]) -> String {
+        let times = times.sorted()
+        guard let least = times.first, let most = times.last else { return "none" }
+        return "\(least.milliseconds) to \(most.milliseconds),"
+            + " median \(times[times.count / 2].milliseconds)"
+    }
+}

@@ -1,0 +1,112 @@
+import Simulator
+import Verdicts
+
+/// Compares the figures of one run with its truth, in both directions.
+struct TruthComparison {
+    var differences: [String] = []
+
+    let course: RunCourse
+    let truth: Truth
+    let result: SimulationResult
+    let hasCanary: Bool
+    /// From the lab's first leader to the end. A real run starts with a leader.
+    let window: Range<Int64>
+    let quorum: Periods
+    let leaderless: Periods
+    /// The times in which the definition allows both a leader and none.
+    let doubt: Periods
+
+    init(_ course: RunCourse, with run: MeasuredRun, hasCanary: Bool) {
+        let start = course.timeline.leaders.first { !$0.member.isEmpty }?.time.lowerBound ?? 0
+        self.course = course
+        self.truth = run.truth
+        self.result = run.result
+        self.hasCanary = hasCanary
+        self.window = start..<course.duration
+        self.quorum = Periods(run.truth.periods(in: 0..<Int64.max, where: \.hasQuorum))
+        self.leaderless = Periods(run.truth.periods(in: self.window) { $0.leader == nil })
+        self.doubt = Periods(run.truth.periods(in: self.window, where: \.isLeaderInDoubt))
+    }
+
+    mutating func compare(counting tally: inout Tally) {
+        self.compareQuorum(&tally)
+        self.compareExits(&tally)
+        self.compareLeaders(&tally)
+        self.compareVacancies(&tally)
+        self.compareOutages(of: .write, &tally)
+        self.compareOutages(of: .read, &tally)
+        if self.result.isUndecided { tally.undecided += 1 }
+    }
+
+    /// The events of processes and faults are exact, so the quorum has no tolerance.
+    private mutating func compareQuorum(_ tally: inout Tally) {
+        let real = Periods([self.window]).without(self.quorum)
+        let found = Periods(self.course.majority.gaps).within(self.window)
+        tally.quorumGaps += real.all.count
+        if found.all != real.all {
+            self.differences.append("quorum: none in \(found), but really in \(real)")
+        }
+    }
+
+    private mutating func compareExits(_ tally: inout Tally) {
+        let real = self.truth.unplannedExits.map { "\($0.member) at \($0.time)" }.sorted()
+        let found = self.course.exits.map { "\($0.process) at \($0.time)" }.sorted()
+        tally.exits += real.count
+        if found != real { self.differences.append("exits: \(found), but really \(real)") }
+    }
+
+    /// Every election names a real winner, and every leader that lasted for the resolution has its election.
+    private mutating func compareLeaders(_ tally: inout Tally) {
+        let real = self.truth.winners
+        var found = Set(self.course.timeline.leaders.prefix(1).map(\.term))
+        for election in self.course.elections {
+            guard let term = election.term else { continue }
+            tally.elections += 1
+            let isReal = real.contains { $0.term == term && $0.member == election.newLeader }
+            if !found.insert(term).inserted || !isReal {
+                self.differences.append("invented election: term \(term) in \(election.time.text)")
+            }
+        }
+        for leader in real.sorted(by: { $0.term < $1.term }) where !found.contains(leader.term) {
+            let time = Periods(self.truth.periods(in: self.window) { $0.leader == leader })
+                .without(self.doubt)
+            if time.longest > self.course.electionResolution {
+                self.differences.append("missed election: term \(leader.term), led in \(time)")
+            }
+        }
+    }
+
+    /// Compares each group of vacancies that touch each other, real ones and the lab's.
+    ///
+    /// A group usually has one of each. A leader or a vacancy below the resolution may be missing from it.
+    private mutating func compareVacancies(_ tally: inout Tally) {
+        let resolution = self.course.electionResolution
+        let vacancies = self.course.vacancies
+        tally.vacancies += vacancies.count
+        let judged = self.quorum.without(self.doubt)
+        tally.leaderless += self.leaderless.within(judged).length
+        tally.doubt += self.doubt.within(self.quorum).length
+        let all = vacancies.map(\.time) + self.leaderless.all + self.doubt.all
+        for group in Periods(all.map { $0.widened(by: resolution / 2) }).all {
+            let found = vacancies.filter { group.contains($0.time.lowerBound) }
+            let (times, real) = (Periods(found.map(\.time)), self.leaderless.within(group))
+            let counted = Periods(found.flatMap(\.counted)).without(self.doubt)
+            let note = "\(times), really \(real), of which \(real.within(judged)) count"
+            let error = counted.length - real.within(judged).length
+            let possible = Periods(real.all + self.doubt.within(group).all)
+            let count = Int64(max(found.count, possible.all.count))
+            if found.count == 1, count == 1 { tally.vacancyErrors.append(error) }
+            if possible.all.isEmpty {
+                self.differences.append("invented vacancy: \(note)")
+            } else if real.within(judged).without(counted).longest > resolution {
+                self.differences.append("missed vacancy: \(note)")
+            } else if counted.without(real).longest > resolution {
+                self.differences.append("vacancy with a leader: \(note)")
+            } else if abs(error) > count * resolution {
+                self.differences.append("vacancy is off by \(error.milliseconds): \(note)")
+            } else if error > count * (found.map(\.error).max() ?? 0) {
+                self.differences.append("vacancy exceeds its stated error: \(note)")
+            }
+        }
+    }
+}
