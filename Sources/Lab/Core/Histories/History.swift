@@ -93,7 +93,7 @@ public struct History: Sendable {
     /// The process number of the first final read.
     package static let firstFinalReadProcess: Int32 = 1_000_000_000
     /// The process number of the canary's first request.
-    package static let firstCanaryProcess: Int32 = 1_500_000_000
+    package static let firstCanaryProcess: Int32 = 2_000_000_000
     /// The time between two of the canary's writes to one member, and between two reads, in nanoseconds.
     package static let canaryInterval: Int64 = 100_000_000
     /// Process numbers from this one on belong to the lab or the simulator, not to a client.

@@ -262,6 +262,13 @@ private struct Run {
         #expect(try run.result("writeOutage.p50=500ms").status == .violated)
     }
 
+    @Test func `a gap above the limit is an outage, although every write is slow then`() throws {
+        let run = Run { time, _ in
+            .write(after: (5_000..<15_000).contains(time) ? 6_000 - (time - 5_000) % 3_000 : 1)
+        }
+        #expect(try run.result("writeOutage=2s").status == .violated)
+    }
+
     @Test func `a load balancer with one dead backend has only its real outage`() {
         var random = SeededRandom(seed: 1)
         let run = Run(every: 33) { time, member in

@@ -29,6 +29,8 @@ import Verdicts
                 fields: [.init("member", "n2"), .init("term", "3")]
             ),
             .init(time: 8 * second, name: "fault", fields: fault),
+            MemberStateEvent(.killed, of: "n1").event(at: second),
+            MemberStateEvent(.started, of: "n1").event(at: 8 * second),
         ]
         return history
     }
@@ -54,7 +56,7 @@ import Verdicts
         }
         #expect(!text.contains("No fault"), "\(text)")
         for start in [
-            "OPERATION NEW", "restore a.db new cluster 6.53 s ", "after the restore 30.0 ms ",
+            "OPERATION NEW", "restore a.db new cluster 6.52 s ", "after the restore 30.0 ms ",
         ] {
             #expect(lines.contains { $0.hasPrefix(start) }, "\(text)")
         }

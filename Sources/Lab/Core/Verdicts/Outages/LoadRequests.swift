@@ -37,7 +37,7 @@ struct LoadRequests: Sendable {
         if end == .max {
             let error = self.history.labels[Int(operation.error)].lowercased()
             let hasTimedOut =
-                error.isEmpty
+                error.isEmpty || error == "timed out"
                 || ["deadline", "timeout"].contains { error.contains($0) }
             end = min(operation.call + (hasTimedOut ? self.timeout : 1), self.end)
         }

@@ -31,6 +31,8 @@ struct OutageSearch {
     private let tried: [Range<Int64>]
     /// The time until which every member had a request to answer.
     private let end: Int64
+    /// A gap above the run's limit is ordinary only if the cluster's usual latency explains it.
+    private let ordinaryMax: Int64
     /// Nil for serializable reads, which need no quorum.
     private let majority: MajorityTime?
 
@@ -55,6 +57,13 @@ struct OutageSearch {
             uniquingKeysWith: max
         )
         self.end = lastWaits.values.min() ?? .min
+        let limit =
+            wanted == .write ? Expectations.recorded(in: history)?.expectations.writeOutage : nil
+        let latencies = limit == nil ? [] : self.acknowledged.map { Int64($0.time.count) }.sorted()
+        self.ordinaryMax = max(
+            limit ?? .max,
+            Self.ordinaryGap(atLatency: latencies.isEmpty ? 0 : latencies.percentile(25))
+        )
         self.majority = wanted == .serializableRead ? nil : majority
     }
 
@@ -123,11 +132,18 @@ struct OutageSearch {
         }.map(\.index)
     }
 
+    private static func ordinaryGap(atLatency latency: Int64) -> Int64 {
+        History.canaryInterval + 2 * latency
+    }
+
     private func isUnusual(_ gap: Range<Int64>, at member: Int16) -> Bool {
         guard gap.count > History.canaryInterval, let own = self.byMember[member] else {
             return false
         }
-        let ordinary = History.canaryInterval + 2 * self.latency(after: gap.upperBound)
+        let ordinary = min(
+            self.ordinaryMax,
+            Self.ordinaryGap(atLatency: self.latency(after: gap.upperBound))
+        )
         var first = own.countInFront { $0.time.lowerBound < gap.lowerBound }
         // A request that failed, and was overdue while others were served, was lost before the gap.
         while let earlier = own[..<first].last, earlier.time.upperBound > gap.lowerBound,

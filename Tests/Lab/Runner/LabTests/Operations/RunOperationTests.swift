@@ -26,7 +26,7 @@ import Verdicts
         let history = try await shell.run(store: "tern")
         #expect(history.faults.map(\.fault.kind) == [.backup, .replace, .compact, .restore])
         #expect(history.faults.allSatisfy { $0.outcome == .effective })
-        let compaction = try #require(history.operations.first { $0.process >= 1_500_000_000 })
+        let compaction = try #require(history.operations.first { $0.kind == .compaction })
         #expect(history.faults[2].window(until: .max).contains(compaction.call))
         let restore = try #require(Judgement(of: history, held: .unspoken).restores.first)
         #expect(restore.restore.backupTime != nil && !restore.lostWrites.isEmpty)
