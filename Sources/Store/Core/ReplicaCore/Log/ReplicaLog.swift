@@ -70,7 +70,12 @@ public struct ReplicaLog: Sendable {
     /// That is when a leader wrote to it. The only member of a cluster leads itself, and nobody else has a
     /// part before it adds somebody.
     public var lastFounding: UInt64? {
-        if self.origin == .restored, self.entries.isEmpty { return self.snapshotIndex }
+        if self.origin == .restored {
+            let isAlone =
+                self.snapshot.metadata.confState.voters.count == 1
+                && self.entries.allSatisfy { $0.type == .normal }
+            return self.entries.isEmpty || isAlone ? self.snapshotIndex : nil
+        }
         guard self.snapshotIndex == 0 else { return nil }
         let founding = self.entries.prefix { $0.term == NewCluster.term }
         let rest = self.entries.dropFirst(founding.count)

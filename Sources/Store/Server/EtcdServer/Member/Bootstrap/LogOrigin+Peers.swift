@@ -9,15 +9,23 @@ extension LogOrigin {
         self.init(rawValue: response.header(Self.header) ?? "")
     }
 
+    static let wholeRestore =
+        "to lose all of the cluster's writes that are not in the backup, stop every member first, "
+        + "and then restore each"
+
     /// The error of a member of this origin whose cluster has the other one.
+    ///
+    /// The peer that answered may have missed this member's first start, so only the operator can rule it out.
     func mismatch(in directory: String) -> String {
         switch self {
         case .empty:
-            "the cluster was restored from a backup, but \(directory) was not: empty it and restore "
-                + "the same backup there, or \(StopReason.replacement)"
+            "the cluster was restored from a backup, but \(directory) was not: if this member has "
+                + "run since then, a restore would lose acknowledged writes, so "
+                + "\(StopReason.replacement); if it has not, empty the directory and restore that "
+                + "backup into it"
         case .restored:
             "\(directory) was restored from a backup, but the other members run without its data: "
-                + "stop them, and restore the same backup on every member"
+                + "\(StopReason.replacement); \(Self.wholeRestore)"
         }
     }
 }

@@ -26,7 +26,8 @@ struct Founding {
 /// A member whose unit names nobody else asks as well, until it has added somebody: who speaks to it before
 /// knows it from a cluster that grew without this log.
 ///
-/// The answer also keeps restored and empty members apart; see `LogOrigin`.
+/// A freshly restored member is a founder too. The answer also keeps restored and empty members apart; see
+/// `LogOrigin`.
 extension Member {
     /// How many messages of one peer wait for its answer; raft repeats what is dropped.
     private static let heldMax = 64
@@ -79,18 +80,17 @@ extension Member {
         if let origin = self.founding?.origin {
             // The next message asks again.
             guard let response, let members = PeerSurvey.members(response) else { return }
+            if let own = members.first(where: { $0.id == self.core.id }),
+                let refusal = StartQuestions.refusal(of: own, origin, self.configuration)
+            {
+                return self.fail(refusal)
+            }
             if let other = LogOrigin(response), other != origin {
                 // The empty member exits, unless its cluster already serves.
                 guard origin == .empty || members.contains(where: { !$0.clientURLs.isEmpty }) else {
                     return
                 }
                 return self.fail(origin.mismatch(in: self.configuration.dataDirectory))
-            }
-            let own = members.first { $0.id == self.core.id }
-            if origin == .empty,
-                let refusal = own.flatMap({ StartQuestions.refusal(of: $0, self.configuration) })
-            {
-                return self.fail(refusal)
             }
             self.founding?.heeded.insert(id)
         }

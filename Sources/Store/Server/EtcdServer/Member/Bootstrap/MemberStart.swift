@@ -227,6 +227,10 @@ struct MemberStart {
         let members = try log.members(over: try LMDBBackend(database))
         try self.checkDirectory(isOf: recovered.metadata.nodeID, members)
         var steps: [DiskStep] = []
+        if log.lastFounding != nil, !self.configuration.forcesNewCluster {
+            self.listener.turnAway()
+            try self.questions.mayResumeFounding(recovered.metadata, log.origin, members)
+        }
         try self.beginAgain(&log, recovered.metadata, into: &steps)
         if self.configuration.forcesNewCluster {
             try self.questions.mayGoOnAlone(recovered.metadata, members)

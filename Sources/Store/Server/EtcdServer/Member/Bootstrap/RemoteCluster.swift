@@ -5,6 +5,7 @@ import NIOCore
 import NIOHTTP1
 import PeerTransport
 import ReplicaCore
+import Storage
 
 /// The cluster that a member is to join, as its members describe it.
 struct RemoteCluster {
@@ -31,7 +32,10 @@ struct RemoteCluster {
             )
         }
         try self.checkVersion(answer.url, configuration, loop)
-        return try self.match(configuration, answer.clusterID, answer.members)
+        let found = try self.match(configuration, answer.clusterID, answer.members)
+        let joiner = WALMetadata(nodeID: found.ownID, clusterID: found.clusterID)
+        try StartQuestions.checkNeverStarted(joiner, .empty, survey, configuration)
+        return found
     }
 
     private static func match(
@@ -51,11 +55,6 @@ struct RemoteCluster {
                 "error validating peerURLs \(initial.text): unmatched member while checking PeerURLs "
                     + "(\(configuration.name))"
             )
-        }
-        if let known = remote.first(where: { $0.id == own.id }),
-            let refusal = StartQuestions.refusal(of: known, configuration)
-        {
-            throw ProgramError(refusal)
         }
         return RemoteCluster(clusterID: clusterID, ownID: own.id, members: members)
     }

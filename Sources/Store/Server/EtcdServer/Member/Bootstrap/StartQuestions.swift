@@ -28,9 +28,8 @@ struct StartQuestions {
     func mayFound(_ founded: WALMetadata) throws {
         let own = self.configuration.advertisePeerURLs.map(\.text)
         let others = self.configuration.initialCluster.peerURLs(besides: self.configuration.name)
-        let timeout = min(Self.founderPatience, self.configuration.peerTimeoutMilliseconds)
-        let urls = others.compactMap { try? MemberURL(peer: $0) }
-        let survey = try self.survey(urls, timeout)
+        let survey = try self.surveyBriefly(others)
+        try Self.checkNeverStarted(founded, .empty, survey, self.configuration)
         let replaced = self.clustersWithAnotherToken(survey.answers)
         for answer in survey.answers {
             let known =
@@ -46,7 +45,7 @@ struct StartQuestions {
                 continue
             }
             if let known {
-                if let refusal = Self.refusal(of: known, self.configuration) {
+                if let refusal = Self.refusal(of: known, .empty, self.configuration) {
                     throw ProgramError(refusal)
                 }
                 if founded == WALMetadata(nodeID: known.id, clusterID: answer.clusterID) {
@@ -73,6 +72,33 @@ struct StartQuestions {
         )
     }
 
+    /// Refuses a log that no leader has written to, if a peer knows that this member has started before.
+    ///
+    /// Such a log is new or freshly restored, so it lacks what the member acknowledged.
+    func mayResumeFounding(
+        _ own: WALMetadata,
+        _ origin: LogOrigin,
+        _ members: [ClusterMember]
+    ) throws {
+        let others = members.filter { $0.id != own.nodeID }.flatMap(\.peerURLs)
+        try Self.checkNeverStarted(own, origin, self.surveyBriefly(others), self.configuration)
+    }
+
+    /// Throws if any member of the cluster has seen this one start; another may lag behind.
+    static func checkNeverStarted(
+        _ own: WALMetadata,
+        _ origin: LogOrigin,
+        _ survey: PeerSurvey,
+        _ configuration: ServerConfiguration
+    ) throws(ProgramError) {
+        let members = survey.answers.filter { $0.clusterID == own.clusterID }.flatMap(\.members)
+        for known in members where known.id == own.nodeID {
+            if let refusal = self.refusal(of: known, origin, configuration) {
+                throw ProgramError(refusal)
+            }
+        }
+    }
+
     /// The IDs of the clusters that were provably bootstrapped with another token than this member's.
     ///
     /// The default token never counts as another: a member that joined often has none configured.
@@ -87,11 +113,19 @@ struct StartQuestions {
     /// it never started, as one that was just added.
     static func refusal(
         of known: ClusterMember,
+        _ origin: LogOrigin,
         _ configuration: ServerConfiguration
     ) -> String? {
         guard !known.clientURLs.isEmpty else { return nil }
-        return "member \(String(known.id, radix: 16)) has already been bootstrapped, but "
-            + "\(configuration.dataDirectory) has none of its data: \(StopReason.replacement)"
+        let start =
+            "member \(String(known.id, radix: 16)) has already been bootstrapped, but "
+            + configuration.dataDirectory
+        switch origin {
+        case .empty: return "\(start) has none of its data: \(StopReason.replacement)"
+        case .restored:
+            return "\(start) has only a restored backup: \(StopReason.replacement); "
+                + LogOrigin.wholeRestore
+        }
     }
 
     /// Refuses to go on alone while others of the cluster run: both would acknowledge writes under one
@@ -120,6 +154,13 @@ struct StartQuestions {
         throw ProgramError(
             "\(silent) accepts connections but does not report whether it is running; "
                 + "start again when it responds or is stopped"
+        )
+    }
+
+    private func surveyBriefly(_ urls: [String]) throws -> PeerSurvey {
+        try self.survey(
+            urls.compactMap { try? MemberURL(peer: $0) },
+            min(Self.founderPatience, self.configuration.peerTimeoutMilliseconds)
         )
     }
 
