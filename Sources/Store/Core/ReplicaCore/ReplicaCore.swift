@@ -149,7 +149,7 @@ public final class ReplicaCore<Store: Backend> {
         self.appliedTerm = metadata.term
         let state = log.state(applied: index, term: term)
         self.raft = Self.raft(options, log, state, (index, term))
-        self.log = LogWriting(log, state, snapshotsKept: options.snapshotsKept)
+        self.log = LogWriting(log, state, options)
         self.commits = Commits(index: index, term: term)
         self.snapshots = Snapshots(index: metadata.index)
         // It may have ended between the lowered version and the snapshot that follows it.

@@ -34,8 +34,10 @@ public struct ReplicaOptions: Sendable {
     ///
     /// The database's size is added: a link that is faster than the writes falls behind by less than that.
     public var retainedBytesMax = 256 << 20
-    /// How many snapshot files stay, and the log behind the oldest of them; `--max-snapshots`.
+    /// How many snapshot files stay; `--max-snapshots`.
     public var snapshotsKept = 5
+    /// How many WAL segments stay, unless the newest snapshot needs more; `--max-wals`.
+    public var segmentsKept = Int.max
     /// How large a request may be, in bytes of its entry; `--max-request-bytes`.
     public var requestBytesMax = 1_572_864
     /// How many operations a transaction may have; `--max-txn-ops`.
@@ -128,6 +130,7 @@ public struct ReplicaOptions: Sendable {
         if self.ticksPerSecond < 1 { return "\(self.ticksPerSecond) ticks a second" }
         if self.snapshotCount < 1 { return "a snapshot every \(self.snapshotCount) entries" }
         if self.snapshotsKept < 1 { return "\(self.snapshotsKept) snapshots to keep" }
+        if self.segmentsKept < 1 { return "\(self.segmentsKept) segments to keep" }
         if self.sliceRows < 1 || self.sliceBytes < 1 {
             return "turns that examine \(self.sliceRows) records and \(self.sliceBytes) bytes"
         }

@@ -2,6 +2,8 @@ import EtcdAPI
 import MVCC
 import Raft
 import ReplicaCore
+import Simulator
+import Storage
 import Testing
 
 @Suite struct RetentionTests {
@@ -67,5 +69,23 @@ import Testing
         #expect(try simulation.waitForAgreement())
         #expect((sent.count == 1) == fits)
         #expect(try simulation.run { core.lastIndex - core.firstIndex < 15 })
+    }
+
+    @Test(arguments: [1, 3])
+    func `the WAL is bounded although every snapshot file stays`(segments: Int) throws {
+        var settings = Simulation.Settings(logBytes: 4_000)
+        settings.filesKept = (snapshots: .max, segments: segments)
+        let simulation = try Simulation(1, seed: 1, settings)
+        let leader = try simulation.waitForQuiet()
+        let put = PutRequest(key: [1], value: [UInt8](repeating: 1, count: 1_000))
+        for _ in 0..<100 { _ = try simulation.answer(leader, .put(put), as: PutResponse.self) }
+        _ = try simulation.waitForQuiet()
+        let disk = simulation[leader].disk
+        #expect(try disk.files(in: .snap).count > 10)
+        let found = disk.allFiles.count { if case .segment = $0 { true } else { false } }
+        #expect((segments...segments + 2).contains(found))
+        simulation.crash(leader)
+        try simulation.start(leader)
+        #expect(try simulation.run { simulation[leader].core?.revision == 101 })
     }
 }

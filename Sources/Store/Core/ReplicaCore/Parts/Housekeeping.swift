@@ -10,18 +10,20 @@ struct Housekeeping {
     /// The snapshot files that are kept, oldest first.
     private var snapshots: [SnapshotMetadata]
     private let snapshotsKept: Int
+    private let segmentsKept: Int
     /// Received databases that raft may have no use for, and those that the batch on its way removes.
     private var received: [UInt64] = []
     private var doomed: [UInt64] = []
-    /// Whether the log may be given up below the oldest snapshot kept.
+    /// Whether a new snapshot may have made segments of the log unnecessary.
     private var releasesLog = false
     /// Whether the steps, or the batch on its way, prepare room for the log.
     private var preparesSpare = false
     private var isSpareOnItsWay = false
 
-    init(_ snapshot: SnapshotMetadata, snapshotsKept: Int) {
+    init(_ snapshot: SnapshotMetadata, _ options: borrowing ReplicaOptions) {
         self.snapshots = snapshot.index > 0 ? [snapshot] : []
-        self.snapshotsKept = snapshotsKept
+        self.snapshotsKept = options.snapshotsKept
+        self.segmentsKept = options.segmentsKept
     }
 
     /// Counts a snapshot file, and gives up the oldest ones and the log that only they need.
@@ -59,11 +61,14 @@ struct Housekeeping {
 
     // Batches.
 
-    /// Gives up the log that no kept snapshot needs, and has room prepared for the next segment.
+    /// Releases old segments, and has room prepared for the next one.
+    ///
+    /// The newest snapshot's segments always stay. Those of older snapshots stay within `segmentsKept`.
     mutating func prepareSpare(_ wal: inout WALWriter) {
         let wantedSpare = wal.wantsSpare
-        if self.releasesLog, let oldest = self.snapshots.first {
-            wal.release(below: oldest.index, into: &self.steps)
+        if self.releasesLog, let oldest = self.snapshots.first, let newest = self.snapshots.last {
+            let limit = wal.segments.suffix(self.segmentsKept).first?.index ?? 0
+            wal.release(below: min(max(oldest.index, limit), newest.index), into: &self.steps)
         }
         self.releasesLog = false
         if wal.wantsSpare { wal.prepareSpare(into: &self.steps) }

@@ -27,11 +27,11 @@ struct LogWriting {
     /// Whether that batch takes the room that was prepared.
     private var takesSpare = false
 
-    init(_ log: ReplicaLog, _ state: HardState, snapshotsKept: Int) {
+    init(_ log: ReplicaLog, _ state: HardState, _ options: borrowing ReplicaOptions) {
         self.state = state
         self.wal = log.writer
         self.wal.set(state)
-        self.housekeeping = Housekeeping(log.snapshot.metadata, snapshotsKept: snapshotsKept)
+        self.housekeeping = Housekeeping(log.snapshot.metadata, options)
     }
 
     /// Whether every entry that is not durable yet is empty, as a `SyncProbe` is.

@@ -52,6 +52,7 @@ extension ServerConfiguration {
         self.snapshotCount = count == 0 ? compatibility.snapshotCount : UInt64(count)
         self.snapshotCatchUpEntries = UInt64(values.integer("snapshot-catchup-entries"))
         self.snapshotFilesMax = values.integer("max-snapshots")
+        self.walFilesMax = values.integer("max-wals")
         self.bootstrapDefragMegabytes = values.integer("bootstrap-defrag-threshold-megabytes")
         let quota = values.integer("quota-backend-bytes")
         self.quotaBytes = quota == 0 ? 2 << 30 : Int64(quota)

@@ -64,6 +64,8 @@ package struct ServerConfiguration: Sendable {
     package var snapshotCatchUpEntries: UInt64
     /// Snapshot files kept; 0 for all.
     package var snapshotFilesMax: Int
+    /// WAL files kept; 0 for all that a snapshot file needs.
+    package var walFilesMax: Int
     /// The reclaimable MiB from which the database is defragmented at startup; 0 for never.
     package var bootstrapDefragMegabytes: Int
     /// Bytes of the database beyond which writes are refused; negative for no limit.

@@ -75,6 +75,7 @@ extension ServerConfiguration {
             .text("heartbeat-interval", "\(self.heartbeatMilliseconds)ms"),
             .text("election-timeout", "\(self.electionMilliseconds)ms"),
             .number("snapshot-count", self.snapshotCount),
+            .number("max-wals", self.walFilesMax),
             .number("max-snapshots", self.snapshotFilesMax),
             .number("snapshot-catchup-entries", self.snapshotCatchUpEntries),
             .texts("initial-advertise-peer-urls", self.advertisePeerURLs.map(\.text)),

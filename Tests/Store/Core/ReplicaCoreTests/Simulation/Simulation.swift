@@ -37,6 +37,7 @@ final class Simulation {
         var redirects = false
         /// The bytes between snapshots, and those that stay behind one.
         var logBytes = 32 << 20
+        var filesKept = (snapshots: 2, segments: Int.max)
     }
 
     var random: SeededRandom
@@ -112,7 +113,7 @@ final class Simulation {
         options.sliceBytes = self.settings.sliceBytes
         options.snapshotCount = self.settings.snapshotCount
         options.snapshotCatchUp = self.settings.snapshotCatchUp
-        options.snapshotsKept = 2
+        (options.snapshotsKept, options.segmentsKept) = self.settings.filesKept
         options.snapshotBytes = self.settings.logBytes
         options.catchUpBytes = self.settings.logBytes
         options.redirectsWithoutLeader = self.settings.redirects

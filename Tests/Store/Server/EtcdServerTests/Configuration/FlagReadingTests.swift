@@ -40,6 +40,7 @@ import Testing
             ("--snapshot-count=010", \.snapshotCount, "8"),
             ("--experimental-snapshot-catchup-entries=7", \.snapshotCatchUpEntries, "7"),
             ("--max-snapshots=0", \.snapshotFilesMax, "0"),
+            ("--max-wals=2", \.walFilesMax, "2"),
             ("--quota-backend-bytes=0", \.quotaBytes, "2147483648"),
             ("--quota-backend-bytes=-1", \.quotaBytes, "-1"),
             ("--backend-batch-limit=0", \.commitChangesMax, "10000"),
@@ -183,9 +184,9 @@ import Testing
         ),
         ("--raft-read-timeout=1s", ["--raft-read-timeout increased to its minimum value, 5s"]),
         (
-            "--max-wals=9 --unsafe-no-fsync",
+            "--enable-pprof --unsafe-no-fsync",
             [
-                "--max-wals is accepted but does not apply to ternd",
+                "--enable-pprof is accepted but does not apply to ternd",
                 "--unsafe-no-fsync is accepted but has no effect yet",
             ]
         ),

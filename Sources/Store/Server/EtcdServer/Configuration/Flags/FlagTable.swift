@@ -103,10 +103,9 @@ enum FlagTable {
             .unsigned,
             "5",
             """
-            Maximum number of WAL files to retain. ternd retains those that a snapshot file \
-            needs.
-            """,
-            .meaningless
+            Maximum number of WAL files to retain, unless the newest snapshot needs more; 0 for \
+            all that a snapshot file needs.
+            """
         ),
         Flag("memory-mlock", .boolean, "false", "Lock the backend in memory.", .notYet),
         Flag(

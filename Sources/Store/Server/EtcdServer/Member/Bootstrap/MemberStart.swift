@@ -436,6 +436,7 @@ struct MemberStart {
         options.snapshotCatchUp = configuration.snapshotCatchUpEntries
         options.snapshotsKept =
             configuration.snapshotFilesMax == 0 ? Int.max : configuration.snapshotFilesMax
+        options.segmentsKept = configuration.walFilesMax == 0 ? Int.max : configuration.walFilesMax
         options.requestBytesMax = configuration.requestBytesMax
         options.operationsMax = configuration.transactionOperationsMax
         options.quotaBytes = Int(max(0, configuration.quotaBytes))
