@@ -42,6 +42,7 @@ final class LMDBEnvironment: @unchecked Sendable {
         isBuild: Bool = false,
         skipsLargeRows: Bool = false
     ) throws(LMDBError) {
+        try LMDBLibrary.check()
         self.file = try Self.lock(path)
         do throws(LMDBError) {
             if !isBuild {

@@ -216,4 +216,25 @@ import Testing
         self.member.end(by: SIGTERM)
         #expect(try await self.ternctl(migrate).errors.hasSuffix("is for etcd 3.5\n"))
     }
+
+    @Test func `an LMDB with another page format is refused before anything is written`()
+        async throws
+    {
+        let stage = self.member.stage
+        let source = """
+            char *mdb_version(int *a, int *b, int *c) { *a = 1; *b = *c = 0; return "1.0.0"; }
+            """
+        try Files.writeAtomically(source.utf8, to: "\(stage.path)/newer.c")
+        let built = try await stage.run(["clang", "-shared", "-fPIC", "-onewer.so", "newer.c"])
+        try #require(built.status == 0, "\(built.errors)")
+        let command = Stage.member(
+            try BuiltTool.path("ternd"),
+            "n1",
+            client: self.member.client,
+            peer: "http://127.0.0.1:\(try FreePorts.pick(1)[0])"
+        )
+        try stage.start("newer", ["LD_PRELOAD=./newer.so"] + command)
+        try await stage.hear("newer", "LMDB 1.0.0: its page format is not supported")
+        #expect(!Files.exists("\(stage.path)/n1.etcd"))
+    }
 }

@@ -23,6 +23,7 @@ struct MemberStart {
     /// Finds the member that is there, founds a cluster, or joins one.
     func prepare() throws(ProgramError) -> MemberParts {
         do {
+            try LMDBLibrary.check()
             let parts = try self.attempt()
             if parts.database.hasEarlierFormat {
                 try self.migrateFormat(parts.database)
