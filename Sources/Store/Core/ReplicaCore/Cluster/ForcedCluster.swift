@@ -18,11 +18,11 @@ public struct ForcedCluster: Sendable {
     ///
     /// - Parameters:
     ///   - local: The member that is left.
-    ///   - peerURLs: Where it is reached, in case that it was no member any more.
+    ///   - peerURLs: Where it is reached, in case that its log ends before its addition.
     ///   - snapshot: What the log's entries follow.
     ///   - entries: The recovered entries.
     ///   - state: The recovered state.
-    /// - Throws: `ClusterError` when a snapshot or a change of configuration cannot be read.
+    /// - Throws: `ClusterError` when the member was removed, or a snapshot or a change cannot be read.
     public init(
         local: UInt64,
         peerURLs: [String],
@@ -34,6 +34,15 @@ public struct ForcedCluster: Sendable {
         var cluster = ClusterModel()
         if snapshot.metadata.index > 0 { cluster = try ClusterModel(v2Dump: snapshot.data) }
         for entry in kept { try cluster.replay(entry) }
+        // No entry can add a removed ID again, so the cluster would be left without a voter.
+        guard !cluster.isRemoved(local) else {
+            throw ClusterError(
+                "member \(hex(local)) was removed from its cluster, so --force-new-cluster cannot "
+                    + "restart it: use a remaining member; if none is left, `ternctl snapshot "
+                    + "restore --skip-hash-check` creates a new cluster from member/snap/db, and "
+                    + "loses the writes that this file lacks"
+            )
+        }
 
         var changes: [ConfChange] = []
         // Raft never has no voter: the one that stays comes first.

@@ -109,10 +109,10 @@ extension ReplicaLog {
     ///
     /// - Parameters:
     ///   - local: The member.
-    ///   - peerURLs: Where it is reached, in case that it was no member any more.
+    ///   - peerURLs: Where it is reached, in case that its log ends before its addition.
     ///   - rows: Its database, at or above the log's snapshot.
     ///   - steps: Receives what must be performed before the core is made.
-    /// - Throws: `ClusterError` when the log's changes of configuration cannot be read.
+    /// - Throws: `ClusterError` when the member was removed, or a change of members cannot be read.
     public mutating func goOnAlone<Store: Backend>(
         _ local: UInt64,
         peerURLs: [String],

@@ -145,6 +145,24 @@ struct BootstrapTests {
     }
 
     @Test
+    func `a member whose log has its removal cannot be forced to go on alone`() throws {
+        let (entries, state) = try Self.log()
+        var steps: [DiskStep] = []
+        var log = ReplicaLog(
+            creating: WALMetadata(nodeID: 2, clusterID: 2),
+            entries: entries,
+            state: state,
+            into: &steps
+        )
+        steps = []
+        let error = #expect(throws: ClusterError.self) {
+            try log.goOnAlone(2, peerURLs: ["http://b:1"], rows: MemoryBackend(), into: &steps)
+        }
+        #expect(error?.description.contains("was removed from its cluster") == true)
+        #expect(steps.isEmpty)
+    }
+
+    @Test
     func `a learner that is left becomes a voter before the others go`() throws {
         let (entries, state) = try Self.log()
         let forced = try ForcedCluster(
