@@ -57,6 +57,11 @@ public enum StopReason: Equatable, Sendable {
     public static let replacement =
         "remove this member from the cluster, add it again, and start it with an empty data directory"
         + " (and --wal-dir, if it has one) and --initial-cluster-state existing"
+
+    /// What an operator does about a member's damaged files.
+    public static let damageRemedy =
+        "\(Self.replacement); if no other member is healthy, restore a backup, which loses the "
+        + "writes since it was saved"
 }
 
 /// What is worth a line in the member's log.

@@ -62,15 +62,11 @@ package struct Backup {
                 status.hash = CRC32C.update(CRC32C.update(status.hash, key), value)
                 guard holdsKeys else { return }
                 guard let (revision, isDeletion) = RevisionKey.parse(key) else {
-                    throw DataError(
-                        "\(self.rows.path) is damaged: a record's key is not a valid revision"
-                    )
+                    throw self.damage("a record's key is not a valid revision")
                 }
                 status.revision = revision.main
                 guard let pair = try? KeyValue(decoding: value) else {
-                    throw DataError(
-                        "\(self.rows.path) is damaged: revision \(revision.main) cannot be decoded"
-                    )
+                    throw self.damage("revision \(revision.main) cannot be decoded")
                 }
                 if isDeletion { keys.remove(pair.key) } else { keys.insert(pair.key) }
             }
@@ -95,8 +91,12 @@ package struct Backup {
             )
         case .failure(let error as EtcdError):
             throw DataError(error.message.replacing("etcdserver: ", with: ""))
-        case .failure(let error): throw DataError("\(self.rows.path) is damaged: \(error)")
+        case .failure(let error): throw self.damage("\(error)")
         }
+    }
+
+    private func damage(_ reason: String) -> DataError {
+        DataError(damage: "\(self.rows.path) is damaged: \(reason)", in: self.rows.path)
     }
 
     func checkHash(progress: ProgressReport = { _ in }) throws {
@@ -114,7 +114,7 @@ package struct Backup {
             }
             try file.read(at: end, into: &chunk, 0..<BoltFile.hashBytes)
         } catch let error as BoltError {
-            throw DataError("\(path): \(error)")
+            throw DataError(error, in: path)
         }
         let (expected, found) = (Array(chunk[..<BoltFile.hashBytes]), digest.finish())
         guard expected != found else { return }

@@ -50,6 +50,8 @@ final class DatabaseRows: Backend {
             }
         } catch let error as LMDBError where error.kind == .inUse {
             throw inUse
+        } catch let error as LMDBError where error.kind == .damaged {
+            throw DataError(damage: "\(error)", in: path)
         } catch let error as LMDBError where error.kind == .notADatabase {
             // Its first page may be damaged, and etcd's reader knows of the second.
         }
@@ -59,7 +61,7 @@ final class DatabaseRows: Backend {
             guard file.lock(isShared: isShared) else { throw inUse }
             self.source = .etcd(try BoltReader(file))
         } catch let error as BoltError {
-            throw DataError("\(path): \(error)")
+            throw DataError(error, in: path)
         }
     }
 
@@ -90,7 +92,7 @@ final class DatabaseRows: Backend {
 
     /// Throws when rows that were read so far were not all.
     func confirm() throws(DataError) {
-        if let failure = self.failure { throw DataError("\(self.path): \(failure)") }
+        if let failure = self.failure { throw DataError(failure, in: self.path) }
     }
 
     /// Calls `body` with every row of a bucket.

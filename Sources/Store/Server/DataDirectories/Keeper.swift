@@ -17,6 +17,7 @@ package enum Keeper: String, Sendable {
             try LMDBDatabase.inspect(path)
             self = .ternd
         } catch {
+            if error.kind == .damaged { throw DataError(damage: "\(error)", in: path) }
             guard error.kind == .foreignDatabase else { throw error }
             self = .etcd
         }

@@ -183,7 +183,9 @@ package struct Migration {
         try self.checkLogIsIdle()
         let found: RecoveredLog?
         do { found = try Recovery.open(PaddedLog(self.disk)) } catch {
-            throw DataError("\(self.directory.path): \(error)")
+            let problem = "\(self.directory.path): \(error)"
+            guard case .damaged = error else { throw DataError(problem) }
+            throw DataError(damage: problem, in: self.directory.databasePath)
         }
         guard let found else { throw DataError("\(self.directory.path) has no WAL") }
         return found

@@ -64,7 +64,7 @@ public enum Program {
     /// Names the database in whatever is said last when it cannot be read, and what to do then.
     private static func blameDatabase(_ path: String, _ logger: Logger) {
         DatabaseFailure.handle { reason in
-            let remedy = "if the file is damaged, \(LMDBError.remedy)"
+            let remedy = "if the file is damaged, \(StopReason.damageRemedy)"
             Self.die(logger, "the database cannot be read", "\(path): \(reason); \(remedy)")
         }
         // A failed allocation traps too.

@@ -237,4 +237,27 @@ import Testing
         try await stage.hear("newer", "LMDB 1.0.0: its page format is not supported")
         #expect(!Files.exists("\(stage.path)/n1.etcd"))
     }
+
+    @Test func `every command names the next step after a checksum mismatch`() async throws {
+        _ = try await self.save(from: "ternd")
+        var bytes = try Files.read(self.member.database)
+        for range in bytes.ranges(of: [UInt8](repeating: 0x78, count: 3_000)) {
+            bytes[range.lowerBound] = 0x79
+        }
+        try Files.writeAtomically(bytes, to: self.member.database)
+        try Files.writeAtomically(bytes, to: "\(self.member.stage.path)/copy")
+        let (file, replace) = (self.member.database, "remove this member from the cluster")
+        for (line, step) in [
+            ("util hashkv \(file)", replace),
+            ("snapshot status \(file)", replace),
+            ("\(self.restore) \(file) --skip-hash-check --data-dir=new", replace),
+            ("util defrag --data-dir=n1.etcd", replace),
+            ("util migrate --data-dir=n1.etcd --to=etcd", replace),
+            ("snapshot status copy", "use another backup"),
+        ] {
+            let said = try await self.ternctl(line, status: 1).errors
+            #expect(said.contains("checksum mismatch") && said.contains(step), "\(said)")
+        }
+        #expect(try Files.read(file) == bytes)
+    }
 }
