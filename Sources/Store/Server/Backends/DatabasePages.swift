@@ -34,9 +34,17 @@ final class DatabasePages {
     private struct Tree {
         let root: UInt64
         let height: Int
-        let rows: UInt64
+        let counts: Counts
         /// Whether its keys are numbers of eight bytes: it names the free pages.
         let isOfNumbers: Bool
+    }
+
+    /// What a root says of its tree, and what a walk finds.
+    private struct Counts: Equatable {
+        var branches: UInt64 = 0
+        var leaves: UInt64 = 0
+        var largePages: UInt64 = 0
+        var rows: UInt64 = 0
     }
 
     private enum Kind {
@@ -65,6 +73,7 @@ final class DatabasePages {
     /// The newest root, and the page behind the last one that it knows.
     private let newest: UInt64
     private let endPage: UInt64
+    private let transaction: UInt64
     private let trees: [Tree]
     /// Whether the pages of large revisions stay unread; `canFree` checks their heads when they matter.
     private let skipsLargeRows: Bool
@@ -73,7 +82,9 @@ final class DatabasePages {
     private let page: UnsafeMutableRawBufferPointer
     /// A bit for each page of the file that was come to, or is free.
     private var taken: [UInt64] = []
-    private var rows: UInt64 = 0
+    /// The free pages behind the end of the file.
+    private var unwritten: Set<UInt64> = []
+    private var counts = Counts()
     /// The last key of the leaf before, and what the next leaf's keys may not lie below.
     private var last: [UInt8]?
     private var floor: [UInt8]?
@@ -101,12 +112,20 @@ final class DatabasePages {
             Tree(
                 root: root[place + 5],
                 height: Int(root[place] >> 48),
-                rows: root[place + 4],
+                counts: Counts(
+                    branches: root[place + 1],
+                    leaves: root[place + 2],
+                    largePages: root[place + 3],
+                    rows: root[place + 4]
+                ),
                 isOfNumbers: place == 5
             )
         }
         guard root[5] >> 32 & 0x7E == 8, root[11] >> 32 & 0x7E == 0,
             trees.allSatisfy({ $0.height <= Self.heightMax }),
+            trees.allSatisfy({ ($0.height == 0) == ($0.root == Self.noPage) }),
+            // The roots take turns.
+            root[18] - roots[1 - newest][18] <= 1,
             // LMDB's transactions select the root by the parity of its number.
             root[18] & 1 == UInt64(newest),
             root[17] < root[4] / UInt64(pageBytes)
@@ -116,6 +135,7 @@ final class DatabasePages {
         self.filePages = UInt64(Int(status.st_size) / pageBytes)
         self.newest = UInt64(newest)
         self.endPage = root[17] + 1
+        self.transaction = root[18]
         self.trees = trees
         self.skipsLargeRows = skipsLargeRows
         self.page = .allocate(byteCount: pageBytes, alignment: 8)
@@ -132,9 +152,13 @@ final class DatabasePages {
     func check() throws(Fault) {
         self.taken = [UInt64](repeating: 0, count: Int(self.filePages / 64 + 1))
         for tree in self.trees {
-            (self.rows, self.last, self.floor) = (0, nil, nil)
+            (self.counts, self.last, self.floor) = (Counts(), nil, nil)
             if tree.root != Self.noPage { try self.walk(tree.root, height: tree.height, tree) }
-            guard self.rows == tree.rows else { throw .damaged(page: self.newest) }
+            guard self.counts == tree.counts else { throw .damaged(page: self.newest) }
+        }
+        // The last page gives the size that counts against the quota.
+        guard self.endPage <= self.filePages + UInt64(self.unwritten.count) else {
+            throw .damaged(page: self.newest)
         }
     }
 
@@ -150,6 +174,7 @@ final class DatabasePages {
         else { throw .damaged(page: number) }
         let places = stride(from: Self.headBytes, to: end, by: 2)
         guard height > 1 else { return try self.checkLeaf(number, places, start, tree) }
+        self.counts.branches += 1
         var children: [(page: UInt64, floor: [UInt8])] = []
         var used = 0
         for place in places {
@@ -189,6 +214,7 @@ final class DatabasePages {
         _ start: Int,
         _ tree: Tree
     ) throws(Fault) {
+        self.counts.leaves += 1
         var used = 0
         var before: UnsafeRawBufferPointer?
         for place in places {
@@ -197,7 +223,10 @@ final class DatabasePages {
             let flags = self.page.number(node + 4, as: UInt16.self)
             let value = node + Self.nodeBytes + key.count
             let bytes = flags == 0 ? length : 8
-            guard flags <= 1, value + bytes <= self.pageBytes, !tree.isOfNumbers || key.count == 8
+            guard flags <= 1, value + bytes <= self.pageBytes,
+                // Pages are listed under the transaction that freed them.
+                !tree.isOfNumbers
+                    || key.count == 8 && key.number(0, as: UInt64.self) <= self.transaction
             else { throw .damaged(page: number) }
             if let before {
                 guard Self.isAscending(before, key, tree) else { throw .damaged(page: number) }
@@ -206,11 +235,13 @@ final class DatabasePages {
             }
             before = key
             used += (Self.nodeBytes + key.count + bytes + 1) & ~1
-            self.rows += 1
+            self.counts.rows += 1
             if flags == 1 {
                 let first = self.page.number(value, as: UInt64.self)
                 if self.skipsLargeRows, !tree.isOfNumbers, key.first == RowKey.mark(.key) {
-                    try self.take(first, Self.pages(for: length, self.pageBytes))
+                    let count = Self.pages(for: length, self.pageBytes)
+                    try self.take(first, count)
+                    self.counts.largePages += count
                     continue
                 }
                 let words = try self.takeLarge(first, length, isList: tree.isOfNumbers)
@@ -325,6 +356,7 @@ final class DatabasePages {
             count >= Self.pages(for: length, self.pageBytes)
         else { throw .damaged(page: first) }
         try self.take(first, count)
+        self.counts.largePages += count
         guard isList else { return [] }
         return try Self.words(length / 8, of: self.descriptor, at: offset + Self.headBytes)
     }
@@ -338,7 +370,11 @@ final class DatabasePages {
         for page in list.dropFirst().prefix(Int(count)) {
             guard page < before, page > 1 else { throw .damaged(page: number) }
             before = page
-            if page < self.filePages { try self.take(page, 1) }
+            if page < self.filePages {
+                try self.take(page, 1)
+            } else if !self.unwritten.insert(page).inserted {
+                throw .damaged(page: number)
+            }
         }
     }
 

@@ -79,6 +79,38 @@ import Testing
         #expect(refusals > 300)
     }
 
+    @Test func `no flipped bit of a meta page changes the size of a file that opens`() throws {
+        let directory = try TemporaryDirectory()
+        let path = try Self.copySample(to: directory)
+        do {
+            let database = try LMDBDatabase.open(path)
+            let store = try LMDBBackend(database)
+            for row in [[1], [2], [3]] as [[UInt8]] {
+                store.put(.alarm, row.span, row.span)
+                let batch = store.seal()
+                try database.commit(batch)
+                store.committed(batch.number)
+            }
+        }
+        func state() throws -> [Int] {
+            let database = try LMDBDatabase.open(path)
+            let rows = try LMDBBackend(database).rows(.alarm).count
+            return [database.sizeOnDisk, database.sizeInUse, rows]
+        }
+        let (expected, bytes) = (try state(), try Files.read(path))
+        let pageBytes = Int(bytes[41]) << 8 | Int(bytes[42]) << 16
+        for offset in [0..<152, pageBytes..<pageBytes + 152].joined() {
+            for bit in [0, 1, 7] {
+                try Self.overwrite(path, at: offset, with: bytes[offset] ^ (1 << bit))
+                // Swapping the order of the two commits looks like a crash, which the WAL makes up for.
+                if offset % pageBytes != 144 || bit > 1, let found = try? state() {
+                    try #require(found == expected, "offset \(offset), bit \(bit)")
+                }
+            }
+            try Self.overwrite(path, at: offset, with: bytes[offset])
+        }
+    }
+
     @Test(arguments: [false, true])
     func `a read of a row that was damaged after the start stops the member`(
         scans: Bool

@@ -268,7 +268,7 @@ private func smallMap(_ bytes: Int) -> LMDBOptions {
     func `is refused when the file lost its end, and not when it is only shorter than it was`()
         throws
     {
-        let subject = try filled(2_000)
+        var subject = try filled(2_000)
         let whole = try Files.read(subject.path)
         let directory = try TemporaryDirectory()
         let path = "\(directory.path)/db"
@@ -277,13 +277,15 @@ private func smallMap(_ bytes: Int) -> LMDBOptions {
             let error = #expect(throws: LMDBError.self) { try LMDBDatabase.inspect(path) }
             #expect("\(error.map(String.init(describing:)) ?? "")".contains("is truncated"))
         }
-        // The newest root says that one more page was given out, which nothing leads to.
-        var shorter = whole
-        let newest = shorter[144] >= shorter[4096 + 144] ? 0 : 4096
-        let last = whole.count / 4096
-        shorter[newest + 136] = UInt8(last & 255)
-        shorter[newest + 137] = UInt8(last >> 8)
-        try Files.writeAtomically(shorter, to: path, mode: 0o600)
+        // LMDB may leave free pages at the end unwritten. Small commits move away from the end.
+        for row in 1...8 {
+            subject.store.delete(.key, revision(row))
+            if row == 4 { subject.store.put(.key, revision(3_000), Array(repeating: 1, count: 50_000)) }
+            if row == 5 { subject.store.delete(.key, revision(3_000)) }
+            subject.seal()
+            try subject.commit()
+        }
+        try Files.writeAtomically(Files.read(subject.path).dropLast(4096), to: path, mode: 0o600)
         try LMDBDatabase.inspect(path)
     }
 
