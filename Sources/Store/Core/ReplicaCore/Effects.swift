@@ -58,6 +58,10 @@ public enum StopReason: Equatable, Sendable {
         "remove this member from the cluster, add it again, and start it with an empty data directory"
         + " (and --wal-dir, if it has one) and --initial-cluster-state existing"
 
+    /// What an operator does about a missing WAL; an older one would undo votes and acknowledgements.
+    public static let walRemedy =
+        "use the WAL that this member last ran on, never an older copy, or \(Self.replacement)"
+
     /// What an operator does about a member's damaged files.
     public static let damageRemedy =
         "\(Self.replacement); if no other member is healthy, restore a backup, which loses the "

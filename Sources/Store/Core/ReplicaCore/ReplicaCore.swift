@@ -139,8 +139,8 @@ public final class ReplicaCore<Store: Backend> {
         guard index <= last || metadata.index > 0 && hasOthers else {
             throw ReplicaStartError(
                 "the database has applied entry \(index), but the WAL ends at entry "
-                    + "\(last): it was partly lost, or belongs to another member; restore the "
-                    + "correct WAL, or \(StopReason.replacement)"
+                    + "\(last): it was partly lost, or belongs to another member; "
+                    + StopReason.walRemedy
             )
         }
         self.cluster.learnersMax = options.learnersMax

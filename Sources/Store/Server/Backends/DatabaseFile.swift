@@ -62,7 +62,8 @@ struct DatabaseFile {
             .notADatabase,
             operation,
             "the file is not a database: use another data directory if it belongs to "
-                + "another program, or replace this member if it is damaged"
+                + "another program, or, if it is damaged, remove this member from the cluster and "
+                + "add it again"
         )
     }
 

@@ -175,7 +175,7 @@ package struct Migration {
             "cannot downgrade storage: the cluster version is \(needed), which etcd "
                 + "\(version.major).\(version.minor) rejects; run `ternctl downgrade enable "
                 + "\(needed.major).\(max(1, needed.minor) - 1)` on the running cluster, or "
-                + "restore a snapshot"
+                + "restore a snapshot, which loses the writes since it was saved"
         )
     }
 

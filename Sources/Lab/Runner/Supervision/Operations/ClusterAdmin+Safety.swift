@@ -22,7 +22,7 @@ extension ClusterAdmin {
     func requireLeader() async throws {
         guard await self.healthyMembers().isEmpty else { return }
         throw FaultNotReady(
-            "the cluster has no quorum; start its members, heal its faults or restore a backup"
+            "the cluster has no quorum; start its members, heal its faults or restore a backup, which loses the writes since it was saved"
         )
     }
 

@@ -14,7 +14,7 @@ extension ClusterAdmin {
             let target = MinorVersion("3.\(current.minor - 1)")
         else {
             throw ControlError(
-                "cannot downgrade: etcd's procedure starts from version 3.6; restore a backup on the older release instead",
+                "cannot downgrade: etcd's procedure starts from version 3.6; restore a backup on the older release instead, which loses the writes since it was saved",
                 exitCode: 64
             )
         }

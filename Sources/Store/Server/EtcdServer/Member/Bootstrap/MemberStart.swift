@@ -44,8 +44,7 @@ struct MemberStart {
 
     private func sentence(_ error: StorageError) -> String {
         if case .disk = error { return "\(error)" }
-        return "\(self.configuration.dataDirectory)/member: \(error); restore intact files, "
-            + "or \(StopReason.replacement)"
+        return "\(self.configuration.dataDirectory)/member: \(error); \(StopReason.damageRemedy)"
     }
 
     private func attempt() throws -> MemberParts {
@@ -232,7 +231,9 @@ struct MemberStart {
             self.listener.turnAway()
             try self.questions.mayResumeFounding(recovered.metadata, log.origin, members)
         }
-        try self.beginAgain(&log, recovered.metadata, into: &steps)
+        if MemberRows.consistentIndex(try LMDBBackend(database)) == 0 {
+            try self.beginAgain(&log, recovered.metadata, into: &steps)
+        }
         if self.configuration.forcesNewCluster {
             try self.questions.mayGoOnAlone(recovered.metadata, members)
             try log.goOnAlone(
@@ -361,9 +362,10 @@ struct MemberStart {
         guard Files.exists(path) else { return }
         throw ProgramError(
             "no WAL found in \(self.configuration.walDirectory ?? "\(data)/member/wal") "
-                + "for the database \(path): it was lost, or --wal-dir is wrong; restore it, or "
-                + "\(StopReason.replacement); if no member is left, `ternctl snapshot restore "
-                + "--skip-hash-check` creates a new cluster from the database file"
+                + "for the database \(path): it was lost, or --wal-dir is wrong; "
+                + "\(StopReason.walRemedy); if no member is left, `ternctl snapshot restore "
+                + "--skip-hash-check` creates a new cluster from the database file, and loses "
+                + "the writes that only the WAL had"
         )
     }
 

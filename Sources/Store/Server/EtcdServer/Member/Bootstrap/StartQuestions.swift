@@ -139,8 +139,9 @@ struct StartQuestions {
             if let answer = survey.answers.first(where: { $0.clusterID == own.clusterID }) {
                 throw ProgramError(
                     "a member of this cluster is running at \(answer.url): "
-                        + "--force-new-cluster is only for the last surviving member; stop the "
-                        + "others permanently, or start without the flag"
+                        + "--force-new-cluster is only for the last surviving member; start "
+                        + "without the flag, or stop the others permanently, which loses the "
+                        + "writes that only they have"
                 )
             }
             urls = survey.silent
