@@ -33,7 +33,8 @@ extension Command {
             """,
         example: "util migrate --data-dir n1.etcd --to etcd",
         options: [
-            .dataDirectory, .walDirectory, .targetStore, .targetVersion, .forceVersion, .dropV2,
+            .dataDirectory, .walDirectory, .targetStore, .targetVersion, .force, .dropV2,
+            .quota,
         ]
     ) { invocation in
         let directory = try invocation.required(.dataDirectory)
@@ -51,7 +52,7 @@ extension Command {
             throw Failure.usage("--drop-v2 requires --to etcd and a ternd data directory")
         }
         guard store != .ternd else {
-            if keeper == .etcd { try migration.toTernd() }
+            if keeper == .etcd { try Self.convertForTernd(migration, invocation) }
             return Console.note("\(directory) is for ternd")
         }
         guard store != nil || keeper == .etcd else {
@@ -62,9 +63,27 @@ extension Command {
                 """
             )
         }
-        let isForced = invocation.isOn(.forceVersion)
+        let isForced = invocation.isOn(.force)
         let made = try migration.toEtcd(version, isForced: isForced, dropsV2: dropsV2)
         Console.note("\(directory) is for etcd \(made.major).\(made.minor)")
+    }
+
+    private static func convertForTernd(_ migration: Migration, _ invocation: Invocation) throws {
+        let given = Int(invocation.integer(.quota))
+        let quota = given == 0 ? 2 << 30 : given < 0 ? Int.max : given
+        var sizes = ""
+        try migration.toTernd { before, after in
+            sizes = "\(Spelling.size(before)) in etcd and \(Spelling.size(after)) in ternd"
+            guard invocation.isGiven(.quota), after >= quota, !invocation.isOn(.force) else {
+                return
+            }
+            throw Failure(
+                "the backend takes \(sizes), so a write would exceed the quota of "
+                    + "\(Spelling.size(quota)) and stop the writes of all members; raise the "
+                    + "member's quota, compact its history, or add --force"
+            )
+        }
+        Console.note("The backend takes \(sizes); the member's quota must be larger")
     }
 }
 
@@ -131,9 +150,14 @@ extension Option {
         .boolean,
         "Discard the v2 keys, users and roles, which prevent etcd 3.6 from starting."
     )
-    fileprivate static let forceVersion = Option(
+    fileprivate static let force = Option(
         "force",
         .boolean,
-        "Write the target version despite failed checks. Not recommended."
+        "Convert despite a failed check of the version or the quota. Not recommended."
+    )
+    fileprivate static let quota = Option(
+        "quota-backend-bytes",
+        .integer,
+        "The member's quota; --to ternd refuses data that would exceed it."
     )
 }

@@ -77,6 +77,9 @@ public final class LMDBBuild: @unchecked Sendable {
         self.moved = path
     }
 
+    /// The size that counts against the quota, in bytes.
+    package var sizeOnDisk: Int { self.open.room.used }
+
     /// Whether its file was removed or replaced.
     package var isUnlinked: Bool {
         var status = stat()

@@ -44,13 +44,15 @@ package struct Migration {
     ///   - options: Of the new database.
     ///   - learnersMax: How many learners the cluster takes.
     ///   - program: The version that is to run there, which is refused if the cluster has left it behind.
+    ///   - checkSizes: Gets the bytes of etcd's database and of the new one, and may throw to keep etcd's.
     /// - Returns: The last entry that the database has applied.
     /// - Throws: When etcd runs there, its files are damaged, or there is no room for a second database.
     @discardableResult
     package func toTernd(
         _ options: LMDBOptions = LMDBOptions(),
         learnersMax: Int = 1,
-        program: String? = nil
+        program: String? = nil,
+        checkSizes: (_ before: Int, _ after: Int) throws -> Void = { _, _ in }
     ) throws -> UInt64 {
         let path = self.directory.databasePath
         let own = try DatabaseRows(path, isShared: false)
@@ -74,6 +76,7 @@ package struct Migration {
             if let program { try ClusterModel(rows: rows).check(program: program) }
             LMDBDatabase.removeLeftovers(beside: path)
             build = try rows.build(beside: path, options)
+            try checkSizes(rows.bytes, build.sizeOnDisk)
             if recovered.wasTorn { try self.mend(recovered) }
         } catch {
             throw DataError("\(error); \(self.directory.path) is still in etcd's format")

@@ -56,12 +56,7 @@ extension ResolvedCluster {
     }
 
     /// The lowest quota of its members, in bytes; a negative setting turns the quota off.
-    package var quota: Int {
-        let settings: [Int] = self.members.map {
-            $0.setting("quota-backend-bytes").flatMap { Int($0) } ?? 0
-        }
-        return settings.map { $0 == 0 ? 2 << 30 : $0 < 0 ? Int.max : $0 }.min() ?? .max
-    }
+    package var quota: Int { self.members.map(\.quota).min() ?? .max }
 
     /// The time that waits for a member allow beyond those of an empty cluster with default timeouts.
     package var extraTime: Duration {
@@ -86,5 +81,13 @@ extension ResolvedCluster {
             parts.append("every sync takes \(Quantity.text(of: time)) longer")
         }
         return parts.isEmpty ? nil : parts.joined(separator: "; ")
+    }
+}
+
+extension ResolvedMember {
+    /// The quota of its backend in bytes; `Int.max` if it has none.
+    package var quota: Int {
+        let setting = self.setting("quota-backend-bytes").flatMap { Int($0) } ?? 0
+        return setting == 0 ? 2 << 30 : setting < 0 ? .max : setting
     }
 }

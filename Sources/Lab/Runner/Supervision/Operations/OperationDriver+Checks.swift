@@ -167,7 +167,9 @@ extension OperationDriver {
             )
         case .upgrade:
             guard let store = self.store else { return }
-            try await self.admin.checkUpgrade(of: names.compactMap { cluster[$0] }, to: store)
+            let members = names.compactMap { cluster[$0] }
+            try await self.admin.checkUpgrade(of: members, to: store)
+            if !self.isForced { try await self.admin.checkQuota(of: members, on: store) }
         default: break
         }
     }

@@ -104,6 +104,7 @@ extension Member {
             checking: { try ReceivedDatabase.check($0, for: snapshot, program: program) },
             built: {
                 self.receivedDatabases[file] = $0
+                self.logger.warnIfNearQuota(self.configuration, before: $1, after: $0.sizeOnDisk)
                 self.counts.snapshots[message.from]?.endReceiving(began: began, succeeded: true)
                 self.logger.info("received and saved database snapshot", sender)
             },

@@ -15,12 +15,13 @@ final class SnapshotInlet: SnapshotSink {
     private let thread: WorkThread
     private let loop: any EventLoop
     private let checking: @Sendable (LMDBBuild) throws -> Void
-    private let built: (LMDBBuild) -> Void
+    private let built: (LMDBBuild, _ receivedBytes: Int) -> Void
     private let aborted: () -> Void
     private let descriptor: Int32
     private let body: SnapshotBody
     /// The build, once it has taken the name from the file of `descriptor`.
     private var named: LMDBBuild?
+    private var receivedBytes = 0
     private var isOpen = true
 
     /// Makes the file, in place of an earlier attempt's.
@@ -40,7 +41,7 @@ final class SnapshotInlet: SnapshotSink {
         on thread: WorkThread,
         loop: any EventLoop,
         checking: @escaping @Sendable (LMDBBuild) throws -> Void,
-        built: @escaping (LMDBBuild) -> Void,
+        built: @escaping (LMDBBuild, _ receivedBytes: Int) -> Void,
         aborted: @escaping () -> Void
     ) throws(PlatformError) {
         let path = database.path
@@ -58,7 +59,8 @@ final class SnapshotInlet: SnapshotSink {
     }
 
     func write(_ bytes: ByteBuffer) -> EventLoopFuture<Void> {
-        self.work { [body = self.body] in try body.write(bytes) }
+        self.receivedBytes += bytes.readableBytes
+        return self.work { [body = self.body] in try body.write(bytes) }
     }
 
     func finish() -> EventLoopFuture<Void> {
@@ -74,7 +76,7 @@ final class SnapshotInlet: SnapshotSink {
             self.work { [directory = self.directory] in try Files.syncDirectory(directory) }
         }.flatMapThrowing {
             try self.checkName()
-            if let build = self.named { self.built(build) }
+            if let build = self.named { self.built(build, self.receivedBytes) }
             self.close()
         }.nonisolated()
     }

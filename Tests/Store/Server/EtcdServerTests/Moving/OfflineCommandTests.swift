@@ -260,4 +260,29 @@ import Testing
         }
         #expect(try Files.read(file) == bytes)
     }
+
+    @Test func `data that outgrows the quota is refused by migrate, and warned of at the start`()
+        async throws
+    {
+        _ = try await self.save(from: "etcd")
+        let quota = "--quota-backend-bytes=100000"
+        let migrate = "util migrate --to=ternd \(quota) --data-dir="
+        let snap = Files.parent(of: self.member.database)
+        let before = (try Files.list(snap), try Files.read(self.member.database))
+        let said = try await self.ternctl("\(migrate)n1.etcd", status: 1).errors
+        #expect(said.contains(#/kB in etcd and \d+ kB in ternd.* quota of 100 kB/#), "\(said)")
+        #expect(try (Files.list(snap), Files.read(self.member.database)) == before)
+
+        try await self.ternctl("\(self.restore) backup --data-dir=forced")
+        #expect(try await self.ternctl("\(migrate)forced --force").errors.contains("is for ternd"))
+
+        let command =
+            [try BuiltTool.path("ternd"), quota] + self.member.founding + [
+                "--listen-client-urls=\(self.member.client)",
+                "--advertise-client-urls=\(self.member.client)",
+                "--listen-peer-urls=http://127.0.0.1:\(try FreePorts.pick(1)[0])",
+            ]
+        try self.member.stage.start("tight", command)
+        try await self.member.stage.hear("tight", "near or above its quota")
+    }
 }

@@ -190,7 +190,7 @@ struct MemberStart {
             self.configuration.databaseOptions,
             learnersMax: self.configuration.learnersMax,
             program: self.configuration.compatibility.serverVersion
-        )
+        ) { self.logger.warnIfNearQuota(self.configuration, before: $0, after: $1) }
         self.logger.info("migrated etcd's data directory", data, .number("applied-index", index))
         self.logger.warn(
             "after the last etcd member leaves, the cluster upgrades to this version, and "
