@@ -23,7 +23,7 @@ func print(_ text: String, terminator: String = "\n") {
     do {
         try Files.write(Array((text + terminator).utf8), to: STDOUT_FILENO, path: "standard output")
     } catch {
-        if error.code == EPIPE { Readers.endUnread() }
+        if error.code == EPIPE { return Readers.endUnread() }
         note("tern: \(error)")
         Glibc.exit(error.exitCode)
     }

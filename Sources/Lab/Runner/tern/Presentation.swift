@@ -3,6 +3,7 @@ import ClusterCommands
 import FoundationEssentials
 import Glibc
 import Platform
+import Supervision
 
 extension OutputOptions {
     /// The value as asked for: its text for people, or JSON.
@@ -35,12 +36,13 @@ extension String {
     }
 }
 
-/// Ctrl-C, SIGTERM or SIGHUP while a command works.
+/// Ctrl-C, SIGQUIT, SIGTERM or SIGHUP while a command works.
 enum Interruption {
     /// Does the work; a first Ctrl-C cancels it and lets it clean up, a second ends the process.
     ///
     /// Ends with status 130 when it was interrupted; without a word when `isQuiet`, which suits work
-    /// that ends no other way and leaves nothing to clean up.
+    /// that ends no other way and leaves nothing to clean up. Other work is also cancelled when
+    /// nobody reads the output any more.
     static func whileWatching<Value: Sendable>(
         isQuiet: Bool = false,
         _ work: @escaping @Sendable () async throws -> Value
@@ -49,7 +51,9 @@ enum Interruption {
         let isDetached =
             unsafeBitCast(signal(SIGHUP, SIG_IGN), to: Int.self)
             == unsafeBitCast(SIG_IGN, to: Int.self)
-        let signals = try Signals.stream(of: [SIGINT, SIGTERM] + (isDetached ? [] : [SIGHUP]))
+        let signals = try Signals.stream(
+            of: [SIGINT, SIGQUIT, SIGTERM] + (isDetached ? [] : [SIGHUP])
+        )
         let task = Task { try await work() }
         let watcher = Task {
             var count = 0
@@ -60,7 +64,10 @@ enum Interruption {
                 if let first, .now < first + .milliseconds(100) { continue }
                 first = .now
                 count += 1
-                if count > 1 { _exit(130) }
+                if count > 1 {
+                    Leftovers.deleteOwn()
+                    _exit(130)
+                }
                 task.cancel()
                 if isQuiet { continue }
                 // A terminal shows ^C where the cursor stood, often in a line of progress.
@@ -69,7 +76,7 @@ enum Interruption {
             }
             return count
         }
-        let result = await task.result
+        let result = await isQuiet ? task.result : Readers.postponingEnd(for: task)
         watcher.cancel()
         if await watcher.value > 0 {
             if isQuiet { throw ExitCode(130) }

@@ -4,6 +4,7 @@ import ClusterModel
 import Disks
 import Glibc
 import Platform
+import Supervision
 
 /// The lab's command line: one file per subcommand, one for all faults, no logic.
 @main
@@ -83,6 +84,7 @@ struct Tern: AsyncParsableCommand {
         Limits.raiseOpenFiles()
         do {
             var command = try Self.parseCommandLine()
+            Leftovers.sweep().forEach(note)
             if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()
             } else {

@@ -1,9 +1,35 @@
 import Glibc
+import Synchronization
 
 /// Those who read what this process prints.
 package enum Readers {
+    private static let state = Mutex<(cancel: (@Sendable () -> Void)?, areGone: Bool)>((nil, false))
+
     /// Ends this process without a word, as SIGPIPE ends a program that prints for nobody.
-    package static func endUnread() -> Never { _exit(128 + SIGPIPE) }
+    ///
+    /// During `postponingEnd`, it cancels that work instead, and returns.
+    package static func endUnread() {
+        let cancel = self.state.withLock { state in
+            state.areGone = true
+            return state.cancel
+        }
+        guard let cancel else { _exit(128 + SIGPIPE) }
+        cancel()
+    }
+
+    /// Waits for a task that has to clean up before the process ends for lack of readers.
+    package static func postponingEnd<Value>(
+        for task: Task<Value, any Error>
+    ) async -> Result<Value, any Error> {
+        self.state.withLock { $0.cancel = { task.cancel() } }
+        let result = await task.result
+        let areGone = self.state.withLock { state in
+            state.cancel = nil
+            return state.areGone
+        }
+        if areGone { self.endUnread() }
+        return result
+    }
 
     /// Ends this process when the reader of its output or error output has gone, also while it prints
     /// nothing: for work that is done for its output alone.
@@ -12,7 +38,10 @@ package enum Readers {
             let copy = fcntl(descriptor, F_DUPFD_CLOEXEC, 0)
             guard copy >= 0 else { continue }
             // The writing end of a pipe never becomes readable: all it can tell is that nobody reads.
-            Poller.shared.watch(copy) { _ in self.endUnread() }
+            Poller.shared.watch(copy) { _ in
+                self.endUnread()
+                return .close
+            }
         }
     }
 

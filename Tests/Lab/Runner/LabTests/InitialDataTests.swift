@@ -68,6 +68,41 @@ import Verdicts
         )
     }
 
+    @Test func `neither a closed pipe nor a kill leaves a copy of the snapshot`() async throws {
+        let shell = try Shell(experiment: "rate: 20\nduration: 60s", cluster: "one")
+        _ = try await self.saveSnapshot(in: shell, users: false)
+        let run = "\"$0\" run try.yaml --store tern --data prod.db --out $1"
+        let started = "until [ -e $1/supervisor.json ]; do sleep 0.05; done"
+        for (name, script) in [
+            ("piped", "\(run) 2>&1 | \(started); [ ${PIPESTATUS[0]} = 141 ]"),
+            ("killed", "\(run) & \(started); kill -9 $!; wait; [ -e $1/data ] && \"$0\" ps"),
+        ] {
+            let result = try await BuiltTool.run(
+                "/bin/bash",
+                ["-c", script, BuiltTool.path("tern"), name],
+                environment: shell.environment,
+                directory: shell.scratch.path
+            )
+            #expect(result.status == 0, "\(name): \(result.errors)")
+            #expect(result.errors.contains("note: deleted") == (name == "killed"))
+            #expect(!Files.exists("\(shell.scratch.path)/\(name)/data"), "\(name)")
+        }
+    }
+
+    @Test func `the scratch store of a killed start is deleted with its cluster`() async throws {
+        try await Shell.use { shell in
+            let up = try await shell.start("up", "one", "--store", "tern", "--data", "100MB")
+            let isGenerating = try await eventually {
+                try Files.list("\(shell.root)/one").contains {
+                    Files.exists("\(shell.root)/one/\($0)/store/member/snap/db")
+                }
+            }
+            up.signal(9)
+            _ = await up.wait()
+            #expect(isGenerating)
+        }
+    }
+
     @Test func `a snapshot with users needs the root password`() async throws {
         let shell = try Shell(experiment: "rate: 50\nduration: 1s", cluster: "one")
         var environment = shell.environment

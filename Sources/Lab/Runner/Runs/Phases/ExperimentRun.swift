@@ -64,7 +64,8 @@ package struct ExperimentRun: Sendable {
         )
         if let conditions = cluster.conditionsText { self.printer.say("conditions: \(conditions)") }
         for note in self.plan.experiment.notes { self.session.note(note) }
-        defer { self.deletePrivateData() }
+        let privateData = self.privateData()
+        defer { self.delete(privateData) }
         let report = try await self.session.record {
             try await self.runOnNewCluster()
         }
@@ -74,16 +75,31 @@ package struct ExperimentRun: Sendable {
         return report
     }
 
+    /// The schedule's backups, by whether they are in the run's directory.
+    private var backups: (inside: Set<String>, outside: Set<String>) {
+        let all = self.plan.schedule.roster(from: []).backups
+        let inside = all.filter { !$0.hasPrefix("/") && !$0.split(separator: "/").contains("..") }
+        return (inside, all.subtracting(inside))
+    }
+
+    /// The copies of the user's snapshot that the run will make; nil if it has none to delete.
+    private func privateData() -> Leftovers? {
+        guard self.plan.cluster.hasPrivateData, !self.plan.options.keepsData else { return nil }
+        let directory = ClusterDirectory(path: self.plan.directory.path)
+        return Leftovers(
+            [directory.dataPath, directory.secretsPath]
+                + self.backups.inside.map(self.plan.directory.file)
+        )
+    }
+
     /// Deletes every copy of the user's snapshot, however the run has ended.
-    private func deletePrivateData() {
+    private func delete(_ privateData: Leftovers?) {
         guard self.plan.cluster.hasPrivateData else { return }
         let directory = ClusterDirectory(path: self.plan.directory.path)
-        guard !self.plan.options.keepsData else {
+        guard let privateData else {
             return self.printer.say("note: \(directory.path) contains copies of the snapshot")
         }
-        let all = self.plan.schedule.roster(from: []).backups
-        let backups = all.filter { !$0.hasPrefix("/") && !$0.split(separator: "/").contains("..") }
-        for file in all.subtracting(backups).sorted() {
+        for file in self.backups.outside.sorted() {
             self.printer.say("note: the backup \(file) is outside the run, and is kept")
         }
         if chmod(directory.logsPath, 0o700) == 0 {
@@ -91,13 +107,8 @@ package struct ExperimentRun: Sendable {
                 "note: logs/ may quote keys of the snapshot; exclude it when you share the run"
             )
         }
-        let partial = ((try? Files.list(directory.path)) ?? []).filter { $0.hasSuffix(".part") }
-        for path in [directory.dataPath, directory.secretsPath]
-            + (backups + partial).map(self.plan.directory.file)
-        {
-            do { try Files.remove(path) } catch {
-                self.printer.say("warning: a copy of the snapshot remains: \(error)")
-            }
+        for failure in privateData.delete() {
+            self.printer.say("warning: a copy of the snapshot remains: \(failure)")
         }
     }
 

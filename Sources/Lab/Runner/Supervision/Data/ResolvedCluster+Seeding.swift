@@ -40,7 +40,8 @@ extension ResolvedCluster {
 
     private func load(_ data: InitialData, progress: (String) -> Void) async throws {
         let scratch = "\(self.stateDirectory)/tern-generated-\(UInt64.random(in: .min ... .max))"
-        defer { try? Files.remove(scratch) }
+        let leftovers = Leftovers([scratch])
+        defer { leftovers.delete() }
         var snapshot = data.argument
         if case .generated(let bytes) = data {
             progress("generating \(Quantity.text(ofBytes: bytes)) of objects")

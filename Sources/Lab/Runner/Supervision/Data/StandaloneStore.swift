@@ -21,11 +21,10 @@ struct StandaloneStore {
         let port = reservation.ports.lowerBound
         let log =
             "\(self.cluster.stateDirectory)/tern-standalone-\(UInt64.random(in: .min ... .max)).log"
+        let leftovers = Leftovers([log])
+        defer { leftovers.delete() }
         let output = try Files.openForAppending(log)
-        defer {
-            Files.close(output)
-            try? Files.remove(log)
-        }
+        defer { Files.close(output) }
         var plan = ProcessPlan(
             self.cluster.executable(of: self.member),
             self.arguments(port: port),
