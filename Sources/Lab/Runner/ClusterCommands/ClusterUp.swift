@@ -223,6 +223,12 @@ package struct ClusterUp: Sendable {
                 self.progress("warning: \(error)")
             }
         }
+        if Files.exists(directory.fullQuotaPath) {
+            self.progress("healing full-quota, which was active when the cluster stopped")
+            do { try await directory.client.send(.heal(id: nil)) } catch let error as ControlError {
+                self.progress("warning: \(error); retry with tern heal")
+            }
+        }
         if cluster.isInstalled == true { return try await self.join(directory) }
         try await ClusterReadiness(client: directory.client)
             .wait(

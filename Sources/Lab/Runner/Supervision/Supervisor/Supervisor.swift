@@ -279,7 +279,7 @@ extension Supervisor {
     }
 
     private func heal(_ id: Int?) async throws -> [FaultRecord] {
-        guard let id else { return await self.faults.healAll() }
+        guard let id else { return try await self.healAll() }
         guard let record = await self.faults.heal(id) else {
             let active = await self.faults.activeRecords.map { "\($0.id) (\($0.fault))" }
             let known =
@@ -287,5 +287,21 @@ extension Supervisor {
             throw ControlError("there is no active fault \(id); \(known)", exitCode: 64)
         }
         return [record]
+    }
+
+    /// Also recovers from a full quota that an earlier supervisor, or a failed heal, has left.
+    private func healAll() async throws -> [FaultRecord] {
+        let records = await self.faults.healAll()
+        if !self.isOwnedByRun, Files.exists(self.directory.fullQuotaPath),
+            !records.contains(where: { $0.fault.kind == .fullQuota })
+        {
+            let admin = ClusterAdmin(
+                roster: self.roster,
+                injector: self.faults,
+                isOwnedByRun: false
+            )
+            try await QuotaDriver(admin: admin).recover()
+        }
+        return records
     }
 }

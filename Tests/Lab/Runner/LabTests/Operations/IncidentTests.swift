@@ -55,6 +55,48 @@ import Verdicts
         )
     }
 
+    /// Faults that live only in the supervisor's processes, and are tried only in a thorough run.
+    private static let volatile = [
+        "kill", "stop", "pause", "crash", "cut", "isolate", "split", "bridge", "ring", "blackhole",
+        "slow", "throttle", "reset", "lossy", "slow-disk", "full-disk", "failed-sync", "power-loss",
+        "clock", "slow-cpu", "delay",
+    ]
+
+    @Test func `no kind of fault outlives tern down`() async throws {
+        let faults = FaultKind.allCases.compactMap(\.sample).filter {
+            !$0.runsToCompletion
+                && (TestMachine.isThorough || !Self.volatile.contains($0.kind.rawValue))
+        }
+        #expect(faults.contains { $0.kind == .fullQuota })
+        try await Shell.use { shell in
+            try shell.write(
+                "apiVersion: tern/v1\nkind: Cluster\nname: c\nmembers: 3\ntls: auto\n"
+                    + "store: {kind: tern, flags: {quota-backend-bytes: 1000000}}",
+                to: "c.yaml"
+            )
+            try await shell.succeed("up", "c.yaml", "--disk-faults")
+            for fault in faults {
+                let result = try await shell.tern("\(fault)".split(separator: " ").map(String.init))
+                // These need another network or more members.
+                if result.status == 64, ["lossy", "ring"].contains(fault.kind.rawValue) {
+                    continue
+                }
+                #expect(result.status == 0, "\(fault): \(result.output)\(result.errors)")
+                try await shell.succeed("down")
+                try await shell.succeed("up", "c.yaml", "--disk-faults")
+                let put = try await shell.tern(
+                    "exec",
+                    "--",
+                    BuiltTool.path("ternctl"),
+                    "put",
+                    "a",
+                    "b"
+                )
+                #expect(put.status == 0, "after \(fault): \(put.errors)")
+            }
+        }
+    }
+
     @Test func `a downgrade lowers the version of every member`() async throws {
         let shell = try Shell(
             experiment:

@@ -4,6 +4,7 @@ import Clusters
 import EtcdAPI
 import EtcdClient
 import Faults
+import Platform
 
 /// Fills the backend with old revisions of one key, and recovers as etcd's manual prescribes.
 actor QuotaDriver: FaultDriver {
@@ -14,6 +15,10 @@ actor QuotaDriver: FaultDriver {
 
     init?(_ fault: Fault, admin: ClusterAdmin) {
         guard fault.kind == .fullQuota else { return nil }
+        self.init(admin: admin)
+    }
+
+    init(admin: ClusterAdmin) {
         self.admin = admin
     }
 
@@ -45,6 +50,7 @@ actor QuotaDriver: FaultDriver {
             cluster.members.compactMap { $0.setting("max-request-bytes").flatMap { Int($0) } }.min()
             ?? .max
         let size = max(1, min(256 << 10, limit / 2, cluster.quota / 64))
+        try Files.writeAtomically([], to: self.admin.roster.directory.fullQuotaPath)
         // The bound is for a store that ignores its quota, which the probe then reports.
         for _ in 0...(2 * cluster.quota + 64 << 20) / size {
             await self.admin.roster.show(
@@ -97,7 +103,9 @@ actor QuotaDriver: FaultDriver {
 
     func awaitEnd(of fault: ActiveFault) -> Bool { false }
 
-    func undo(_ fault: ActiveFault) async throws {
+    func undo(_ fault: ActiveFault) async throws { try await self.recover() }
+
+    func recover() async throws {
         let admin = self.admin
         defer { Task { await admin.roster.show(nil) } }
         try await self.deleteKey()
@@ -127,6 +135,7 @@ actor QuotaDriver: FaultDriver {
             }
             return alarms.isEmpty ? () : nil
         }
+        try Files.remove(admin.roster.directory.fullQuotaPath)
         self.recovery = steps.map {
             ProbeResult(phase: .after, name: $0.name, passed: $0.passed, detail: $0.detail)
         }
