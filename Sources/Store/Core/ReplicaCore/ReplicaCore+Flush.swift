@@ -15,6 +15,7 @@ extension ReplicaCore {
             self.lookAfterLeases()
             self.chooseSuccessor()
             self.handleStall()
+            self.handleBackendStall()
             self.proposeQueue()
             self.askForReads()
             self.turnRaft()

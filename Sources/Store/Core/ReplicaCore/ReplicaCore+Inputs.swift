@@ -49,6 +49,8 @@ extension ReplicaCore {
             // The sender will find that it is still needed.
             guard self.log.housekeeping.receive(database: index) else { return }
         }
+        // Raft takes them for lost, so this member falls behind.
+        if self.isBackendBehind, message.entries.contains(where: { !$0.data.isEmpty }) { return }
         let isProposal = message.type == .prop
         if isProposal, message.entries.contains(where: self.isUnreadableChange) { return }
         self.noteAnswer(message)

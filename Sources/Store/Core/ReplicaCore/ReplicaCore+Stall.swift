@@ -76,6 +76,19 @@ extension ReplicaCore {
         }
     }
 
+    /// Whether so much waits in memory for the backend that this member accepts no more entries.
+    var isBackendBehind: Bool { self.commits.backlogBytes >= self.options.backendBacklogBytesMax }
+
+    /// Hands leadership over before a stalled backend makes this member refuse the whole cluster's writes.
+    func handleBackendStall() {
+        guard self.commits.backlogBytes >= self.options.backendBacklogBytesMax / 2, self.isLeader,
+            self.commits.pendingTicks(at: self.now) >= self.options.requestTicks,
+            self.leadership.backendHandoverTick <= self.now, self.raft.transferTarget == 0
+        else { return }
+        self.leadership.backendHandoverTick = self.now + self.options.requestTicks
+        self.transferLeadership(toHolderOf: self.raft.commitIndex)
+    }
+
     private func sendProbe() {
         guard (try? self.raft.propose([Entry()])) != nil else { return }
         self.leadership.probe = SyncProbe(
@@ -89,7 +102,7 @@ extension ReplicaCore {
     /// Chooses the most advanced voter that has synced the entry, and not the same one twice if there are two.
     private func transferLeadership(toHolderOf index: UInt64) {
         let holders = self.raft.progress.filter {
-            $0.match >= index && self.raft.configuration.isVoter($0.id)
+            $0.id != self.id && $0.match >= index && self.raft.configuration.isVoter($0.id)
         }
         let untried = holders.filter { $0.id != self.leadership.lastSuccessor }
         guard let best = untried.max(by: { $0.match < $1.match }) ?? holders.first else { return }

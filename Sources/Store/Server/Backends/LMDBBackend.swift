@@ -48,7 +48,6 @@ public final class LMDBBackend: Backend {
     /// How many rows the open batch has written or deleted, each time counted.
     public var openChanges: Int { self.open.changes }
     public var openBytes: Int { self.open.bytes }
-    public var uncommittedBytes: Int { self.sealed.reduce(self.open.bytes) { $0 + $1.bytes } }
     /// How many batches were sealed and not committed.
     public var sealedCount: Int { self.sealed.count }
 

@@ -88,4 +88,23 @@ import Testing
         try simulation.start(leader)
         #expect(try simulation.run { simulation[leader].core?.revision == 101 })
     }
+
+    @Test(arguments: [false, true])
+    func `a member whose backend hangs falls behind, and the others go on`(leads: Bool) throws {
+        let simulation = try Simulation(3, seed: 1, .init(backendBacklogBytesMax: 40_000))
+        let leader = try simulation.waitForQuiet()
+        let (hung, writer) = (leads ? leader : leader % 3 + 1, (leader + 1) % 3 + 1)
+        let core = try #require(simulation[hung].core)
+        simulation[hung].backendStands = true
+        let put = PutRequest(key: [1], value: [UInt8](repeating: 1, count: 1_000))
+        var acknowledged = 0
+        for _ in 0..<80 {
+            simulation.ask(writer, .put(put)) { if case .message = $0 { acknowledged += 1 } }
+            for _ in 0..<20 { try simulation.step() }
+        }
+        #expect(acknowledged > 70)
+        #expect(!core.isLeader && core.lastIndex - core.durableIndex < 50)
+        simulation[hung].backendStands = false
+        #expect(try simulation.waitForAgreement())
+    }
 }

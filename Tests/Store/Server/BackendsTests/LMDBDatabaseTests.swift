@@ -38,7 +38,7 @@ private func smallMap(_ bytes: Int) -> LMDBOptions {
         subject.store.committed(1)
         #expect(subject.store.rows(.key) == rows)
         #expect(subject.store.sealedCount == 0)
-        #expect(subject.store.uncommittedBytes == 18)
+        #expect(subject.store.openBytes == 18)
         #expect(subject.store.openChanges == 1)
     }
 
@@ -280,7 +280,9 @@ private func smallMap(_ bytes: Int) -> LMDBOptions {
         // LMDB may leave free pages at the end unwritten. Small commits move away from the end.
         for row in 1...8 {
             subject.store.delete(.key, revision(row))
-            if row == 4 { subject.store.put(.key, revision(3_000), Array(repeating: 1, count: 50_000)) }
+            if row == 4 {
+                subject.store.put(.key, revision(3_000), Array(repeating: 1, count: 50_000))
+            }
             if row == 5 { subject.store.delete(.key, revision(3_000)) }
             subject.seal()
             try subject.commit()

@@ -32,6 +32,8 @@ struct Commits {
     var changes = 0
     /// What was applied since then, in bytes of entries.
     private(set) var bytes = 0
+    /// The same for the batch on its way.
+    private var bytesOnItsWay = 0
     /// Whether the next commit is not to wait until it is due.
     var isWanted = false
     /// What the shell last said of the database's size, in bytes.
@@ -53,6 +55,16 @@ struct Commits {
 
     var isOnItsWay: Bool { self.indexOnItsWay != nil }
 
+    /// About how much memory waits for a commit that has not finished; 0 without one.
+    var backlogBytes: Int {
+        guard self.isOnItsWay else { return 0 }
+        let entries = Int(self.index - self.durableIndex)
+        return self.bytesOnItsWay + self.bytes + entries * LogRetention.entryOverhead
+    }
+
+    /// For how long the last commit has been on its way, if it still is.
+    func pendingTicks(at now: UInt64) -> UInt64 { self.isOnItsWay ? now - self.tick : 0 }
+
     mutating func noteApplied(_ entry: Entry) {
         self.index = entry.index
         self.term = entry.term
@@ -70,6 +82,7 @@ struct Commits {
 
     /// Closes the open batch, and returns its number.
     mutating func begin(at now: UInt64) -> UInt64 {
+        self.bytesOnItsWay = self.bytes
         self.forgetChanges()
         self.tick = now
         self.number += 1

@@ -27,6 +27,8 @@ struct Leadership {
     var probe: SyncProbe?
     var lastSuccessor: UInt64 = 0
     var backoff = HandoverBackoff()
+    /// From which tick a stalled backend may cause another transfer.
+    var backendHandoverTick: UInt64 = 0
 }
 
 /// So many of something in each span of ticks.

@@ -60,7 +60,8 @@ extension ReplicaCore {
         // A database that cannot commit, for want of space perhaps, must not fill the memory.
         let piled =
             self.commits.isOnItsWay && self.commits.changes > 10 * self.options.commitChanges
-        return backlog || piled || self.proposals.bytes > self.options.proposedBytesMax
+        return backlog || piled || self.isBackendBehind
+            || self.proposals.bytes > self.options.proposedBytesMax
     }
 
     /// Proposes something that nobody waits for; with a term, only as the leader of it.

@@ -14,6 +14,8 @@ final class SimulatedMember {
     private(set) var stopReason: StopReason?
     private var missedTicks: UInt64 = 0
     var diskStands = false
+    /// Whether commits hang while the log goes on.
+    var backendStands = false
     /// Whether it counts ticks only when it must.
     var sleeps = false
 
@@ -152,7 +154,9 @@ final class SimulatedMember {
             }
         }
         // The database is slower than the log.
-        if node.commit != nil, random.chance(0.3) { kinds.append(node.finishCommit) }
+        if node.commit != nil, !self.backendStands, random.chance(0.3) {
+            kinds.append(node.finishCommit)
+        }
         if node.install != nil { kinds.append(node.installDatabase) }
         if !self.arriving.isEmpty { kinds.append { try self.finishArriving(core) } }
         guard !kinds.isEmpty else { return false }
