@@ -21,6 +21,9 @@ extension ReplicaCore {
         self.checksDeadlines = true
     }
 
+    /// Hears that the next ticks come late because entries took long to apply, so nobody could be heard.
+    public func excuseDelay() { self.raft.excuseDelay() }
+
     /// How many ticks the shell may let pass before it has to count them; at least 1.
     ///
     /// Until then time alone changes nothing: no heartbeat, no election, no deadline. Whoever waits
@@ -49,9 +52,13 @@ extension ReplicaCore {
             // The sender will find that it is still needed.
             guard self.log.housekeeping.receive(database: index) else { return }
         }
-        // Raft takes them for lost, so this member falls behind.
-        if self.isBackendBehind, message.entries.contains(where: { !$0.data.isEmpty }) { return }
         let isProposal = message.type == .prop
+        // Raft takes them for lost, so this member falls behind.
+        if self.isBackendBehind, isProposal || message.type == .app,
+            message.entries.contains(where: { !$0.data.isEmpty })
+        {
+            return
+        }
         if isProposal, message.entries.contains(where: self.isUnreadableChange) { return }
         self.noteAnswer(message)
         self.raft.step(message)

@@ -32,7 +32,7 @@ package struct Peer: Hashable, Sendable {
 ///
 /// It lives until `stop()`: its timer and its connections hold it.
 package final class PeerTransport {
-    let options: PeerOptions
+    package let options: PeerOptions
     let loop: any EventLoop
     /// Nil once stopped; held until then, since a weak reference costs more than it is worth here.
     private(set) var delegate: (any PeerTransportDelegate)?

@@ -22,14 +22,41 @@ import TestSupport
         )
     }
 
-    private static func fill(_ client: EtcdClient) async throws {
-        for start in stride(from: 0, to: Self.keys, by: Self.perTransaction) {
+    private static func fill(_ client: EtcdClient, keys: Int = Self.keys) async throws {
+        for start in stride(from: 0, to: keys, by: Self.perTransaction) {
             let puts = (start..<(start + Self.perTransaction)).map { number in
                 let put = PutRequest(key: Array("key/\(number)".utf8), value: [1, 2, 3, 4])
                 return RequestOp(request: .requestPut(put))
             }
             _ = try await client.txn(TxnRequest(success: puts))
         }
+    }
+
+    /// The entry is a transaction of ranges, whose cost can be raised until it suits the machine.
+    @Test func `heartbeats go on while one entry takes two election timeouts`() async throws {
+        let fixture = try await ternd(3, flags: ["--max-txn-ops=10000", "--election-timeout=1000"])
+        let client = try Self.client(try await EtcdMember.leader(of: fixture.members))
+        try await Self.fill(client, keys: 5_000)
+        let range = RangeRequest(
+            key: [0],
+            rangeEnd: [0],
+            limit: 1,
+            sortOrder: .descend,
+            sortTarget: .value
+        )
+        let put = RequestOp(request: .requestPut(PutRequest(key: [1])))
+        let term = try await client.status(StatusRequest()).raftTerm
+        var (count, took) = (1, Duration.zero)
+        while took < .milliseconds(2_200) {
+            let ranges = Array(repeating: RequestOp(request: .requestRange(range)), count: count)
+            took = try await ContinuousClock().measure {
+                _ = try await client.txn(TxnRequest(success: [put] + ranges))
+            }
+            for member in fixture.members { _ = try await member.read("key/0") }
+            count = Int(Double(count) * min(20, .seconds(2.6) / took)) + 1
+        }
+        #expect(try await client.status(StatusRequest()).raftTerm == term)
+        await client.shutdown()
     }
 
     @Test func `a leader leads on and answers puts while it is asked for everything`() async throws

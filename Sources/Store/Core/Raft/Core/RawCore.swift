@@ -31,7 +31,7 @@ struct RawCore<Store: LogStore> {
     /// Whether the leader's connection broke since it was last heard of.
     var suspectsLeader = false
     /// Whether the last ticks came so late that the others were given time to speak.
-    private var wasLate = false
+    var wasLate = false
     var votes: [(id: UInt64, granted: Bool)] = []
     /// Events that the caller has not taken yet.
     var electionEvents: [ElectionEvent] = []

@@ -107,6 +107,9 @@ public final class RawNode<Store: LogStore> {
     /// reason alone: the others get two heartbeats to speak before their silence counts.
     public func catchUp(ticks: Int) { self.core.catchUp(ticks: ticks) }
 
+    /// Has the next `catchUp` give the others that time, even if the last one did.
+    public func excuseDelay() { self.core.wasLate = false }
+
     /// How many ticks may pass until one does something by itself: a heartbeat, an election, a look
     /// at who was heard; at least 1, and nil when no tick does anything.
     public var ticksUntilDue: Int? { self.core.ticksUntilDue }

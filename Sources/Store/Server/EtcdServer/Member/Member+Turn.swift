@@ -15,6 +15,8 @@ extension Member {
     func turn() {
         self.countTicks()
         self.isTurnScheduled = false
+        self.repeater?.beginTurn(at: self.now)
+        defer { self.repeater?.endTurn() }
         let applied = self.core.appliedIndex
         self.core.flush(into: &self.effects)
         if self.core.appliedIndex > applied { self.timeApplying(behind: applied) }
@@ -38,7 +40,9 @@ extension Member {
         for message in self.effects.snapshotsToSend { self.sendSnapshot(message) }
         if let file = self.effects.install { self.install(file) }
         if self.effects.membershipChanged { self.updatePeers() }
-        if self.effects.membershipChanged || self.effects.leaderChanged { self.renewals = nil }
+        let isRearranged = self.effects.membershipChanged || self.effects.leaderChanged
+        if isRearranged { self.renewals = nil }
+        if isRearranged || self.core.term != self.repeatedTerm { self.updateRepeatedHeartbeats() }
         if !self.effects.events.isEmpty { self.log(self.effects.events) }
         if self.effects.leaderChanged { self.noteLeader() }
         if self.core.isRedirecting != self.wasRedirecting { self.noteRedirecting() }
@@ -51,6 +55,7 @@ extension Member {
     private func timeApplying(behind index: UInt64) {
         let took = MonotonicClock.sinceBoot() - self.now
         self.counts.applies.add(took)
+        if took > self.tickNanoseconds { self.core.excuseDelay() }
         guard took > self.configuration.slowApply else { return }
         self.counts.slowApplies += 1
         self.logger.warn(

@@ -76,6 +76,9 @@ final class Member {
 
     // The others.
     var transport: PeerTransport?
+    /// Made when there is first a heartbeat to repeat, and the term of those it has.
+    var repeater: HeartbeatRepeater?
+    var repeatedTerm: UInt64 = 0
     let forwardSlots: ForwardSlots
     /// Made by the first renewal for a leader.
     var renewals: RenewalForwarder?
