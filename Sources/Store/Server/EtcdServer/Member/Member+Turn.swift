@@ -241,7 +241,16 @@ extension Member {
     }
 
     private func stop(because reason: StopReason) {
-        if reason == .removed { self.logger.warn("data-dir used by this member must be removed") }
+        if reason == .removed {
+            self.logger.warn(
+                "data-dir used by this member must be removed",
+                .text(
+                    "detail",
+                    "if another member was started with --force-new-cluster, this directory may "
+                        + "have writes that the cluster lacks"
+                )
+            )
+        }
         self.finish(reason.sentence.map { ProgramError($0) })
     }
 }
