@@ -21,7 +21,9 @@ package struct Truth: Sendable {
         package var isHealthy = false
     }
 
-    /// A request that was acknowledged or failed. A write that was answered but changed nothing is neither.
+    /// A request that was acknowledged or failed.
+    ///
+    /// A write that was answered but changed nothing is neither.
     package struct Attempt: Sendable {
         /// From when it left its client to when the client knew its end.
         package var time: Range<Int64>

@@ -19,9 +19,6 @@ import Testing
                 Issue.record("seed \(seed): \(run.result.violation?.sentence ?? "not judged")")
                 continue
             }
-            if run.result.isUndecided {
-                print("seed \(seed) is undecided: \(run.result.judgement?.outcome.undecided ?? [])")
-            }
             var comparison = TruthComparison(course, with: run, hasCanary: hasCanary)
             comparison.compare(counting: &tallies[hasCanary, default: Tally()])
             for difference in comparison.differences { Issue.record("seed \(seed): \(difference)") }

@@ -1,3 +1,4 @@
+import Checkers
 import Simulator
 import Verdicts
 
@@ -9,7 +10,7 @@ struct TruthComparison {
     let truth: Truth
     let result: SimulationResult
     let hasCanary: Bool
-    /// From the lab's first leader to the end. A real run starts with a leader.
+    /// From the lab's first leader to the end, because a real run starts with a leader.
     let window: Range<Int64>
     let quorum: Periods
     let leaderless: Periods
@@ -35,7 +36,7 @@ struct TruthComparison {
         self.compareVacancies(&tally)
         self.compareOutages(of: .write, &tally)
         self.compareOutages(of: .read, &tally)
-        if self.result.isUndecided { tally.undecided += 1 }
+        if case .unknown = self.result.judgement?.sweep.verdict { tally.undecided += 1 }
     }
 
     /// The events of processes and faults are exact, so the quorum has no tolerance.
