@@ -156,7 +156,10 @@ package struct ClusterDown: Sendable {
 
     private func stopInstalled(_ result: inout Result) async throws {
         let client = try await self.directory.runningClient()
-        try await client.send(.heal(id: nil))
+        // A full quota cannot be healed while members are down. The next start heals it.
+        do { try await client.send(.heal(id: nil)) } catch let error as ControlError {
+            if !Files.exists(self.directory.fullQuotaPath) { throw error }
+        }
         let members = try await client.status().members
         let running = members.filter {
             $0.process.state.hasProcess && $0.process.hostProblem == nil

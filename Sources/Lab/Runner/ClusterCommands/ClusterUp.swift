@@ -121,6 +121,14 @@ package struct ClusterUp: Sendable {
         }
     }
 
+    private func healFullQuota(in directory: ClusterDirectory) async throws {
+        guard Files.exists(directory.fullQuotaPath) else { return }
+        self.progress("healing full-quota, which was active when the cluster stopped")
+        do { try await directory.client.send(.heal(id: nil)) } catch let error as ControlError {
+            self.progress("warning: \(error); retry with tern heal")
+        }
+    }
+
     private static func result(
         _ status: ClusterStatus,
         wasUp: Bool,
@@ -223,13 +231,12 @@ package struct ClusterUp: Sendable {
                 self.progress("warning: \(error)")
             }
         }
-        if Files.exists(directory.fullQuotaPath) {
-            self.progress("healing full-quota, which was active when the cluster stopped")
-            do { try await directory.client.send(.heal(id: nil)) } catch let error as ControlError {
-                self.progress("warning: \(error); retry with tern heal")
-            }
+        if cluster.isInstalled == true {
+            let status = try await self.join(directory)
+            try await self.healFullQuota(in: directory)
+            return status
         }
-        if cluster.isInstalled == true { return try await self.join(directory) }
+        try await self.healFullQuota(in: directory)
         try await ClusterReadiness(client: directory.client)
             .wait(
                 within: self.timeout + (cluster.data == nil ? .zero : cluster.extraTime),

@@ -85,7 +85,8 @@ extension ReplicaCore {
             self.commits.pendingTicks(at: self.now) >= self.options.requestTicks,
             self.leadership.backendHandoverTick <= self.now, self.raft.transferTarget == 0
         else { return }
-        self.leadership.backendHandoverTick = self.now + self.options.requestTicks
+        // The wait doubles, so that the leadership does not circle while all backends are stalled.
+        self.leadership.backendHandoverTick = self.now + self.commits.pendingTicks(at: self.now)
         self.transferLeadership(toHolderOf: self.raft.commitIndex)
     }
 

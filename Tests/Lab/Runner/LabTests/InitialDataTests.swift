@@ -68,7 +68,9 @@ import Verdicts
         )
     }
 
-    @Test func `neither a closed pipe nor a kill leaves a copy of the snapshot`() async throws {
+    @Test func `a closed pipe leaves no copy of the snapshot, and that of a killed run is named`()
+        async throws
+    {
         let shell = try Shell(experiment: "rate: 20\nduration: 60s", cluster: "one")
         _ = try await self.saveSnapshot(in: shell, users: false)
         let run = "\"$0\" run try.yaml --store tern --data prod.db --out $1"
@@ -84,8 +86,11 @@ import Verdicts
                 directory: shell.scratch.path
             )
             #expect(result.status == 0, "\(name): \(result.errors)")
-            #expect(result.errors.contains("note: deleted") == (name == "killed"))
-            #expect(!Files.exists("\(shell.scratch.path)/\(name)/data"), "\(name)")
+            #expect(result.errors.contains("a killed run left") == (name == "killed"))
+            #expect(
+                Files.exists("\(shell.scratch.path)/\(name)/data") == (name == "killed"),
+                "\(name)"
+            )
         }
     }
 

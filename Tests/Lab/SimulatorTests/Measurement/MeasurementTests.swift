@@ -1,6 +1,7 @@
 import Platform
 import Simulator
 import Testing
+import Verdicts
 
 /// The lab's time figures, compared with what the simulator knows.
 @Suite struct MeasurementTests {

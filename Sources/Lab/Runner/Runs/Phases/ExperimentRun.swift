@@ -88,7 +88,8 @@ package struct ExperimentRun: Sendable {
         let directory = ClusterDirectory(path: self.plan.directory.path)
         return Leftovers(
             [directory.dataPath, directory.secretsPath]
-                + self.backups.inside.map(self.plan.directory.file)
+                + self.backups.inside.map(self.plan.directory.file),
+            haveUniqueNames: false
         )
     }
 

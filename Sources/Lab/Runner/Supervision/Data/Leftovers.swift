@@ -5,11 +5,13 @@ import Platform
 /// Paths that must not outlive this process, such as scratch stores and copies of a user's snapshot.
 ///
 /// They are listed in a file of the state directory, which the process keeps locked. If it dies before
-/// it has deleted them, the next command finds the file unlocked, and does so.
+/// it has deleted them, the next command finds the file unlocked. That command deletes paths with
+/// unique names, and only reports others, because the user may have put files there since.
 ///
-///     PID-RANDOM.leftovers   absolute paths, each followed by a zero byte
+///     PID-RANDOM[.unique].leftovers   absolute paths, each followed by a zero byte
 package struct Leftovers: Sendable {
     private static let suffix = ".leftovers"
+    private static let uniqueSuffix = ".unique" + Self.suffix
     private static var directory: String { Files.parent(of: LabState.root()) }
 
     private let paths: [String]
@@ -19,10 +21,10 @@ package struct Leftovers: Sendable {
     /// Records the paths, before anything is written to them.
     ///
     /// Without a writable state directory, only `delete` removes them.
-    package init(_ paths: [String]) {
+    package init(_ paths: [String], haveUniqueNames: Bool) {
         self.paths = paths
         let stem = "\(Self.directory)/\(getpid())-\(UInt64.random(in: .min ... .max))"
-        self.record = stem + Self.suffix
+        self.record = stem + (haveUniqueNames ? Self.uniqueSuffix : Self.suffix)
         // The file gets its name only when it is complete and locked.
         do {
             try Files.makeDirectories(Self.directory)
@@ -52,13 +54,19 @@ package struct Leftovers: Sendable {
         }
     }
 
-    /// Deletes what dead processes have recorded, and returns a sentence for each path.
+    /// Deletes or reports what dead processes have recorded, and returns a sentence for each path.
     package static func sweep() -> [String] {
         self.records.flatMap { record -> [String] in
             guard let lock = try? FileLock.take(record) else { return [] }
             let paths = self.existingPaths(in: record)
-            let failures = self.delete(paths)
+            let isUnique = record.hasSuffix(self.uniqueSuffix)
+            let failures = isUnique ? self.delete(paths) : []
             withExtendedLifetime(lock) { if failures.isEmpty { unlink(record) } }
+            guard isUnique else {
+                return paths.map {
+                    "warning: a killed run left \($0), which may hold data or secrets of its snapshot"
+                }
+            }
             return paths.filter { !Files.exists($0) }
                 .map { "note: deleted \($0), which a killed command had left" }
                 + failures.map { "warning: files of a killed command remain: \($0)" }
@@ -72,24 +80,27 @@ package struct Leftovers: Sendable {
 
     private static func existingPaths(in record: String) -> [String] {
         let list = (try? Files.readText(record)) ?? ""
-        return list.split(separator: "\0").map(String.init).filter(Files.exists)
+        return self.existing(list.split(separator: "\0").map(String.init))
+    }
+
+    /// The paths that exist, and the files FILE.RANDOM.part that an interrupted backup leaves beside them.
+    private static func existing(_ paths: [String]) -> [String] {
+        paths.flatMap { path in
+            let parent = Files.parent(of: path)
+            let siblings = ((try? Files.list(parent)) ?? []).map { "\(parent)/\($0)" }
+            return [path].filter(Files.exists)
+                + siblings.filter { $0.hasSuffix(".part") && $0.hasPrefix("\(path).") }
+        }
     }
 
     private static func delete(_ paths: [String]) -> [String] {
-        var failures: [String] = []
-        for path in paths {
+        self.existing(paths).compactMap { path in
             do {
                 try Files.remove(path)
-                // An interrupted backup leaves FILE.RANDOM.part.
-                let parent = Files.parent(of: path)
-                for name in (try? Files.list(parent)) ?? []
-                where name.hasSuffix(".part") && "\(parent)/\(name)".hasPrefix("\(path).") {
-                    try Files.remove("\(parent)/\(name)")
-                }
+                return nil
             } catch {
-                failures.append("\(error)")
+                return "\(error)"
             }
         }
-        return failures
     }
 }

@@ -40,7 +40,7 @@ extension ResolvedCluster {
 
     private func load(_ data: InitialData, progress: (String) -> Void) async throws {
         let scratch = "\(self.stateDirectory)/tern-generated-\(UInt64.random(in: .min ... .max))"
-        let leftovers = Leftovers([scratch])
+        let leftovers = Leftovers([scratch], haveUniqueNames: true)
         defer { leftovers.delete() }
         var snapshot = data.argument
         if case .generated(let bytes) = data {

@@ -21,7 +21,7 @@ struct StandaloneStore {
         let port = reservation.ports.lowerBound
         let log =
             "\(self.cluster.stateDirectory)/tern-standalone-\(UInt64.random(in: .min ... .max)).log"
-        let leftovers = Leftovers([log])
+        let leftovers = Leftovers([log], haveUniqueNames: true)
         defer { leftovers.delete() }
         let output = try Files.openForAppending(log)
         defer { Files.close(output) }

@@ -83,7 +83,7 @@ extension ClusterAdmin {
                 "cannot upgrade \(member.name): its \(Quantity.text(ofBytes: used)) in etcd may take"
                     + " \(Quantity.text(ofBytes: estimate)) in ternd, and exceeding the quota of"
                     + " \(Quantity.text(ofBytes: member.quota)) would stop the writes of all members;"
-                    + " raise quota-backend-bytes, compact the history, or use --force",
+                    + " raise quota-backend-bytes, compact the history, or use --force, which skips the check of the quorum too",
                 exitCode: 64
             )
         }

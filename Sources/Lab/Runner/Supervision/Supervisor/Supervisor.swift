@@ -300,7 +300,7 @@ extension Supervisor {
                 injector: self.faults,
                 isOwnedByRun: false
             )
-            try await QuotaDriver(admin: admin).recover()
+            try await QuotaDriver(admin: admin).resumeRecovery()
         }
         return records
     }

@@ -13,7 +13,7 @@ import Synchronization
 /// start an election, and that of its followers would make it step down. The repeated messages carry no
 /// commit index and confirm no read, so to Raft they are late duplicates.
 ///
-/// A loop that uses no processor time is blocked, not busy, and is left to lose its leadership. So is one
+/// A loop that uses hardly any processor time is blocked, not busy, and is left to lose its leadership. So is one
 /// whose turn lasts a minute.
 final class HeartbeatRepeater: Sendable {
     typealias Heartbeat = (message: Message, urls: [MemberURL])
@@ -35,9 +35,12 @@ final class HeartbeatRepeater: Sendable {
         var own = clockid_t()
         pthread_getcpuclockid(pthread_self(), &own)
         let checksMax = TimeAmount.minutes(1).nanoseconds / interval.nanoseconds
+        // A loop that waits for page faults on a slow disk still uses a little processor time.
+        let busyMin = interval.nanoseconds / 50
         let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
         loop.scheduleRepeatedTask(initialDelay: interval, delay: interval) { [clock = own] _ in
-            for (message, urls) in self.dueHeartbeats(clock, checksMax: checksMax) {
+            for (message, urls) in self.dueHeartbeats(clock, busyMin: busyMin, checksMax: checksMax)
+            {
                 options.post(message, to: urls, on: loop)
             }
         }
@@ -47,14 +50,15 @@ final class HeartbeatRepeater: Sendable {
     func beginTurn(at time: Int64) { self.turn.store(time, ordering: .relaxed) }
     func endTurn() { self.turn.store(0, ordering: .relaxed) }
 
-    private func dueHeartbeats(_ clock: clockid_t, checksMax: Int64) -> [Heartbeat] {
+    private func dueHeartbeats(_ clock: clockid_t, busyMin: Int64, checksMax: Int64) -> [Heartbeat]
+    {
         let turn = self.turn.load(ordering: .relaxed)
         guard turn != 0 else { return [] }
         var time = timespec()
         clock_gettime(clock, &time)
         let processorTime = Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
         return self.state.withLock { state in
-            let isBusy = turn == state.turn && processorTime > state.processorTime
+            let isBusy = turn == state.turn && processorTime - state.processorTime > busyMin
             state.checksInTurn = turn == state.turn ? state.checksInTurn + 1 : 0
             (state.turn, state.processorTime) = (turn, processorTime)
             return isBusy && state.checksInTurn <= checksMax ? state.heartbeats : []

@@ -105,7 +105,23 @@ actor QuotaDriver: FaultDriver {
 
     func undo(_ fault: ActiveFault) async throws { try await self.recover() }
 
-    func recover() async throws {
+    /// Without an alarm, the user has recovered in another way, and the history is not compacted.
+    func resumeRecovery() async throws {
+        let admin = self.admin
+        try await self.deleteKey()
+        let isFull = try await admin.retry("read the alarms") { () -> Bool? in
+            try await admin.leader().client.alarm(AlarmRequest(action: .get)).alarms.contains {
+                $0.alarm == .noSpace
+            }
+        }
+        if isFull {
+            try await self.recover()
+        } else {
+            try Files.remove(admin.roster.directory.fullQuotaPath)
+        }
+    }
+
+    private func recover() async throws {
         let admin = self.admin
         defer { Task { await admin.roster.show(nil) } }
         try await self.deleteKey()
