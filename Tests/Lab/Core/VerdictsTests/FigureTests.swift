@@ -160,7 +160,8 @@ private struct Run {
         #expect(
             calm.status == .holds && calm.isApplicable && calm.evidence == "40 writes, 0 outages"
         )
-        #expect(try Run { _, _ in .error("no space") }.result(limit).status == .inconclusive)
+        #expect(try Run { _, _ in .emptyDelete() }.result(limit).status == .inconclusive)
+        #expect(try Run { _, _ in .error("no space") }.result(limit).status == .violated)
         #expect(
             try Run { time, _ in time < 18_000 ? .write() : .timeout }.result(limit).status
                 == .violated

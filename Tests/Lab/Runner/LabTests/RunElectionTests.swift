@@ -59,7 +59,7 @@ import Verdicts
 
     @Test(.timeLimit(.minutes(3)))
     func `election times agree with etcd's log`() async throws {
-        let shell = try Shell(experiment: Self.experiment, cluster: "slow.yaml")
+        let shell = try Shell(experiment: Self.experiment, cluster: "slow.yaml", hasCanary: true)
         try shell.write(Self.cluster, to: "slow.yaml")
         let result = try await shell.tern("run", "try.yaml")
         let output: Comment = "\(result.output)\(result.errors)"
@@ -97,7 +97,7 @@ import Verdicts
             - {at: 500ms, fault: pause @leader}
             expectations: {writeOutage: 1500ms, newLeaderWithin: 1500ms}
             """
-        let shell = try Shell(experiment: experiment, cluster: "three")
+        let shell = try Shell(experiment: experiment, hasCanary: true)
         let result = try await shell.tern("run", "try.yaml", "--store", "tern")
         let output: Comment = "\(result.output)\(result.errors)"
         // On a busy machine the lab's own delay makes it inconclusive.

@@ -6,9 +6,12 @@ import Testing
 
 extension Shell {
     /// A shell with the experiment file `try.yaml`, made of these lines.
-    init(experiment: String, cluster: String = "three") throws {
+    ///
+    /// The canary does not slow down on a busy machine, and would crowd out a short workload.
+    init(experiment: String, cluster: String = "three", hasCanary: Bool = false) throws {
         try self.init()
-        let head = "apiVersion: tern/v1\nkind: Experiment\ncluster: \(cluster)\n"
+        let head =
+            "apiVersion: tern/v1\nkind: Experiment\ncluster: \(cluster)\ncanary: \(hasCanary)\n"
         try self.write(head + experiment, to: "try.yaml")
     }
 

@@ -82,10 +82,9 @@ import Verdicts
         #expect(!StaleReadRun.report(history).text(as: .html).contains("no writes for"))
     }
 
-    /// The read is called 3 ms before a multiple of 100 ms, and is the first of its class.
-    @Test(arguments: [(80, []), (499, ["499 ms"]), (640, ["640 ms"])] as [(Int64, [String])])
-    func `without a fault only a long wait is drawn as an outage`(_ wait: Int64, _ drawn: [String])
-    {
+    /// With only one read, its wait is all that is known of the latency.
+    @Test(arguments: [80, 640] as [Int64])
+    func `a single slow read is not drawn as an outage`(_ wait: Int64) {
         var history = StaleReadRun.history(isStale: false)
         history.events.removeLast()
         let read = history.operations.count - 1
@@ -93,7 +92,7 @@ import Verdicts
         history.operations[read].ret = 7_497_000_000 + wait * 1_000_000
         let page = StaleReadRun.report(history).text(as: .html)
         let titles = page.matches(of: /<title>no serializable reads(?: for )?([^<]*)/)
-        #expect(titles.map { String($0.1) } == drawn)
+        #expect(titles.map { String($0.1) } == [])
     }
 
     @Test func `an ordinary pause is not drawn, even at a fault`() {

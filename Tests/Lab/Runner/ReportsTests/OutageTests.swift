@@ -110,7 +110,7 @@ import Verdicts
     }
 
     @Test
-    func `a leader that lost only a link is timed from the first request that it did not serve`()
+    func `a leader that lost only a link is timed from when its followers left it`()
         throws
     {
         let small = SmallRun.report()
@@ -120,9 +120,9 @@ import Verdicts
         var history = small.history
         history.events.removeAll { $0.name == "member" }
         let report = RunCourse(of: history, faults: [fault])
-        // It is seen to be lost at 2.05 s, and does not serve the write of 2 s.
+        // It is seen to be lost at 2.05 s.
         let expected = FaultOutage.Leadership.changed(
-            after: SmallRun.nanoseconds(1),
+            after: SmallRun.nanoseconds(0.95),
             member: "n2",
             term: 4
         )

@@ -45,7 +45,7 @@ import Verdicts
         "expectations": [
         {"name": "linearizable", "expected": "yes", "observed": "yes", "status": "holds",
         "sentence": ""},
-        {"name": "writeOutage", "expected": "at most 1s", "observed": "900ms", "status": "holds",
+        {"name": "writeOutage", "expected": "at most 900ms", "observed": "900ms", "status": "holds",
         "sentence": ""}], "violations": [], "undecided": []}
         """
 

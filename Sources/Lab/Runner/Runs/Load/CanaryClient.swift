@@ -15,13 +15,18 @@ actor CanaryClient {
     /// The time that the wait for the end of an outage adds to its limit, so that an excess is certain.
     private static let margin: Int64 = 300_000_000
 
+    /// The time that it goes on after the final heal, besides the time limits.
+    private static let recoveryMax: Int64 = 10_000_000_000
+    private static let backoffMax: Int64 = 1_000_000_000
+
     private let session: RunSession
     private let target: any LoadTarget
     private var canary = Canary()
     /// By address, because a member's name can be used again.
     private var connections: [String: Connection] = [:]
     private var sending: Task<Void, Never>?
-    private var isStopping = false
+    /// The time from which no further round begins.
+    private var end = Int64.max
     /// The call of the latest write that was acknowledged.
     private var lastWrite = Int64.min
 
@@ -42,7 +47,7 @@ actor CanaryClient {
         self.sending = Task {
             await withDiscardingTaskGroup { group in
                 var start = self.recorder.clock.now
-                while !self.isStopping, !self.session.board.endsEarly {
+                while start < self.end, !self.session.board.endsEarly {
                     // The writes and the reads of one round are spread evenly over its interval.
                     let routes = self.target.routes
                     let requests = routes.flatMap { [($0, true), ($0, false)] }
@@ -55,13 +60,28 @@ actor CanaryClient {
                         self.recorder.noteDelay(of: "the canary", due: due)
                         group.addTask { await self.send(isWrite: isWrite, to: route) }
                     }
-                    start = max(start + History.canaryInterval, self.recorder.clock.now)
+                    start = Self.nextRound(after: start, now: self.recorder.clock.now)
                     guard (try? await self.recorder.clock.sleep(until: start)) != nil else {
                         return
                     }
                 }
             }
         }
+    }
+
+    /// A round that overran shows a starved machine, on which more requests would keep the cluster from serving.
+    private static func nextRound(after start: Int64, now: Int64) -> Int64 {
+        let due = start + History.canaryInterval
+        let overrun = now - due
+        return overrun < History.canaryInterval / 4
+            ? max(due, now) : now + min(8 * overrun, Self.backoffMax)
+    }
+
+    /// Limits the time for which it goes on, so that it cannot keep a slow store from recovering.
+    func beginRecovery() {
+        self.end =
+            self.recorder.clock.now + Self.recoveryMax
+            + (self.session.experiment.expectations.timeLimitMax ?? 0)
     }
 
     /// Waits until an outage that is in progress has ended or has exceeded the experiment's time limits.
@@ -73,6 +93,7 @@ actor CanaryClient {
         for wait in [Self.margin, limit] {
             await pollUntil(within: .nanoseconds(wait), every: .milliseconds(10)) {
                 self.lastWrite >= start || self.session.board.endsEarly
+                    || self.recorder.clock.now > self.end
             }
             let now = self.recorder.clock.now
             if self.lastWrite >= start || self.recorder.inspect({ $0.lacksQuorum(at: now) }) {
@@ -83,7 +104,7 @@ actor CanaryClient {
 
     /// Stops sending, and waits for the open requests unless they are to be cancelled.
     func stop(cancelling: Bool = false) async {
-        self.isStopping = true
+        self.end = .min
         if cancelling { self.sending?.cancel() }
         await self.sending?.value
         let connections = self.connections

@@ -93,6 +93,7 @@ struct RunPhases: Sendable {
             try self.supervision?.roster.follow(cluster)
         }
         let isHealed = await self.nemesis?.healAll()
+        await canary?.beginRecovery()
         let finale = RunFinale(target: self.target, session: session)
         // The members behind apiservers must recover and agree too.
         let members =
