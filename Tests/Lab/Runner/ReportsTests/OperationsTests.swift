@@ -38,7 +38,7 @@ import Verdicts
         let shown = [
             "Restore at 13.000 s", "after 3.00 s", "of 1 that resumed", "client c2", "atch-up",
             "850 ms", "12.000–15.000 s", "new cluster", "from the request at 12.000 s",
-            "3.10 s", "2.00 ms after it", "ault or operation",
+            "no writes for 3.00 s", "2.00 ms after it", "ault or operation",
         ]
         for part in shown { #expect(text.contains(part), "no \(part)") }
         // After a backup, no member has to catch up.

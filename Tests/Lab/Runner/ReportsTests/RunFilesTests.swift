@@ -45,7 +45,7 @@ import Verdicts
         "expectations": [
         {"name": "linearizable", "expected": "yes", "observed": "yes", "status": "holds",
         "sentence": ""},
-        {"name": "writeOutage", "expected": "at most 900ms", "observed": "900ms", "status": "holds",
+        {"name": "writeOutage", "expected": "at most 1s", "observed": "900ms", "status": "holds",
         "sentence": ""}], "violations": [], "undecided": []}
         """
 
@@ -54,7 +54,8 @@ import Verdicts
         try self.write("verdict.json", Self.former)
         let report = try RunFiles(path: self.directory.path).report()
         #expect(report.details.rerunCommand == "tern run small")
-        #expect(report.expectations.map(\.status) == [.holds, .violated, .holds])
+        // The excess is within the resolution.
+        #expect(report.expectations.map(\.status) == [.holds, .inconclusive, .holds])
         #expect(report.expectations[1].observed == "1.055s")
     }
 
