@@ -42,7 +42,7 @@ enum Interruption {
     ///
     /// Ends with status 130 when it was interrupted; without a word when `isQuiet`, which suits work
     /// that ends no other way and leaves nothing to clean up. Other work is also cancelled when
-    /// nobody reads the output any more.
+    /// the output pipe is closed.
     static func whileWatching<Value: Sendable>(
         isQuiet: Bool = false,
         _ work: @escaping @Sendable () async throws -> Value

@@ -21,7 +21,7 @@ extension ReplicaCore {
         self.checksDeadlines = true
     }
 
-    /// Hears that the next ticks come late because entries took long to apply, so nobody could be heard.
+    /// Hears that the next ticks come late because entries took long to apply, so no message could be read.
     public func excuseDelay() { self.raft.excuseDelay() }
 
     /// How many ticks the shell may let pass before it has to count them; at least 1.

@@ -5,7 +5,7 @@ import NIOHTTP1
 package import Raft
 
 extension PeerOptions {
-    /// Posts a message without the transport, from any loop; nobody hears whether it arrived.
+    /// Posts a message without the transport, from any loop; a failure is not reported.
     package func post(_ message: Message, to urls: [MemberURL], on loop: any EventLoop) {
         _ = HTTPClient.first(of: urls, on: loop) { url in
             HTTPClient.post(
