@@ -91,6 +91,7 @@ extension EtcdClient {
     ) async throws(EtcdClientError) -> Value {
         let (policy, deadline) = (retries.policy, retries.end)
         var attempt = 1
+        var redirects = 0
         var earlier: EtcdClientError?
         while true {
             let isBrief = .now() + TimeAmount(policy.backoffMax) > deadline
@@ -102,8 +103,10 @@ extension EtcdClient {
                 return try await body(slot, attemptEnd)
             } catch {
                 self.leave(slot, after: error)
+                // Without a redirect, the attempt would have waited for a leader.
+                if retries.isRead, error.etcdError == .redirected { redirects += 1 }
                 guard self.mayRetry(error, isIdempotent: retries.isIdempotent),
-                    attempt < policy.attemptsMax,
+                    attempt - redirects < policy.attemptsMax,
                     await self.pause(policy, after: attempt, before: deadline)
                 else {
                     throw error.yields(to: earlier, isBrief: isBrief) ? earlier ?? error : error

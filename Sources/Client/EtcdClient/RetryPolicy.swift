@@ -9,6 +9,8 @@ public import Basics
 /// cluster" is not retried.
 public struct RetryPolicy: Sendable {
     /// The maximum number of attempts per call, at least 1.
+    ///
+    /// A read that a member without a leader has redirected does not use up an attempt.
     public var attemptsMax: Int
     /// The time limit for one attempt of a read, so that a hung member cannot use up the call's
     /// timeout.

@@ -54,14 +54,18 @@ public struct GRPCCallContext: Sendable {
     public let peer: String
     /// The common name of the caller's certificate, if it has shown one that was verified and has one.
     public let commonName: String?
+    /// Whether the call has the header `client-api-version`, which etcd's Go client and this package's send.
+    package let hasClientAPIVersion: Bool
 
     package init(
         path: String,
         metadata: GRPCMetadata,
         deadline: NIODeadline?,
         peer: String,
-        commonName: String? = nil
+        commonName: String? = nil,
+        hasClientAPIVersion: Bool = false
     ) {
+        self.hasClientAPIVersion = hasClientAPIVersion
         self.commonName = commonName
         self.path = path
         self.metadata = metadata

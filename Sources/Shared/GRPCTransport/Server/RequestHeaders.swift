@@ -77,14 +77,15 @@ final class RequestHeaders {
         method: StaticBytes(":method"), scheme: StaticBytes(":scheme"), path: StaticBytes(":path"),
         authority: StaticBytes(":authority"), te: StaticBytes("te"),
         contentType: StaticBytes("content-type"), userAgent: StaticBytes("user-agent"),
-        timeout: StaticBytes("grpc-timeout")
+        apiVersion: StaticBytes("client-api-version"), timeout: StaticBytes("grpc-timeout")
     )
     private static let values = (
         post: StaticBytes("POST"), http: StaticBytes("http"), trailers: StaticBytes("trailers"),
-        grpc: StaticBytes("application/grpc"), https: StaticBytes("https")
+        grpc: StaticBytes("application/grpc"), https: StaticBytes("https"),
+        apiVersion: StaticBytes("3.6")
     )
     private static let pathIndex = 2
-    private static let timeoutIndex = 7
+    private static let timeoutIndex = 8
 
     private let authority: StaticBytes
     private let userAgent: StaticBytes
@@ -95,7 +96,7 @@ final class RequestHeaders {
         self.authority = StaticBytes(authority)
         self.userAgent = StaticBytes(userAgent)
         self.timeoutText = .allocate(capacity: 16)
-        self.fields = .allocate(capacity: 8)
+        self.fields = .allocate(capacity: Self.timeoutIndex + 1)
         let names = Self.names
         let values = Self.values
         let all = [
@@ -106,6 +107,7 @@ final class RequestHeaders {
             HeaderField.fixed(names.te, values.trailers),
             HeaderField.fixed(names.contentType, values.grpc),
             HeaderField.fixed(names.userAgent, self.userAgent),
+            HeaderField.fixed(names.apiVersion, values.apiVersion),
             HeaderField.fixed(names.timeout, values.http),
         ]
         _ = self.fields.initialize(from: all)

@@ -12,6 +12,7 @@ final class ServerCall: HTTP2Stream {
     var encoding: String?
     var timeout: TimeAmount?
     var isTimeoutMalformed = false
+    var hasClientAPIVersion = false
     var metadata = GRPCMetadata()
     var hasRequest = false
 
@@ -59,6 +60,7 @@ final class ServerCall: HTTP2Stream {
         self.encoding = nil
         self.timeout = nil
         self.isTimeoutMalformed = false
+        self.hasClientAPIVersion = false
         if !self.metadata.isEmpty { self.metadata = [] }
         self.hasRequest = false
         if !self.httpHeaders.isEmpty { self.httpHeaders = [] }

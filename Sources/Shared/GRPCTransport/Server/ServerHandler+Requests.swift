@@ -31,6 +31,8 @@ extension ServerHandler {
             if !HeaderText.equal(value, "identity") {
                 call.encoding = String(decoding: value, as: UTF8.self)
             }
+        case .clientAPIVersion:
+            call.hasClientAPIVersion = true
         case .ignored:
             break
         case .metadata:
@@ -93,7 +95,8 @@ extension ServerHandler {
             metadata: call.metadata,
             deadline: call.deadline,
             peer: self.peer,
-            commonName: self.commonName
+            commonName: self.commonName,
+            hasClientAPIVersion: call.hasClientAPIVersion
         )
     }
 
@@ -286,7 +289,7 @@ extension ServerHandler {
 
 /// The request fields the server gives a meaning to.
 enum RequestField {
-    case path, method, contentType, timeout, encoding, ignored, metadata
+    case path, method, contentType, timeout, encoding, clientAPIVersion, ignored, metadata
 
     init(_ name: UnsafeBufferPointer<UInt8>) {
         switch name.count {
@@ -301,6 +304,7 @@ enum RequestField {
         case 13 where HeaderText.equal(name, "grpc-encoding"): self = .encoding
         case 14 where HeaderText.equal(name, "content-length"): self = .ignored
         case 15 where HeaderText.equal(name, "accept-encoding"): self = .ignored
+        case 18 where HeaderText.equal(name, "client-api-version"): self = .clientAPIVersion
         case 20 where HeaderText.equal(name, "grpc-accept-encoding"): self = .ignored
         default: self = .metadata
         }

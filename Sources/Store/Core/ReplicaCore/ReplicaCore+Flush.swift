@@ -7,7 +7,11 @@ extension ReplicaCore {
     /// Does everything that can be done now, and says what the shell has to do.
     ///
     /// Work is bounded: what is left makes `hasMore` true.
-    public func flush(into effects: inout Effects) {
+    /// `isRedirectable` tells by a request's token whether its client would resend it after a redirect.
+    public func flush(
+        into effects: inout Effects,
+        isRedirectable: (UInt64) -> Bool = { _ in true }
+    ) {
         self.wantsTurn = false
         if !self.isStopped {
             self.giveUpWaiting()
@@ -19,7 +23,7 @@ extension ReplicaCore {
             self.proposeQueue()
             self.askForReads()
             self.turnRaft()
-            self.redirectWaiting()
+            self.redirectWaiting(where: isRedirectable)
             self.serveReads()
             self.doChores()
             self.snapshotStep()

@@ -113,10 +113,10 @@ struct PendingReads {
     }
 
     /// Takes out the requests that no leader has been asked about.
-    mutating func takeUnasked() -> [PendingRead] {
+    mutating func takeUnasked(where isSelected: (UInt64) -> Bool) -> [PendingRead] {
         var taken: [PendingRead] = []
-        Self.move(from: &self.next, to: &taken) { $0.token != nil }
-        Self.move(from: &self.leaderless, to: &taken) { $0.token != nil }
+        Self.move(from: &self.next, to: &taken) { $0.token.map(isSelected) ?? false }
+        Self.move(from: &self.leaderless, to: &taken) { $0.token.map(isSelected) ?? false }
         return taken
     }
 

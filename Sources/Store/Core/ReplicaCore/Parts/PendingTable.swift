@@ -69,9 +69,9 @@ struct PendingTable {
         self.slots.append(Slot(token: token, kind: kind, start: start, bytes: bytes))
     }
 
-    func isOpen(_ id: UInt64) -> Bool {
-        self.place(of: id).map { self.slots[$0].token != nil } ?? false
-    }
+    func isOpen(_ id: UInt64) -> Bool { self.token(of: id) != nil }
+
+    func token(of id: UInt64) -> UInt64? { self.place(of: id).flatMap { self.slots[$0].token } }
 
     mutating func take(_ id: UInt64) -> Slot? {
         guard let place = self.place(of: id), self.slots[place].token != nil else { return nil }

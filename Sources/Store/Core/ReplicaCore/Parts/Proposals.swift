@@ -53,10 +53,14 @@ struct Proposals {
         self.queue.append(proposal)
     }
 
-    /// Withdraws the clients' proposals that Raft has not taken, and returns their tokens.
-    mutating func withdrawQueued() -> [UInt64] {
-        let ids = self.queue.filter { !$0.isOwn }.map(\.id)
-        self.queue.removeAll { !$0.isOwn }
+    /// Withdraws the selected proposals of clients that Raft has not taken, and returns their tokens.
+    mutating func withdrawQueued(where isSelected: (UInt64) -> Bool) -> [UInt64] {
+        let ids = self.queue.filter {
+            !$0.isOwn && self.pending.token(of: $0.id).map(isSelected) == true
+        }.map(\.id)
+        guard !ids.isEmpty else { return [] }
+        let withdrawn = Set(ids)
+        self.queue.removeAll { withdrawn.contains($0.id) }
         self.queuedBytes = self.queue.reduce(0) { $0 + $1.bytes }
         return ids.compactMap { self.pending.take($0)?.token }
     }

@@ -16,12 +16,11 @@ extension ReplicaCore {
     ///
     /// Their clients resend them. A proposal that Raft has appended or forwarded may still be committed, so it
     /// keeps waiting.
-    func redirectWaiting() {
+    func redirectWaiting(where isRedirectable: (UInt64) -> Bool) {
         guard self.isRedirecting else { return }
-        for token in self.proposals.withdrawQueued() + self.reads.takeUnasked().compactMap(\.token)
-        {
-            self.answer(token, .redirected)
-        }
+        let writes = self.proposals.withdrawQueued(where: isRedirectable)
+        let reads = self.reads.takeUnasked(where: isRedirectable).compactMap(\.token)
+        for token in writes + reads { self.answer(token, .redirected) }
         #if PlantedBugs
         while PlantedBug.proposedWriteRedirected.isAlive,
             let token = self.proposals.pending.takeOldest(before: self.now)?.token

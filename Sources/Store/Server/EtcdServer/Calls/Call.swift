@@ -15,6 +15,8 @@ struct Call {
     let began: Int64
     let deadline: NIODeadline
     let demandsLeader: Bool
+    /// Whether its client would resend it to another member after a redirect.
+    let isRedirectable: Bool
     /// Whether another member made it, which counts it, and looks for the leader if this one is none.
     let isPeers: Bool
     let caller: Caller

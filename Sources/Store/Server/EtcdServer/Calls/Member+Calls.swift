@@ -30,6 +30,7 @@ extension Member {
             began: self.now,
             deadline: context.deadline ?? .distantFuture,
             demandsLeader: context.metadata.demandsLeader,
+            isRedirectable: self.noteAttempt(context, request) == .redirect,
             isPeers: behalf != nil,
             caller: behalf ?? self.caller(context),
             way: way
@@ -44,7 +45,7 @@ extension Member {
 
     /// A client may bring its token sooner than the log does.
     private func serveLater(_ call: Call, _ request: ByteBuffer, _ serve: @escaping Method.Unary) {
-        self.ask(.readBarrier) { outcome in
+        self.ask(.readBarrier, isRedirectable: call.isRedirectable) { outcome in
             do throws(GRPCError) {
                 if case .failed(let error) = outcome { throw self.status(error) }
                 try serve(self, request, call)
@@ -61,13 +62,15 @@ extension Member {
         self.beginTurn()
         let stream = CountedStream(self, method, outlet)
         do throws(GRPCError) {
+            if self.tryRedirect(outlet) { return stream }
+            // A stream that a redirect has ended comes back, and lasts as long as it would on etcd.
+            let wasRedirected = self.redirectedPeers.contains(outlet.context.peer)
+            let isResumed = wasRedirected && outlet.context.isResumable && !self.isLeaderOverdue
             try self.admit(
-                demandsLeader: outlet.context.metadata.demandsLeader,
+                demandsLeader: outlet.context.metadata.demandsLeader && !isResumed,
+                isRedirectable: false,
                 servesLearner: servesLearner
             )
-            if self.core.isRedirecting, method.shape.path == RPC.watch {
-                throw self.status(.redirected)
-            }
             stream.handler = make(self, stream)
             guard self.core.isBehind(self.caller(outlet.context)) else { return stream }
             stream.hold()
@@ -84,16 +87,17 @@ extension Member {
     /// Refuses what this member does not take as it stands, in etcd's order.
     ///
     /// Rights, alarms and limits are the core's to judge, which knows what a request touches and costs.
-    func admit(demandsLeader: Bool, servesLearner: Bool) throws(GRPCError) {
+    func admit(demandsLeader: Bool, isRedirectable: Bool, servesLearner: Bool) throws(GRPCError) {
         if self.core.isLearner, !servesLearner { throw self.status(.notSupportedForLearner) }
         if demandsLeader, self.core.leader == 0 {
-            throw self.status(self.core.isRedirecting ? .redirected : .noLeader)
+            throw self.status(isRedirectable && self.core.isRedirecting ? .redirected : .noLeader)
         }
     }
 
     /// Has the core answer a call.
     func ask(_ request: ReplicaRequest, for call: Call) {
-        self.core.request(self.pending.add(.call(call)), request, by: call.caller)
+        let token = self.pending.add(.call(call), isRedirectable: call.isRedirectable)
+        self.core.request(token, request, by: call.caller)
         self.scheduleTurn()
     }
 

@@ -2,18 +2,15 @@ import EtcdAPI
 import GRPCTransport
 import ReplicaCore
 
-/// Streams that demand a leader.
+/// Streams that end when the member has no leader.
 extension Member {
-    /// Remembers a stream that must end when the cluster is without a leader for a while.
-    func bindToLeader(
-        _ metadata: GRPCMetadata,
-        _ end: @escaping (GRPCError) -> Void
-    ) -> UInt64? {
-        guard metadata.demandsLeader || self.configuration.redirectsWithoutLeader else {
-            return nil
-        }
+    /// Remembers a stream if it demands a leader or can be redirected.
+    func bindToLeader(_ stream: any StreamOutlet) -> UInt64? {
+        let isRedirectable =
+            self.configuration.redirectsWithoutLeader && stream.context.isResumable
+        guard stream.context.metadata.demandsLeader || isRedirectable else { return nil }
         self.lastLeaderBoundStream += 1
-        self.leaderBoundStreams[self.lastLeaderBoundStream] = end
+        self.leaderBoundStreams[self.lastLeaderBoundStream] = stream
         return self.lastLeaderBoundStream
     }
 
@@ -25,27 +22,24 @@ extension Member {
         self.leaderlessSince = self.core.leader == 0 ? self.ticks : nil
     }
 
-    /// Ends the streams that demand a leader after three election timeouts without one, or by a redirect.
-    func endLeaderBoundStreams() {
-        guard !self.leaderBoundStreams.isEmpty, let since = self.leaderlessSince else { return }
-        if self.core.isRedirecting { return self.endLeaderBoundStreams(with: .redirected) }
+    /// Whether the member has had no leader for three election timeouts.
+    var isLeaderOverdue: Bool {
+        guard let since = self.leaderlessSince else { return false }
         let patience = 3_000_000 * Int64(self.configuration.electionMilliseconds)
-        guard Int64(self.ticks - since) * self.tickNanoseconds >= patience else { return }
-        self.endLeaderBoundStreams(with: .noLeader)
+        return Int64(self.ticks - since) * self.tickNanoseconds >= patience
     }
 
-    /// Called when the core starts or stops redirecting.
-    func noteRedirecting() {
-        self.wasRedirecting = self.core.isRedirecting
-        for stream in Array(self.healthStreams.values) { stream.report() }
-        guard self.wasRedirecting else { return self.logger.info("stopped redirecting clients") }
-        self.logger.warn("no leader; redirecting clients to other members")
+    /// Ends the streams that demand a leader once it is overdue, as etcd does.
+    func endLeaderBoundStreams() {
+        guard self.isLeaderOverdue else { return }
+        self.endLeaderBoundStreams(with: .noLeader, where: \.metadata.demandsLeader)
     }
 
-    private func endLeaderBoundStreams(with error: EtcdError) {
-        let streams = self.leaderBoundStreams
-        self.leaderBoundStreams = [:]
-        for (_, end) in streams { end(self.status(error)) }
+    func endLeaderBoundStreams(with error: EtcdError, where isSelected: (CallContext) -> Bool) {
+        for (number, stream) in self.leaderBoundStreams where isSelected(stream.context) {
+            self.leaderBoundStreams[number] = nil
+            stream.fail(self.status(error))
+        }
     }
 }
 

@@ -59,6 +59,7 @@ extension Method.Serving {
             let request: Request = try bytes.message()
             try member.admit(
                 demandsLeader: call.demandsLeader,
+                isRedirectable: call.isRedirectable,
                 servesLearner: servesLearner(request)
             )
             body(member, request, call)

@@ -17,7 +17,7 @@ extension Member {
 
     func promote(_ request: MemberPromoteRequest, _ call: Call) {
         guard !call.isPeers else { return self.ask(.memberPromote(request), for: call) }
-        self.askLeader(.promote(request), by: call.caller) {
+        self.askLeader(.promote(request), by: call.caller, isRedirectable: call.isRedirectable) {
             self.reply(to: call, $0.mapError(self.status))
         }
     }
@@ -25,7 +25,8 @@ extension Member {
     /// Which keys a lease has is known from the answer alone, so that is what the caller needs the right to.
     func timeToLive(_ request: LeaseTimeToLiveRequest, _ call: Call) {
         guard !call.isPeers else { return self.ask(.leaseTimeToLive(request), for: call) }
-        self.askLeader(.timeToLive(request), by: call.caller) { answer in
+        self.askLeader(.timeToLive(request), by: call.caller, isRedirectable: call.isRedirectable) {
+            answer in
             do throws(EtcdError) {
                 let bytes = try answer.get()
                 try self.core.rights(of: call.caller)?
@@ -41,6 +42,7 @@ extension Member {
     func askLeader(
         _ request: ForwardedRequest,
         by caller: Caller,
+        isRedirectable: Bool = false,
         _ body: @escaping (Forwarded) -> Void
     ) {
         let milliseconds = Int64(self.configuration.requestTimeoutMilliseconds)
@@ -48,6 +50,7 @@ extension Member {
             request: request,
             caller: caller,
             deadline: .now() + .milliseconds(milliseconds),
+            isRedirectable: isRedirectable,
             isForVoter: self.isForVoter(request),
             body: body
         )
@@ -55,11 +58,12 @@ extension Member {
     }
 
     private func attempt(_ errand: Errand) {
-        self.ask(errand.request.asked, by: errand.caller) { outcome in
+        // An attempt that was forwarded may have taken effect.
+        let isRedirectable = errand.isRedirectable && !errand.isRepeated
+        self.ask(errand.request.asked, by: errand.caller, isRedirectable: isRedirectable) {
+            outcome in
             switch outcome {
             case .message(let bytes): errand.body(.success(bytes))
-            // The attempt that was forwarded may have taken effect.
-            case .failed(.redirected) where errand.isRepeated: errand.body(.failure(.timeout))
             case .failed(let error): self.finish(errand, .failure(error))
             case .forward(let leader): self.forward(errand, to: leader)
             }
@@ -200,6 +204,7 @@ private struct Errand {
     let request: ForwardedRequest
     let caller: Caller
     let deadline: NIODeadline
+    let isRedirectable: Bool
     /// Whether it is to promote a member that had a vote already when this was asked.
     let isForVoter: Bool
     /// Whether a leader may have done it without its answer coming through.

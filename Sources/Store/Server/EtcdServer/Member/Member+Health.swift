@@ -54,7 +54,7 @@ extension Member {
             limit: 1,
             serializable: isSerializable
         )
-        self.ask(.range(request), by: .member) { outcome in
+        self.ask(.range(request), by: .member, isRedirectable: true) { outcome in
             switch outcome {
             // The alarm is told by itself, and is no reason to restart a member.
             case .message, .failed(.corrupt): body(nil)

@@ -18,7 +18,7 @@ extension Member {
         self.repeater?.beginTurn(at: self.now)
         defer { self.repeater?.endTurn() }
         let applied = self.core.appliedIndex
-        self.core.flush(into: &self.effects)
+        self.core.flush(into: &self.effects) { self.pending.isRedirectable($0) }
         if self.core.appliedIndex > applied { self.timeApplying(behind: applied) }
         // The batch must be closed before anything else can reach the core.
         if let number = self.effects.commit { self.commit(number) }

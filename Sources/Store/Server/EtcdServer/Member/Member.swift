@@ -56,12 +56,15 @@ final class Member {
     var lastWatchStream: UInt64 = 0
     let v2 = V2Service()
     /// Streams that must end when there is no leader for a while, by the same kind of number.
-    var leaderBoundStreams: [UInt64: (GRPCError) -> Void] = [:]
+    var leaderBoundStreams: [UInt64: any StreamOutlet] = [:]
     var lastLeaderBoundStream: UInt64 = 0
     /// Since which tick there is no leader; nil while there is one.
     var leaderlessSince: UInt64? = 0
     /// Whether the core was redirecting clients in the last turn.
     var wasRedirecting = false
+    var redirectedCalls = RedirectedCalls()
+    /// The addresses of the clients whose open streams the current redirect has ended.
+    var redirectedPeers: Set<String> = []
     var healthStreams: [ObjectIdentifier: HealthStream] = [:]
 
     // Time.
@@ -244,10 +247,12 @@ final class Member {
     func ask(
         _ request: ReplicaRequest,
         by caller: Caller = .nobody,
+        isRedirectable: Bool = false,
         _ body: @escaping (PendingCalls.Outcome) -> Void
     ) {
         self.beginTurn()
-        self.core.request(self.pending.add(.closure(body)), request, by: caller)
+        let token = self.pending.add(.closure(body), isRedirectable: isRedirectable)
+        self.core.request(token, request, by: caller)
         self.scheduleTurn()
     }
 

@@ -17,6 +17,7 @@ struct PendingCalls {
 
     private struct Slot {
         var generation: UInt32 = 0
+        var isRedirectable = false
         var waiter: Waiter?
     }
 
@@ -24,7 +25,7 @@ struct PendingCalls {
     private var free: [UInt32] = []
 
     /// Remembers who waits, and returns the token for the core.
-    mutating func add(_ waiter: Waiter) -> UInt64 {
+    mutating func add(_ waiter: Waiter, isRedirectable: Bool) -> UInt64 {
         let slot: UInt32
         if let last = self.free.popLast() {
             slot = last
@@ -33,12 +34,17 @@ struct PendingCalls {
             self.slots.append(Slot())
         }
         self.slots[Int(slot)].waiter = waiter
+        self.slots[Int(slot)].isRedirectable = isRedirectable
         // Token 0 is nobody's.
         return UInt64(self.slots[Int(slot)].generation) << 32 | UInt64(slot) + 1
     }
 
     /// Who waits under a token; nil when the token is out of date.
     func waiter(_ token: UInt64) -> Waiter? { self.slot(token).flatMap { self.slots[$0].waiter } }
+
+    func isRedirectable(_ token: UInt64) -> Bool {
+        self.slot(token).map { self.slots[$0].isRedirectable } ?? false
+    }
 
     private func slot(_ token: UInt64) -> Int? {
         let slot = Int(token & 0xFFFF_FFFF) - 1

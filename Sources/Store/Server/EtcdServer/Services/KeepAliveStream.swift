@@ -23,7 +23,7 @@ final class KeepAliveStream: StreamHandler {
     init(_ member: Member, _ stream: any StreamOutlet) {
         self.member = member
         self.stream = stream
-        self.leaderBound = member.bindToLeader(stream.context.metadata) { stream.fail($0) }
+        self.leaderBound = member.bindToLeader(stream)
     }
 
     func received(_ message: ByteBuffer) {

@@ -23,9 +23,7 @@ final class WatchStream: StreamHandler {
         member.lastWatchStream += 1
         self.number = member.lastWatchStream
         member.watchStreams[self.number] = self
-        // A call that waits for a lock has written its key, and must not be redirected.
-        if stream is OwnWatch { return }
-        self.leaderBound = member.bindToLeader(stream.context.metadata) { stream.fail($0) }
+        self.leaderBound = member.bindToLeader(stream)
     }
 
     func received(_ message: ByteBuffer) {

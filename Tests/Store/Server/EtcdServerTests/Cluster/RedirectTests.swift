@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdClient
+import NIOPosix
 import TestSupport
 import Testing
 
@@ -36,5 +37,44 @@ import Testing
             let proclaimed = try await observed.next(isolation: #isolation)
             #expect(proclaimed?.kv?.value == [3])
         }
+    }
+
+    /// On etcd, each of these calls waits for the leader or says that there is none.
+    @Test func `a client without another endpoint gets etcd's behaviour`() async throws {
+        let fixture = try await ternd(2, flags: ["--redirect-without-leader"])
+        let (member, other, stage) = (fixture.members[0], fixture.members[1], try Stage())
+        let etcdctl = [
+            try ToolLookup.etcdctl(), "--endpoints=\(member.clientURL)", "--command-timeout=2m",
+        ]
+        other.kill()
+        try await member.asking { client in
+            try #require(
+                try await eventually { try await client.healthCheck(.init()).status == .notServing }
+            )
+        }
+
+        let watch = try await stage.run(etcdctl + ["watch", "k"])
+        #expect(watch.errors.contains("etcdserver: no leader"))
+
+        let gateway = try await stage.run([
+            "curl", "-s", "--noproxy", "*", "-d", #"{"key":"aw=="}"#,
+            "\(member.clientURL)/v3/kv/range",
+        ])
+        #expect(gateway.output.contains("etcdserver: request timed out"))
+
+        // Redirects alone would use up the Go client's 100 attempts in 2.5 s.
+        try stage.start("get", etcdctl + ["get", "k", "-w", "json"])
+        let policy = RetryPolicy(attemptsMax: 3, attemptTimeout: .seconds(30), seed: 1)
+        let client = EtcdClient(
+            endpoints: [try Endpoint(parsing: member.clientURL)],
+            group: MultiThreadedEventLoopGroup.singleton,
+            options: EtcdClientOptions(mode: .application(policy), timeout: .seconds(120))
+        )
+        async let read = try? client.range(RangeRequest(key: [1]))
+        try await Task.sleep(for: .seconds(4))
+        try await other.restart()
+        #expect(await read != nil)
+        await client.shutdown()
+        try await stage.hear("get", "cluster_id")
     }
 }

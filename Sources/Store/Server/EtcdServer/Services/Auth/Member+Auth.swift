@@ -39,7 +39,7 @@ extension Member {
             as: UTF8.self
         )
         let phrase = Bcrypt.phrase(request.password)
-        self.ask(.readBarrier) { outcome in
+        self.ask(.readBarrier, isRedirectable: call.isRedirectable) { outcome in
             if case .failed(let error) = outcome { return self.refuse(call, self.status(error)) }
             guard self.core.accounts.isEnabled else {
                 return self.refuse(call, self.status(.authNotEnabled))

@@ -111,7 +111,15 @@ final class Candidacy {
         _ request: ReplicaRequest,
         _ body: @escaping (Answer) -> Void
     ) {
-        self.member.askAsClient(request, by: self.call.caller, failed: self.fail, body)
+        // A redirect promises that no step of the call was proposed.
+        let hasWritten = self.ownsLease || self.place.rev != 0
+        self.member.askAsClient(
+            request,
+            by: self.call.caller,
+            isRedirectable: self.call.isRedirectable && !hasWritten,
+            failed: self.fail,
+            body
+        )
     }
 
     // The end.
@@ -140,10 +148,7 @@ final class Candidacy {
         self.isOver = true
         self.watch?.cancel()
         self.leave()
-        // A redirect promises that no step of the call was proposed.
-        let hasWritten = self.ownsLease || self.place.rev != 0
-        let isTooLate = hasWritten && error.message == EtcdError.redirected.message
-        self.member.refuse(self.call, isTooLate ? .unknown(EtcdError.noLeader.message) : error)
+        self.member.refuse(self.call, error)
     }
 
     private func leave() {

@@ -50,17 +50,24 @@ extension Member {
         _ call: Call,
         _ body: @escaping (Answer) -> Void
     ) {
-        self.askAsClient(request, by: call.caller, failed: { self.refuse(call, $0) }, body)
+        self.askAsClient(
+            request,
+            by: call.caller,
+            isRedirectable: call.isRedirectable,
+            failed: { self.refuse(call, $0) },
+            body
+        )
     }
 
     /// Asks the core on behalf of one of these services, whose errors have the store's words and no code.
     func askAsClient<Answer: WireMessage>(
         _ request: ReplicaRequest,
         by caller: Caller,
+        isRedirectable: Bool = false,
         failed: @escaping (GRPCError) -> Void,
         _ body: @escaping (Answer) -> Void
     ) {
-        self.ask(request, by: caller) { outcome in
+        self.ask(request, by: caller, isRedirectable: isRedirectable) { outcome in
             switch outcome {
             case .message(let bytes):
                 guard let answer = try? Answer(decoding: bytes) else {

@@ -18,9 +18,7 @@ final class ObserveStream: StreamHandler {
     init(_ member: Member, _ stream: any StreamOutlet) {
         self.member = member
         self.stream = stream
-        // No client resumes this stream, so only one that demands a leader is redirected.
-        guard stream.context.metadata.demandsLeader else { return }
-        self.leaderBound = member.bindToLeader(stream.context.metadata) { stream.fail($0) }
+        self.leaderBound = member.bindToLeader(stream)
     }
 
     func received(_ message: ByteBuffer) {
