@@ -40,6 +40,8 @@ extension PlantedBug {
             .watchTellsTooEarly, .progressAheadOfEvents, .previousPairIsCurrent:
             [.watches]
         case .leaseRevokedByDeposed, .keepAliveByDeposed, .leaseTimeLost: [.leases]
+        case .backlogUnbounded: [.boundedMemory]
+        case .restoredLogTrusted: [.lostDataRefused]
         case .logCompactedDuringCatchUp: [.catchUp]
         case .stalledLeaderKeepsLeading: [.handover]
         case .leaseTimeCountsInStall, .waitingRenewalIgnored: [.leaseRenewal]

@@ -19,6 +19,9 @@ enum Scenes {
         ("full-leader", .stalledLeaderKeepsLeading),
         ("shared-stall", .leaseTimeCountsInStall),
         ("waiting-renewal", .waitingRenewalIgnored),
+        ("stalled-wal", .backlogUnbounded),
+        ("stalled-backend", .backlogUnbounded),
+        ("restored-twice", .restoredLogTrusted),
         ("slow-link", .logCompactedDuringCatchUp),
     ]
 

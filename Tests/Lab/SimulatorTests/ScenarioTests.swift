@@ -47,6 +47,15 @@ import Testing
         try self.play(name)
     }
 
+    @Test(arguments: ["stalled-wal", "stalled-backend"])
+    func `a follower's memory is bounded whichever file stalls`(_ name: String) throws {
+        try self.play(name)
+    }
+
+    @Test func `a member that is restored a second time does not start`() throws {
+        try self.play("restored-twice")
+    }
+
     @Test func `a follower behind a slow link catches up under steady writes`() throws {
         try self.play("slow-link")
     }

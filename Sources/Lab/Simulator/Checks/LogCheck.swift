@@ -59,6 +59,15 @@ struct LogCheck {
     /// The last entry that anybody applied.
     var committedIndex: UInt64 { UInt64(self.committed.count - 1) }
 
+    /// Notes the first entries of a restored cluster, which its members have only as a snapshot.
+    mutating func noteRestored(_ entries: [Entry]) {
+        for entry in entries {
+            let mark = Mark(term: entry.term, chain: entry.index)
+            self.first.append(mark)
+            self.committed.append(Committed(mark: mark, seenIn: entry.term, seenBy: 0))
+        }
+    }
+
     /// Forgets what was in the memory of a process that ended.
     mutating func forget(_ node: Int) {
         self.logs[node].applied = 0

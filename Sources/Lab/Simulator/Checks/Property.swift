@@ -52,6 +52,10 @@ public enum Property: String, CaseIterable, Hashable, Sendable {
     case rights = "user-rights"
     /// The log in memory and on disk stays within its bounds.
     case boundedLog = "bounded-log"
+    /// The entries that wait in memory for a stalled WAL or backend stay within their bound.
+    case boundedMemory = "bounded-memory"
+    /// A member that lost its data does not start on an empty or a restored directory.
+    case lostDataRefused = "lost-data-refused"
     /// Requests are answered or fail within their time.
     case answeredInTime = "answered-in-time"
 }
@@ -84,6 +88,8 @@ extension Property {
         case .leaseRenewal: "A lease lost time while the leader could not serve renewals."
         case .rights: "A request was served without permission, or denied despite permission."
         case .boundedLog: "A member's Raft log or WAL exceeded its size limit."
+        case .boundedMemory: "A member with a stalled file held too many entries in memory."
+        case .lostDataRefused: "A member that had lost its data took part in its cluster again."
         case .answeredInTime: "A request neither succeeded nor failed in time."
         }
     }

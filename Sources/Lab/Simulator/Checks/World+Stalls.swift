@@ -66,7 +66,7 @@ extension World {
     /// Whether no fault affects a node's process or disk.
     func isHealthy(_ node: Node) -> Bool {
         node.isAwake && !node.isEnding && !node.isStruck && node.slowness == 1
-            && self.now >= node.fullUntil && !self.isStalled(node)
+            && self.now >= node.fullUntil && !self.isStalled(node) && !self.isBackendStalled(node)
     }
 
     private func isHealthy(_ node: Node, following leader: ReplicaCore<MemoryBackend>) -> Bool {

@@ -68,11 +68,15 @@ extension World {
         if accident.kind == .lostDisk {
             node.disk = SimulatedDisk()
             node.rows = MemoryBackend()
-            node.isDamaged = true
+            (node.isDamaged, node.hasLostData) = (true, true)
+            if self.options.isRestored, node.founding != nil, self.random.chance(0.7) {
+                node.restoreBackup(with: self.founders)
+            }
         } else {
             guard let copy = node.copy, self.mayForget(node, copy) else { return }
             node.disk = copy.disk
             node.rows = copy.rows
+            node.hasLostData = false
             self.voteCheck.forget(node.place)
         }
         if let sighting = accident.sighting { self.coverage.add(sighting) }
@@ -115,25 +119,16 @@ extension World {
 
     // Lost data.
 
-    /// Whether a node's process may begin a log where there is none.
+    /// Postpones the start of a node that lost its data, and returns whether it did.
     ///
-    /// `ternd` asks the others, and refuses when one knows the member as started. Its operator starts one that
-    /// lost its data only beside a member that can say so.
-    func mayBeginLog(_ node: Node) -> Bool {
-        guard node.disk.allFiles.isEmpty, self.options.sabotage != .carelessOperator else {
-            return true
-        }
-        if self.isKnownAsStarted(node) {
-            self.didNotStart(node, .refused("it is already bootstrapped but has no data"))
-            return false
-        }
-        if node.isDamaged {
-            self.plan(.start(Int32(node.place), life: node.life), within: 1_000_000_000)
-        }
-        return !node.isDamaged
+    /// The operator starts such a member only beside one that knows that it has started before.
+    func awaitsWitness(_ node: Node) -> Bool {
+        guard node.hasLostData, self.options.sabotage != .carelessOperator else { return false }
+        self.plan(.start(Int32(node.place), life: node.life), within: 1_000_000_000)
+        return true
     }
 
-    private func isKnownAsStarted(_ node: Node) -> Bool {
+    func isKnownAsStarted(_ node: Node) -> Bool {
         self.nodes.contains { other in
             other !== node && other.isAwake && self.network.isWhole(other.place, node.place)
                 && other.core?.cluster.member(node.id)?.isStarted == true

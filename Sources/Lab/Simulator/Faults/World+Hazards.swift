@@ -68,14 +68,19 @@ extension World {
     /// Stalls a node's disk; one time in ten all nodes share it.
     private func stallDisk(of node: Node) {
         let end = self.now + 500_000_000 + self.random.upTo(19_500_000_000)
+        let isBackend = self.options.backlogBytesMax != nil && self.random.chance(0.5)
         for struck in self.random.chance(0.1) ? self.nodes.filter(\.isUp) : [node] {
             self.count(.hazard(.stalledDisk), struck)
-            struck.stalledUntil = end
+            if isBackend { struck.backendStalledUntil = end } else { struck.stalledUntil = end }
         }
     }
 
     /// Whether a node's syncs hang; no stall outlasts the faults.
     func isStalled(_ node: Node) -> Bool { self.phase == .faults && self.now < node.stalledUntil }
+
+    func isBackendStalled(_ node: Node) -> Bool {
+        self.phase == .faults && self.now < node.backendStalledUntil
+    }
 
     /// Has a node die after some of its effects, so that every place between two of them is tried.
     func lightFuse(_ node: Node, within effects: Int? = nil, cutsPower: Bool) {

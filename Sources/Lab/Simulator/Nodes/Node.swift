@@ -85,6 +85,12 @@ package final class Node {
     var fullUntil: Int64 = 0
     /// Until when the syncs of its WAL hang.
     var stalledUntil: Int64 = 0
+    /// Until when the commits of its backend hang.
+    var backendStalledUntil: Int64 = 0
+    /// The cluster's commit index when its pending WAL write began, and when its pending commit did.
+    var commitIndexAtWrite: (wal: UInt64, backend: UInt64) = (0, 0)
+    /// Whether its data was replaced by an empty or a restored directory.
+    var hasLostData = false
     /// Whether synced data of it was destroyed.
     var isDamaged = false
     /// What happens to its data before it starts again.
@@ -139,13 +145,15 @@ package final class Node {
     package enum StartFailure: Error {
         /// The fuse ended it on the way.
         case died
+        /// Its log is new, but a peer knows that it has started before.
+        case lostData
         case refused(String)
     }
 
     /// Starts with a seed and ids of requests that are drawn.
-    func start(_ random: inout SeededRandom) throws(StartFailure) {
+    func start(_ random: inout SeededRandom, isKnownAsStarted: Bool) throws(StartFailure) {
         do {
-            try self.start {
+            try self.start(isKnownAsStarted: isKnownAsStarted) {
                 var options = self.options
                 options.serverVersion = self.release.rawValue
                 options.seed = random.next()
@@ -161,9 +169,15 @@ package final class Node {
     /// log is open.
     ///
     /// - Throws: `StartFailure.died`, and whatever log and core refuse with.
-    package func start(goesOnAlone: Bool = false, options: () -> ReplicaOptions) throws {
+    package func start(
+        goesOnAlone: Bool = false,
+        isKnownAsStarted: Bool = false,
+        options: () -> ReplicaOptions
+    ) throws {
         precondition(self.core == nil, "node \(self.place) runs already")
         let log = try self.openLog(goesOnAlone: goesOnAlone)
+        // `ternd` asks its peers in the same cases.
+        if isKnownAsStarted, log.isBlank || log.lastFounding != nil { throw StartFailure.lostData }
         self.core = try ReplicaCore(
             options: options(),
             log: log,
@@ -173,6 +187,27 @@ package final class Node {
         // Two owners of the rows would make every change of them a copy.
         self.rows = MemoryBackend()
         self.state = .up
+    }
+
+    /// Replaces its data by the restore of a backup without keys.
+    func restoreBackup(with members: [ClusterMember]) {
+        (self.disk, self.rows) = (SimulatedDisk(), MemoryBackend())
+        let metadata = WALMetadata(nodeID: self.id, clusterID: self.options.clusterID)
+        var steps: [DiskStep] = []
+        do {
+            try ReplicaLog.restore(
+                metadata,
+                members: members,
+                rows: &self.rows,
+                segmentBytes: self.segmentBytes,
+                into: &steps
+            )
+            for step in steps { try self.disk.perform(step) }
+        } catch {
+            preconditionFailure("a restore into an empty directory failed: \(error)")
+        }
+        self.rows.seal()
+        self.rows.commit()
     }
 
     private func openLog(goesOnAlone: Bool) throws -> ReplicaLog {

@@ -67,6 +67,39 @@ extension Scenario {
         }
         return stage.end()
     }
+
+    static let stalledWAL = Self.stalledFollower("stalled-wal") { $0.stalledUntil = .max }
+    static let stalledBackend = Self.stalledFollower("stalled-backend") {
+        $0.backendStalledUntil = .max
+    }
+
+    /// One file of a follower stalls while the others go on committing writes.
+    private static func stalledFollower(
+        _ name: String,
+        stall: @escaping @Sendable (Node) -> Void
+    ) -> Scenario {
+        Scenario(name, "a follower with a stalled file kept every write in memory") { seed in
+            let stage = Stage([.writing, .writing, .writing], seed: seed) { options in
+                options.backlogBytesMax = 2_048
+            }
+            stall(stage.world.nodes[(stage.waitForLeader() + 1) % 3])
+            return stage.end()
+        }
+    }
+
+    /// A member of a restored cluster loses its disk, and the operator restores the same backup there.
+    static let restoredTwice = Scenario(
+        "restored-twice",
+        "a member that was restored a second time voted without the writes that it had acknowledged"
+    ) { seed in
+        let stage = Stage([.writing, .reading, .reading], seed: seed) { $0.isRestored = true }
+        let node = stage.world.nodes[(stage.waitForLeader() + 1) % 3]
+        stage.run(for: 3 * Stage.second)
+        stage.world.kill(node, cutsPower: true)
+        node.restoreBackup(with: stage.world.founders)
+        (node.isDamaged, node.hasLostData) = (true, true)
+        return stage.end()
+    }
 }
 
 extension Stage {

@@ -58,6 +58,8 @@ extension SwarmOptions {
             fields.append(("authentication", self.usesTokens ? "tokens" : "certificates"))
         }
         if self.redirects { fields.append(("redirects", "true")) }
+        if self.isRestored { fields.append(("restored", "true")) }
+        if let limit = self.backlogBytesMax { fields.append(("backlog limit", "\(limit) bytes")) }
         if self.bandwidth > 0 {
             let text =
                 "\(self.bandwidth) bytes/s, snapshots padded by \(self.snapshotPadding) bytes"

@@ -27,6 +27,10 @@ package struct SwarmOptions: Sendable {
     package var commitTicks: UInt64 = 1
     /// Ticks between checkpoints of leases, 0 for none.
     package var leaseCheckpointTicks: UInt64 = 0
+    /// Whether it begins as the restore of a backup.
+    package var isRestored = false
+    /// A low limit for the entries that wait for a member's disk, which the workload can reach; nil for none.
+    package var backlogBytesMax: Int?
 
     // The clients.
     package var workload = WorkloadOptions()

@@ -10,7 +10,8 @@ extension World {
         let node = self.nodes[place]
         guard node.life == life, node.state == .down else { return }
         self.meetAccident(node)
-        guard self.mayBeginLog(node) else { return }
+        let isKnown = self.options.sabotage != .carelessOperator && self.isKnownAsStarted(node)
+        guard isKnown || !self.awaitsWitness(node) else { return }
         self.logCheck.forget(place)
         if self.phase == .faults, self.random.chance(0.1) {
             node.fuse = self.random.below(12)
@@ -19,11 +20,14 @@ extension World {
         if node.release == .older, self.random.chance(0.3) { node.release = .newer }
         if self.options.isMeasured { self.record(node, .started) }
         do throws(Node.StartFailure) {
-            try node.start(&self.random)
+            try node.start(&self.random, isKnownAsStarted: isKnown)
         } catch {
             return self.didNotStart(node, error)
         }
         guard let core = node.core else { return }
+        if node.hasLostData, isKnown {
+            self.fail(.lostDataRefused, "\(node.name) started although it had lost its data")
+        }
         self.trace.note(
             "started in term $1, commit index $2",
             Int32(place),
@@ -45,6 +49,10 @@ extension World {
         switch failure {
         case .died:
             self.kill(node, cutsPower: node.fuseCutsPower)
+        case .lostData:
+            // An older copy can be from before the first election.
+            if node.forgotten != nil { node.isDamaged = true }
+            self.didNotStart(node, .refused("it has started before, but its log is new"))
         case .refused(let sentence):
             guard node.isDamaged else {
                 return self.fail(.start, "\(node.name) failed to start: \(sentence)")
@@ -187,6 +195,7 @@ extension World {
         node.lastTick = self.now
         node.core?.tick()
         self.checkStall(node)
+        self.checkMemory(node)
         self.queue.push(.tick(Int32(place), life: life), at: self.now + node.tickTime)
         self.planTurn(node)
     }

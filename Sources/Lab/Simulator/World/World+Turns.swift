@@ -59,6 +59,7 @@ extension World {
         if let number = node.effects.commit {
             core.keyspace.store.seal()
             node.commit = number
+            node.commitIndexAtWrite.backend = self.logCheck.committedIndex
             self.plan(.commit(Int32(node.place), life: node.life), within: self.options.commitTime)
             if self.burns(node) { return }
         }
@@ -67,6 +68,7 @@ extension World {
             node.batchNumber = batch.number
             node.nextStep = 0
             node.stall = StallRecord()
+            node.commitIndexAtWrite.wal = self.logCheck.committedIndex
             guard self.workOnLog(node) else { return }
         }
         if let batch = node.effects.housekeeping {
@@ -235,6 +237,7 @@ extension World {
 
     func commit(_ place: Int, _ life: UInt32, _ event: Event) {
         guard let node = self.awake(place, life, event), node.commit != nil else { return }
+        if self.isBackendStalled(node) { return self.plan(event, within: 50_000_000) }
         node.finishCommit()
         self.planTurn(node)
     }

@@ -98,14 +98,22 @@ package final class World {
         self.queue.push(.look, at: 1_000_000_000)
     }
 
-    private func found() {
-        let members = (1...self.options.voters).map { number in
+    var founders: [ClusterMember] {
+        (1...self.options.voters).map { number in
             ClusterMember(id: UInt64(number), name: "", peerURLs: [Self.peerURL(number)])
         }
+    }
+
+    private func found() {
+        let members = self.founders
         guard let founding = try? NewCluster(members: members) else {
             preconditionFailure("members 1 to \(members.count) have different ids")
         }
         for _ in members { _ = self.addNode(founding: founding, firstMembers: []) }
+        if self.options.isRestored {
+            self.logCheck.noteRestored(founding.entries)
+            for node in self.nodes { node.restoreBackup(with: members) }
+        }
         let last = self.nodes.count - 1
         for node in self.nodes {
             self.network.links[Network.link(node.place, last)].bandwidth = self.options.bandwidth
@@ -142,6 +150,11 @@ package final class World {
         // With large values, these limits are reached before the counts.
         options.snapshotBytes = 200 * Int(self.options.snapshotCount)
         options.catchUpBytes = 200 * Int(self.options.snapshotCatchUp)
+        if let limit = self.options.backlogBytesMax {
+            (options.backlogBytesMax, options.proposedBytesMax) = (limit, limit)
+            options.commitBytes = limit / 4
+            options.appendBytesMax = min(options.appendBytesMax, limit / 8)
+        }
         options.snapshotsKept = self.options.snapshotsKept
         options.commitTicks = self.options.commitTicks
         options.leaseCheckpointTicks = self.options.leaseCheckpointTicks

@@ -155,6 +155,14 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case leaseTimeCountsInStall = "lease-time-counts-in-stall"
     /// A lease expires although its renewal waits at the leader. Caught by lease renewal.
     case waitingRenewalIgnored = "waiting-renewal-ignored"
+    /// A member accepts entries however many wait for its WAL or its backend. Caught by bounded memory.
+    case backlogUnbounded = "backlog-unbounded"
+
+    // Restores.
+
+    /// A member on a freshly restored directory does not ask its peers whether it has started before. Caught
+    /// by the refusal of lost data.
+    case restoredLogTrusted = "restored-log-trusted"
 
     // Users.
 

@@ -54,7 +54,7 @@ extension ReplicaCore {
         }
         let isProposal = message.type == .prop
         // Raft takes them for lost, so this member falls behind.
-        if self.isBackendBehind, isProposal || message.type == .app,
+        if self.isBacklogFull, isProposal || message.type == .app,
             message.entries.contains(where: { !$0.data.isEmpty })
         {
             return

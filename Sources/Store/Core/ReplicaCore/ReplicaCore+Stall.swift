@@ -76,12 +76,19 @@ extension ReplicaCore {
         }
     }
 
-    /// Whether so much waits in memory for the backend that this member accepts no more entries.
-    var isBackendBehind: Bool { self.commits.backlogBytes >= self.options.backendBacklogBytesMax }
+    /// Whether so much waits in memory for the WAL or the backend that this member accepts no more entries.
+    var isBacklogFull: Bool {
+        #if PlantedBugs
+        if PlantedBug.backlogUnbounded.isAlive { return false }
+        #endif
+        let unstable = self.raft.unstable
+        let walBacklog = unstable.bytes + unstable.count * LogRetention.entryOverhead
+        return walBacklog + self.commits.backlogBytes >= self.options.backlogBytesMax
+    }
 
     /// Hands leadership over before a stalled backend makes this member refuse the whole cluster's writes.
     func handleBackendStall() {
-        guard self.commits.backlogBytes >= self.options.backendBacklogBytesMax / 2, self.isLeader,
+        guard self.commits.backlogBytes >= self.options.backlogBytesMax / 2, self.isLeader,
             self.commits.pendingTicks(at: self.now) >= self.options.requestTicks,
             self.leadership.backendHandoverTick <= self.now, self.raft.transferTarget == 0
         else { return }

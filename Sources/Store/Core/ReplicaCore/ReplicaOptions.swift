@@ -52,8 +52,8 @@ public struct ReplicaOptions: Sendable {
     /// etcd has no such limit: a member without a quorum keeps what it is told, for as long as
     /// requests wait.
     public var proposedBytesMax = 256 << 20
-    /// How many bytes of applied entries may wait for a backend commit before no more are accepted.
-    public var backendBacklogBytesMax = 256 << 20
+    /// How many bytes of entries may wait for a WAL write or a backend commit before no more are accepted.
+    public var backlogBytesMax = 256 << 20
     /// The most bytes of entries in one message to a follower; one entry may exceed it.
     public var appendBytesMax = 1 << 20
     /// How many changes of rows make a commit due, and `commitTicks` after the last one, too; every

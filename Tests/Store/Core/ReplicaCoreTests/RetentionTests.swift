@@ -91,7 +91,7 @@ import Testing
 
     @Test(arguments: [false, true])
     func `a member whose backend hangs falls behind, and the others go on`(leads: Bool) throws {
-        let simulation = try Simulation(3, seed: 1, .init(backendBacklogBytesMax: 40_000))
+        let simulation = try Simulation(3, seed: 1, .init(backlogBytesMax: 40_000))
         let leader = try simulation.waitForQuiet()
         let (hung, writer) = (leads ? leader : leader % 3 + 1, (leader + 1) % 3 + 1)
         let core = try #require(simulation[hung].core)
@@ -105,6 +105,19 @@ import Testing
         #expect(acknowledged > 70)
         #expect(!core.isLeader && core.lastIndex - core.durableIndex < 50)
         simulation[hung].backendStands = false
+        #expect(try simulation.waitForAgreement())
+    }
+
+    @Test func `a follower whose WAL hangs accepts a bounded number of bytes`() throws {
+        let simulation = try Simulation(3, seed: 1, .init(backlogBytesMax: 40_000))
+        let leader = try simulation.waitForQuiet()
+        let hung = leader % 3 + 1
+        let core = try #require(simulation[hung].core)
+        simulation[hung].diskStands = true
+        let put = PutRequest(key: [1], value: [UInt8](repeating: 1, count: 10_000))
+        for _ in 0..<30 { _ = try simulation.answer(leader, .put(put), as: PutResponse.self) }
+        #expect((1...5).contains(core.lastIndex - core.stableIndex))
+        simulation[hung].diskStands = false
         #expect(try simulation.waitForAgreement())
     }
 }

@@ -79,6 +79,10 @@ public final class RawNode<Store: LogStore> {
     /// The last entry of the log, durable or not.
     public var lastIndex: UInt64 { self.look { $0.log.lastIndex } }
     public var stableIndex: UInt64 { self.look { $0.log.stableIndex } }
+    /// The number of entries that are not durable yet, and the size of their data.
+    public var unstable: (count: Int, bytes: Int) {
+        self.look { ($0.log.unstable.entries.count, $0.log.unstable.bytes) }
+    }
     public var hardState: HardState { self.look { $0.hardState } }
 
     /// The durable log; the shell may compact it and note snapshots in it.

@@ -20,6 +20,8 @@ struct UnstableLog {
     var snapshotInProgress = false
     /// The entries from `offset` on.
     var entries: [Entry] = []
+    /// The size of their data.
+    private(set) var bytes = 0
     /// The index of the first of `entries`: everything before is durable.
     var offset: UInt64
     /// The first entry that no write carries.
@@ -52,6 +54,7 @@ struct UnstableLog {
         guard let first = new.first?.index else { return }
         if first == self.offset + UInt64(self.entries.count) {
             self.entries.append(contentsOf: new)
+            for entry in new { self.bytes += entry.data.count }
             return
         }
         if first <= self.offset {
@@ -61,6 +64,7 @@ struct UnstableLog {
             self.entries.removeSubrange(Int(first - self.offset)...)
         }
         self.entries.append(contentsOf: new)
+        self.countBytes()
         self.offsetInProgress = min(self.offsetInProgress, first)
         for place in self.writes.indices {
             self.writes[place].last = min(self.writes[place].last, first - 1)
@@ -69,6 +73,7 @@ struct UnstableLog {
 
     mutating func restore(_ snapshot: Snapshot) {
         self.entries.removeAll(keepingCapacity: true)
+        self.bytes = 0
         self.offset = snapshot.metadata.index + 1
         self.offsetInProgress = self.offset
         self.snapshot = snapshot
@@ -103,5 +108,10 @@ struct UnstableLog {
         guard write.last >= self.offset else { return }
         self.entries.removeFirst(Int(write.last + 1 - self.offset))
         self.offset = write.last + 1
+        self.countBytes()
+    }
+
+    private mutating func countBytes() {
+        self.bytes = self.entries.reduce(0) { $0 + $1.data.count }
     }
 }

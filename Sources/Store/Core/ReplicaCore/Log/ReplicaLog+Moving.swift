@@ -14,6 +14,7 @@ extension ReplicaLog {
         _ metadata: WALMetadata,
         members: [ClusterMember],
         rows: inout Store,
+        segmentBytes: Int = WALWriter.segmentBytesDefault,
         into steps: inout [DiskStep]
     ) throws(ClusterError) {
         let founded = try NewCluster(members: members)
@@ -21,6 +22,7 @@ extension ReplicaLog {
             creating: metadata,
             entries: founded.entries,
             state: founded.state,
+            segmentBytes: segmentBytes,
             into: &steps
         )
         var cluster = ClusterModel()

@@ -2,6 +2,10 @@ public import MVCC
 public import Raft
 public import Storage
 
+#if PlantedBugs
+import PlantedBugs
+#endif
+
 /// The log that a member starts with.
 public struct ReplicaLog: Sendable {
     var metadata: WALMetadata
@@ -71,6 +75,9 @@ public struct ReplicaLog: Sendable {
     /// part before it adds somebody.
     public var lastFounding: UInt64? {
         if self.origin == .restored {
+            #if PlantedBugs
+            if PlantedBug.restoredLogTrusted.isAlive { return nil }
+            #endif
             let isAlone =
                 self.snapshot.metadata.confState.voters.count == 1
                 && self.entries.allSatisfy { $0.type == .normal }

@@ -60,7 +60,7 @@ extension ReplicaCore {
         // A database that cannot commit, for want of space perhaps, must not fill the memory.
         let piled =
             self.commits.isOnItsWay && self.commits.changes > 10 * self.options.commitChanges
-        return backlog || piled || self.isBackendBehind
+        return backlog || piled || self.isBacklogFull
             || self.proposals.bytes > self.options.proposedBytesMax
     }
 

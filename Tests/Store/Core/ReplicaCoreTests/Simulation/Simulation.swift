@@ -37,7 +37,7 @@ final class Simulation {
         var redirects = false
         /// The bytes between snapshots, and those that stay behind one.
         var logBytes = 32 << 20
-        var backendBacklogBytesMax = 256 << 20
+        var backlogBytesMax = 256 << 20
         var filesKept = (snapshots: 2, segments: Int.max)
     }
 
@@ -109,7 +109,7 @@ final class Simulation {
         options.electionTicks *= self.settings.fineness
         options.heartbeatTicks *= self.settings.fineness
         options.proposedBytesMax = self.settings.proposedBytesMax
-        options.backendBacklogBytesMax = self.settings.backendBacklogBytesMax
+        options.backlogBytesMax = self.settings.backlogBytesMax
         options.backlogMax = self.settings.backlogMax
         options.sliceRows = self.settings.sliceRows
         options.sliceBytes = self.settings.sliceBytes
