@@ -27,7 +27,7 @@ extension Shell {
 
 @Suite(.serialized) struct RunSetTests {
     private static let brief =
-        "rate: 30\nclients: 1\nflags: {heartbeat-interval: 20, election-timeout: 200}\n"
+        "rate: 15\nclients: 1\nflags: {heartbeat-interval: 20, election-timeout: 200}\n"
 
     private func latestSet(_ shell: Shell) throws -> RunSet {
         try #require(try RunSet.named(shell.latest.path)).set
@@ -54,7 +54,7 @@ extension Shell {
 
     @Test func `a percentile fails the set and not its runs`() async throws {
         let lines =
-            "duration: 3s\nschedule: [{at: 300ms, fault: kill @leader, for: 2s}]\nexpectations: {newLeaderWithin: {p50: 1ms, max: 1m}}"
+            "duration: 6s\nschedule: [{at: 1s, fault: kill @leader, for: 2s}]\nexpectations: {newLeaderWithin: {p50: 1ms, max: 1m}}"
         let shell = try Shell(experiment: Self.brief + lines)
         #expect(
             try await shell.expect(1, "run try.yaml --repeat 1").contains(

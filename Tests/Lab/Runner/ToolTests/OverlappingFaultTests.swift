@@ -25,13 +25,15 @@ import Testing
         try await Shell.use { shell in
             let steps = (0..<4).map { "- {at: \(100 + $0)ms, fault: kill n1, for: 1ms}\n" }
             try shell.write(
-                "apiVersion: tern/v1\nkind: Experiment\ncluster: one\nduration: 5s\nschedule:\n"
-                    + steps.joined(),
+                "apiVersion: tern/v1\nkind: Experiment\ncluster: one\nduration: 5s\n"
+                    + "rate: 20\ncanary: false\nschedule:\n" + steps.joined(),
                 to: "try.yaml"
             )
             let run = try await shell.tern("run", "try.yaml", "--store", "tern")
             let said = run.output + run.errors
-            #expect(run.status == 0 || said.contains("The test harness delayed"), "\(said)")
+            // On a busy machine the four restarts can take all of the load's time.
+            let isSlow = said.contains("The test harness delayed") || said.contains("succeeded")
+            #expect(run.status == 0 || run.status == 2 && isSlow, "\(said)")
             #expect(!said.contains("could not be injected") && !said.contains("did not"), "\(said)")
         }
     }

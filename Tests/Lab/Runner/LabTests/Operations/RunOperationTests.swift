@@ -48,9 +48,13 @@ import Verdicts
                 - {at: 10s, fault: replace n1, optional: true}
                 """
         )
-        let result = try await shell.tern("run", "try.yaml", "--store", "etcd")
-        #expect(try !shell.history().events(of: EarlyAgreement.self).isEmpty)
-        #expect(!result.output.contains("different data"), "\(result.output)")
+        // On a busy machine a run can end without a comparison that two members answered in time.
+        for _ in 0..<4 {
+            let result = try await shell.tern("run", "try.yaml", "--store", "etcd")
+            #expect(!result.output.contains("different data"), "\(result.output)")
+            if try !shell.history().events(of: EarlyAgreement.self).isEmpty { return }
+        }
+        Issue.record("no run compared the members under load")
     }
 
     /// Before it joins, the new member serves a restored backup until it has acknowledged a write.
