@@ -3,7 +3,7 @@ package import NIOCore
 import NIOHTTP1
 package import TLS
 
-/// Single HTTP/1.1 requests, each on a connection of its own.
+/// Single HTTP/1.1 requests, each on a connection of its own unless the caller keeps `IdleConnections`.
 package enum HTTPClient {
     /// The longest answer that is read.
     private static let bodyBytesMax = 16 << 20
@@ -103,11 +103,21 @@ package enum HTTPClient {
         body: [UInt8],
         tls: TLSContext?,
         timeout: TimeAmount,
-        on loop: any EventLoop
+        on loop: any EventLoop,
+        reusing idle: IdleConnections? = nil
     ) -> EventLoopFuture<HTTPResponse> {
         var head = HTTPRequestHead(version: .http1_1, method: .init(rawValue: method), uri: path)
         for (name, value) in headers { head.headers.add(name: name, value: value) }
-        return self.ask(url, head, body: body, tls, timeout, loop, bodyBytesMax: Int(Int32.max))
+        return self.ask(
+            url,
+            head,
+            body: body,
+            tls,
+            timeout,
+            loop,
+            bodyBytesMax: Int(Int32.max),
+            reusing: idle
+        )
     }
 
     private static func ask(
@@ -117,28 +127,38 @@ package enum HTTPClient {
         _ tls: TLSContext?,
         _ timeout: TimeAmount,
         _ loop: any EventLoop,
-        bodyBytesMax: Int = Self.bodyBytesMax
+        bodyBytesMax: Int = Self.bodyBytesMax,
+        reusing idle: IdleConnections? = nil
     ) -> EventLoopFuture<HTTPResponse> {
         var head = head
         head.headers.add(name: "Host", value: url.authority)
-        head.headers.add(name: "Connection", value: "close")
+        if idle == nil { head.headers.add(name: "Connection", value: "close") }
         let request = head
-        let operation = "\(head.method) \(url)\(head.uri)"
+        let operation = idle == nil ? "\(head.method) \(url)\(head.uri)" : "a request to \(url)"
         return loop.flatSubmit {
             let promise = loop.makePromise(of: HTTPResponse.self)
-            let exchange = HTTPExchange(operation: operation, bodyBytesMax: bodyBytesMax)
             let deadline = NIODeadline.now() + timeout
+            func perform(on exchange: HTTPExchange) {
+                exchange.perform(request, body: ByteBuffer(bytes: body), timeout: deadline - .now())
+                {
+                    promise.completeWith($0.mapError { $0 })
+                    if let idle, exchange.isIdle {
+                        idle.add(exchange)
+                    } else {
+                        exchange.fail("finished")
+                    }
+                }
+            }
+            if let exchange = idle?.take() {
+                perform(on: exchange)
+                return promise.futureResult
+            }
+            let exchange = HTTPExchange(operation: operation, bodyBytesMax: bodyBytesMax)
             HTTPDialer.connect(url, tls: tls, timeout: timeout, on: loop, handler: exchange)
                 .assumeIsolated()
                 .whenComplete { result in
                     switch result {
-                    case .success:
-                        let body = ByteBuffer(bytes: body)
-                        let left = deadline - .now()
-                        exchange.perform(request, body: body, timeout: left) {
-                            promise.completeWith($0.mapError { $0 })
-                            exchange.fail("finished")
-                        }
+                    case .success: perform(on: exchange)
                     case .failure(let error):
                         var failure = HTTPError(operation: operation, cause: error)
                         failure.isUnsent = true

@@ -22,7 +22,7 @@ package enum TextTable {
         guard let first = self.padded(rows).first else { return [] }
         let others = first.reduce(0) { $0 + $1.count + 2 } - first[column].count - 2
         let wrapped = rows.flatMap { row in
-            let parts = TextWrap.lines(row[column][...], width: width - others, indent: 2)
+            let parts = TextWrap.lines(row[column][...], width: max(16, width - others), indent: 2)
             return parts.enumerated().map { number, part in
                 row.indices.map { $0 == column ? part : number == 0 ? row[$0] : "" }
             }

@@ -17,8 +17,11 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
         package var harnessDelay: Int64
         /// The part of it that the resolution or an unknown quorum may account for.
         package var uncertainty: Int64?
-        /// True for a time after which the same leader returned.
+        /// The stored form of `lacksElection`.
         var isSameTerm: Bool?
+
+        /// Whether it is a time without a leader that no election ended.
+        var lacksElection: Bool { self.isSameTerm == true }
 
         package init(
             _ length: Int64,
@@ -34,7 +37,7 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
             self.uncertainty = uncertainty
         }
 
-        package var inSameTerm: Wait {
+        package var withoutElection: Wait {
             var wait = self
             wait.isSameTerm = true
             return wait
@@ -83,10 +86,10 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
     private func check(_ samples: TimeSamples) -> CheckResult {
         samples.check(self.subject, limit: self.limit) { all, evidence in
             // A short pause of the leader is no fast election.
-            let relevant = all.filter {
-                $0.isSameTerm != true || $0.length > self.limit || !$0.isOver
+            let hasElection = all.contains { !$0.lacksElection }
+            let waits = all.filter {
+                !hasElection || !$0.lacksElection || $0.length > self.limit || !$0.isOver
             }
-            let waits = relevant.isEmpty ? all : relevant
             func percentile(_ length: (Wait) -> Int64) -> Int64 {
                 waits.map(length).sorted().percentile(self.percent)
             }

@@ -103,10 +103,13 @@ extension RunReport {
     /// Nil for a run without writes.
     private var resolutionNote: String? {
         let course = self.judgement.course
-        return course.writes.resolution.map {
-            "Their resolution is \(Figures.duration(course.electionResolution)) for elections"
-                + " and \(Figures.duration($0)) for write outages."
-        }
+        guard let writes = course.writes.resolution else { return nil }
+        let parts = [
+            "\(Figures.duration(course.electionResolution)) for elections",
+            course.reads.resolution.map { "\(Figures.duration($0)) for read outages" },
+        ]
+        return "Their resolution is \(parts.compactMap(\.self).joined(separator: ", "))"
+            + " and \(Figures.duration(writes)) for write outages."
     }
 }
 

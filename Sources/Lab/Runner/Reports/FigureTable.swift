@@ -81,7 +81,10 @@ extension RunReport {
         let isAPI = self.judgement.course.isLoadOnAPI
         var periods = [("in the whole load", whole)]
         for row in self.clusterOutages {
-            periods.append(("during \(self.faults[row.fault].shortTitle)", row.failedRequests))
+            let others = row.sharesFailures ? ", with another fault" : ""
+            periods.append(
+                ("during \(self.faults[row.fault].shortTitle)\(others)", row.failedRequests)
+            )
             if isAPI, let late = row.lateFailedRequests {
                 periods.append(("… after its first 5 s", late))
             }

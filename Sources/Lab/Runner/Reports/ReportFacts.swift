@@ -17,12 +17,14 @@ enum ReportFacts {
         var facts: [Fact] = []
         let elections = course.vacancies.filter { !$0.isCutShort }
         if let slowest = elections.max(by: { $0.length < $1.length }) {
+            let count = elections.count { $0.isClosed && !$0.isSameTerm }
             facts.append(
                 Fact(
                     name: "longest failover",
                     value: (slowest.newLeader == nil || slowest.isSameTerm ? "over " : "")
                         + Figures.duration(slowest.length),
-                    note: "of \(Figures.quantity(elections.count { !$0.isSameTerm }, "election"))"
+                    note: count == 0
+                        ? "without an election" : "of \(Figures.quantity(count, "election"))"
                 )
             )
         }

@@ -12,7 +12,10 @@ private struct Run {
         case write(term: Int64 = 2, after: Int64 = 1)
         case emptyDelete(after: Int64 = 1)
         case error(String)
-        case timeout, unsent
+        case silence(Int64)
+        case unsent
+
+        static var timeout: Reply { .silence(200) }
     }
 
     static let millisecond: Int64 = 1_000_000
@@ -58,8 +61,8 @@ private struct Run {
         case .emptyDelete(let wait): answer(2, wait)
         case .error(let text):
             self.history.complete(id, outcome: .fail, error: self.history.label(text), at: call + 1)
-        case .timeout:
-            self.history.complete(id, outcome: .fail, error: 0, at: call + 200 * Self.millisecond)
+        case .silence(let wait):
+            self.history.complete(id, outcome: .fail, error: 0, at: call + wait * Self.millisecond)
         }
     }
 
@@ -272,10 +275,11 @@ private struct Run {
 
     @Test func `a load balancer with one dead backend has only its real outage`() {
         var random = SeededRandom(seed: 1)
-        let run = Run(every: 33) { time, member in
+        var run = Run(every: 33) { time, member in
             guard member == 1 else { return .unsent }
             return random.below(3) == 0 || (8_000..<11_000).contains(time) ? .timeout : .write()
         }
+        run.history.hasForeignWrites = true
         #expect(run.gaps.count == 1 && run.gaps[0] >= 3_000)
     }
 
@@ -340,6 +344,66 @@ private struct Run {
         #expect(run.course.vacancies.count == 4)
         run.leads("n2", 3, at: 15_000)
         #expect(try run.result("newLeaderWithin.p50=1s").status == .violated)
+    }
+
+    @Test func `without an election, a percentile covers every time without a leader`() throws {
+        var run = Run { _, _ in .write() }
+        for time: Int64 in [1_000, 3_000, 5_000] {
+            try run.fault("pause n1", ["n1"], time..<time + 400)
+        }
+        try run.fault("pause n1", ["n1"], 8_000..<9_000)
+        #expect(try run.result("newLeaderWithin.p50=600ms").status == .holds)
+    }
+
+    @Test func `a pause whose end is noticed late is one outage`() throws {
+        var run = Run { time, _ in (4_000..<5_000).contains(time) ? .timeout : .write() }
+        try run.fault("pause n1", ["n1"], 4_000..<5_070)
+        #expect(run.gaps.count == 1)
+    }
+
+    @Test func `outages in quick succession are all listed`() {
+        let run = Run(every: 33) { time, _ in
+            time > 1_000 && time < 18_000 && time % 1_200 >= 100 ? .timeout : .write()
+        }
+        #expect(run.gaps.count { $0 > 1_000 } == 14)
+    }
+
+    @Test func `requests that hang until the end of the load fail their share`() throws {
+        var run = Run { time, _ in time < 15_000 ? .write() : .unsent }
+        run.history.header = [.init("clientTimeout", "5000000000")]
+        for member: Int16 in 0..<3 {
+            run.request(.silence(5_000), to: member, at: 15_000 * Run.millisecond)
+        }
+        run.event("loadEnd", [], at: 20_000)
+        #expect(abs(run.course.failedRequests.total.share - 0.25) < 0.01)
+    }
+
+    @Test(arguments: [false, true])
+    func `an outage without a fault is undecided on an overloaded machine`(isBusy: Bool) throws {
+        var run = Run { time, _ in (4_000..<10_000).contains(time) ? .timeout : .write() }
+        for time in stride(from: Int64(4_500), to: isBusy ? 10_000 : 5_000, by: 1_000) {
+            run.event("delay", [("place", "the canary"), ("length", "20000000")], at: time)
+        }
+        #expect(try run.result("writeOutage=2s").status == (isBusy ? .inconclusive : .violated))
+    }
+
+    @Test func `a second fault takes no time from the share of the first`() throws {
+        var run = Run { time, _ in (2_000..<3_000).contains(time) ? .timeout : .write() }
+        try run.fault("kill n3", ["n3"], 2_000..<12_000)
+        try run.fault("cut n3 n2", ["n3>n2"], 3_000..<11_000)
+        let row = run.course.outages[0]
+        #expect(abs(row.failedRequests.application.share - 0.1) < 0.01 && row.sharesFailures)
+    }
+
+    @Test func `a freeze from outside the lab is named`() {
+        var run = Run { _, _ in .write() }
+        run.event(
+            "member",
+            [("member", "n2"), ("state", "paused"), ("external", "yes")],
+            at: 4_000
+        )
+        let assessment = Assessment(of: Judgement(course: run.course, outcome: CheckOutcome()))
+        #expect(assessment.findings.map(\.kind) == [.externalPause])
     }
 
     @Test func `a pause that a restart ended excuses no later outage`() throws {

@@ -5,7 +5,8 @@ package struct MeasuredFinding: Sendable, Hashable {
     package enum Kind: String, Sendable {
         case lostWrites, zoneQuorum, zoneTolerance, alarm
         case lostLease, expiredLease, keptLease, componentExit, apiFailures
-        case electionsWithoutFault, repeatedElections, outagesWithoutFault, longestOutage, roundTrip
+        case externalPause, electionsWithoutFault, repeatedElections, outagesWithoutFault,
+            longestOutage, roundTrip
     }
 
     package let kind: Kind
@@ -27,11 +28,26 @@ package struct MeasuredFinding: Sendable, Hashable {
                 )
             )
         }
-        all += Self.zones(course) + Self.alarms(assessment.samples)
+        all += Self.externalPauses(course) + Self.zones(course) + Self.alarms(assessment.samples)
         all += assessment.components.flatMap(Self.component) + Self.apiFailures(course)
         // The faults of a cluster that the lab only observes are unknown.
         if course.availability == nil { all += Self.elections(course) + Self.outages(course) }
         return all + assessment.roundTrips.compactMap(Self.deviation)
+    }
+
+    private static func externalPauses(_ course: RunCourse) -> [Self] {
+        let pauses = course.history.events(of: MemberStateEvent.self).filter {
+            $0.event.state == .paused && $0.event.isExternal
+        }
+        return Dictionary(grouping: pauses, by: \.event.member).sorted { $0.key < $1.key }.map {
+            member,
+            own in
+            let count = own.count > 1 ? "\(Figures.count(own.count)) times, first " : ""
+            return Self(
+                .externalPause,
+                "A signal from outside the lab froze \(member) \(count)at \(Figures.moment(own[0].time))."
+            )
+        }
     }
 
     private static func zones(_ course: RunCourse) -> [Self] {
@@ -118,7 +134,8 @@ package struct MeasuredFinding: Sendable, Hashable {
     }
 
     private static func elections(_ course: RunCourse) -> [Self] {
-        let counts = Dictionary(grouping: course.elections, by: \.fault).mapValues(\.count)
+        let counts = Dictionary(grouping: course.elections.filter(\.isClosed), by: \.fault)
+            .mapValues(\.count)
         var all: [Self] = []
         if let count = counts[nil] {
             all.append(
@@ -154,7 +171,7 @@ package struct MeasuredFinding: Sendable, Hashable {
         var all: [Self] = []
         let unexplained = course.writes.outages.filter { $0.fault == nil }
         if let longest = unexplained.max(by: { $0.gap < $1.gap }) {
-            let late = unexplained.count { course.harnessDelay(in: $0.time) > 0 }
+            let late = unexplained.count { 10 * course.wait(of: $0).harnessDelay > $0.length }
             let doubt =
                 late == 0
                 ? ""
@@ -167,14 +184,16 @@ package struct MeasuredFinding: Sendable, Hashable {
                 )
             )
         }
-        let withQuorum = course.writes.outages.filter { $0.withoutQuorum == 0 }
-        if course.faults.count > 1, let longest = withQuorum.longest, let fault = longest.fault {
-            let scope =
-                withQuorum.count < course.writes.outages.count ? " with an intact quorum" : ""
+        let outages = course.writes.outages
+        if course.faults.count > 1, let longest = outages.longest, longest.length > 0,
+            let fault = longest.fault
+        {
+            let scope = outages.contains { $0.withoutQuorum > 0 } ? " with an intact quorum" : ""
+            let length = (longest.isClosed ? "" : "over ") + Figures.duration(longest.length)
             all.append(
                 Self(
                     .longestOutage,
-                    "The longest write outage\(scope), \(length(longest)), followed \(course.faults[fault].rowTitle)."
+                    "The longest write outage\(scope), \(length), followed \(course.faults[fault].rowTitle)."
                 )
             )
         }

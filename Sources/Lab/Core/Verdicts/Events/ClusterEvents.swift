@@ -50,7 +50,7 @@ package struct MemberStateEvent: RunEvent {
     package var signal: Int32?
     /// Text for people.
     package var detail: String?
-    /// For `stopping`, whether the request came from outside the lab.
+    /// For `stopping` and `paused`, whether the request came from outside the lab.
     package var isExternal = false
 
     package init(_ state: State, of member: String) {

@@ -66,8 +66,10 @@ struct RequestIndex {
 
     private var calls: [String: (all: Calls, failed: Calls)] = [:]
     private let application: ApplicationView
+    private let end: Int64
 
     init(_ requests: LoadRequests) {
+        self.end = requests.workloadEnd ?? .max
         self.application = ApplicationView(requests)
         for (member, own) in requests.weighted(requests.operations.filter { !$0.isCanary }) {
             var (all, failed) = (Calls(), Calls())
@@ -90,7 +92,9 @@ struct RequestIndex {
                     failedTime: $0.failed.weight(in: time)
                 )
             },
-            application: self.application.count(in: others.gaps(in: time))
+            application: self.application.count(
+                in: others.gaps(in: time.clamped(to: Int64.min..<self.end))
+            )
         )
     }
 }

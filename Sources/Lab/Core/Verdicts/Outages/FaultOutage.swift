@@ -76,7 +76,7 @@ package struct FaultOutage: Sendable, Hashable {
     package var failedRequests: FailedRequests
     /// Those sent more than 5 s after it took effect; nil if it ended earlier.
     package var lateFailedRequests: FailedRequests?
-    /// Whether an earlier fault was still in effect, and may have failed some of these requests.
+    /// Whether another fault was in effect too, and may have failed some of these requests.
     package var sharesFailures = false
 
     /// Whether a restore overlaps the election, so that `leadership` gives only a part of its time.

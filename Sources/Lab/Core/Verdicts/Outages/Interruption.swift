@@ -40,10 +40,22 @@ extension RunCourse {
             event.length,
             isOver: !isOpen && !isHealed && !isCutShort,
             isCutShort: isCutShort,
-            harnessDelay: self.harnessDelay(in: event.time),
+            harnessDelay: self.isOverload(event) ? event.length : self.harnessDelay(in: event.time),
             uncertainty: event.error + self.majority.unknownLength(within: event.time)
         )
-        return (event as? Election)?.isSameTerm == true ? wait.inSameTerm : wait
+        guard let vacancy = event as? Election else { return wait }
+        return vacancy.isSameTerm || !vacancy.isClosed ? wait.withoutElection : wait
+    }
+
+    /// Whether an overloaded machine is the only known cause: the lab itself was late in most of its seconds.
+    func isOverload(_ event: some Interruption) -> Bool {
+        let second: Int64 = 1_000_000_000
+        guard event is Outage, event.fault == nil, event.length > 2 * second,
+            self.vacancies.overlapping(event.time).isEmpty
+        else { return false }
+        let starts = stride(from: event.time.lowerBound, to: event.time.upperBound, by: Int(second))
+        let isLate = starts.prefix(3_600).map { self.lateness.share(of: [$0..<$0 + second]) != nil }
+        return 2 * isLate.count(where: \.self) > isLate.count
     }
 
     /// Through endpoints, the time without a quorum is unknown and cannot be subtracted.

@@ -3,6 +3,9 @@ import Histories
 
 /// The requests of the workload and of the canary, without those of the final phase.
 struct LoadRequests: Sendable {
+    /// The request timeout of etcd is this plus two election timeouts.
+    private static let serverTimeoutMin: Int64 = 5_000_000_000
+
     let history: History
     /// In order of their calls.
     let operations: [Operation]
@@ -10,6 +13,10 @@ struct LoadRequests: Sendable {
     let timeout: Int64
     /// The start of the final phase, or the end of the run.
     let end: Int64
+    /// The end of the workload, after which only the canary sends; nil if the history does not record it.
+    let workloadEnd: Int64?
+    /// The time after which no client would have sent another request.
+    private let sendingEnd: Int64
     private let expectedErrors: ExpectedErrors
 
     init(of history: History, _ timeline: RunTimeline, until duration: Int64) {
@@ -17,6 +24,9 @@ struct LoadRequests: Sendable {
         self.history = history
         self.timeout = RecordedSetup(of: history).clientTimeout
         self.end = min(limit, duration)
+        self.workloadEnd = history.events(of: LoadEndEvent.self).last?.time
+        self.sendingEnd =
+            self.workloadEnd ?? timeline.phases.first { $0.name == "recovery" }?.time ?? .min
         self.operations = history.operations.prefix { $0.call < limit }.filter {
             !history.wasWithheld($0)
         }
@@ -31,15 +41,19 @@ struct LoadRequests: Sendable {
 
     /// The time for which a request is known to have been open.
     ///
-    /// The history has no time for the end of an unknown outcome. Any error but the client's timeout may have come at once.
+    /// The history has no time for the end of an unknown outcome. Any error but a timeout may have come at once.
     func wait(of operation: Operation) -> Range<Int64> {
         var end = operation.ret
         if end == .max {
             let error = self.history.labels[Int(operation.error)].lowercased()
-            let hasTimedOut =
+            let isClientTimeout =
                 error.isEmpty || error == "timed out"
                 || ["deadline", "timeout"].contains { error.contains($0) }
-            end = min(operation.call + (hasTimedOut ? self.timeout : 1), self.end)
+            let isServerTimeout = error.contains("request timed out")
+            let least =
+                isClientTimeout
+                ? self.timeout : isServerTimeout ? min(self.timeout, Self.serverTimeoutMin) : 1
+            end = min(operation.call + least, self.end)
         }
         return operation.call..<max(operation.call, end)
     }
@@ -54,9 +68,12 @@ struct LoadRequests: Sendable {
             var weight: Int64 = 1
             return own.indices.compactMap { index in
                 let operation = own[index]
-                // The last request has the weight of the one before.
                 if index + 1 < own.count {
                     weight = max(1, min(weightMax, own[index + 1].call - operation.call))
+                } else {
+                    // The last request has the weight of the one before, or of its wait if that is longer.
+                    let wait = self.wait(of: operation).clamped(to: Int64.min..<self.sendingEnd)
+                    weight = max(weight, min(weightMax, Int64(wait.count)))
                 }
                 // A request for a lock waits for other clients, and may time out in a healthy cluster.
                 let mayBlock = self.history.lockCall(of: operation)?.action.acquires ?? false

@@ -35,6 +35,8 @@ struct OutageSearch {
     private let ordinaryMax: Int64
     /// Nil for serializable reads, which need no quorum.
     private let majority: MajorityTime?
+    /// Whether an endpoint can be a load balancer, which fails some requests all the time.
+    private let mayBeBalanced: Bool
 
     init(for wanted: OperationClass, in requests: LoadRequests, majority: MajorityTime) {
         let history = requests.history
@@ -64,6 +66,7 @@ struct OutageSearch {
             limit ?? .max,
             Self.ordinaryGap(atLatency: latencies.isEmpty ? 0 : latencies.percentile(25))
         )
+        self.mayBeBalanced = history.isOfExistingCluster
         self.majority = wanted == .serializableRead ? nil : majority
     }
 
@@ -125,11 +128,12 @@ struct OutageSearch {
         let seen = gaps.indices[first...].prefix { gaps[$0].lowerBound < end }
             .map { (index: $0, tried: self.tried.parts(of: gaps[$0])) }
             .filter { $0.tried.first?.lowerBound ?? .max < end }
+        let inside = seen.filter { $0.tried.parts(of: vacancy).length > Leaderships.resolution }
+        // A poll notices the end late, so after a long gap a short one is ordinary service.
         let longest = seen.filter { gaps[$0.index].upperBound >= vacancy.upperBound }
-            .max { $0.tried.length < $1.tried.length }?.index
-        return seen.filter {
-            $0.index == longest || $0.tried.parts(of: vacancy).length > Leaderships.resolution
-        }.map(\.index)
+            .filter { inside.isEmpty || $0.tried.length > Leaderships.resolution }
+            .max { $0.tried.length < $1.tried.length }
+        return inside.map(\.index) + (longest.map { [$0.index] } ?? [])
     }
 
     private static func ordinaryGap(atLatency latency: Int64) -> Int64 {
@@ -154,6 +158,7 @@ struct OutageSearch {
         let last = own.countInFront { $0.time.lowerBound < gap.upperBound }
         guard first < last else { return false }
         let inVain = gap.upperBound - max(gap.lowerBound, own[first].time.lowerBound)
+        guard self.mayBeBalanced else { return inVain > ordinary }
         let rate = max(
             Self.failureRate(of: own[..<first].suffix(Self.failureSamples)),
             Self.failureRate(of: own[last...].prefix(Self.failureSamples))

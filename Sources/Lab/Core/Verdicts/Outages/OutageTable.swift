@@ -7,7 +7,7 @@ struct OutageTable {
     private struct Overlap {
         /// The times whose failed requests belong to another fault.
         var lost: [Range<Int64>] = []
-        /// Whether an earlier fault may have failed some of the rest.
+        /// Whether another fault may have failed some of the rest.
         var isShared = false
     }
 
@@ -80,7 +80,7 @@ struct OutageTable {
 
     /// The overlaps of each fault with the others, in their order.
     ///
-    /// Of two faults that overlap, the more severe one gets the failed requests, or else the later one.
+    /// Of two faults that overlap, the more severe one gets the failed requests. Equally severe ones share them.
     private func overlaps(outages: [Int?: [Outage]]) -> [Overlap] {
         let faults = self.course.faults
         var overlaps = faults.map { _ in Overlap() }
@@ -97,14 +97,14 @@ struct OutageTable {
             active.removeAll { $0.time.upperBound <= time.lowerBound }
             for earlier in active {
                 let other = faults[earlier.index]
+                let isConcurrent = other.window(until: self.end).upperBound > fault.requestedStart
                 if fault.fault.isMild, !other.fault.isMild {
                     overlaps[index].lost.append(earlier.time)
+                } else if isConcurrent, other.fault.isMild == fault.fault.isMild {
+                    overlaps[index].isShared = true
+                    overlaps[earlier.index].isShared = true
                 } else {
                     overlaps[earlier.index].lost.append(time)
-                    let isShared =
-                        other.fault.isMild == fault.fault.isMild
-                        && other.window(until: self.end).upperBound > fault.requestedStart
-                    if isShared { overlaps[index].isShared = true }
                 }
             }
             active.append((index, time))
@@ -188,6 +188,11 @@ struct OutageTable {
             let end = min(reach, self.timeline.loadEnd)
             guard let moment = self.firstAnswer(through: Int16(index), from: healed, end)
             else { return nil }
+            // Another fault may keep the member from answering.
+            let setbacks = self.course.states.periods(within: healed..<moment) {
+                $0.isImpaired(member)
+            }
+            guard setbacks.length <= Leaderships.resolution else { return nil }
             recovered = max(recovered, moment)
         }
         return recovered - healed

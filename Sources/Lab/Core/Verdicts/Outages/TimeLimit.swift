@@ -74,6 +74,11 @@ struct TimeLimit: Checker {
         )
         let doubt = course.quorumDoubt ?? course.harnessDoubt(during: event.time)
         if wait.lengthMin > self.limit { return violation.doubted(doubt) }
+        if course.isOverload(event) {
+            return violation.doubted(
+                "This machine was too busy to tell whether the store caused it."
+            )
+        }
         if course.majority.unknownLength(within: event.time) > 0 {
             return violation.doubted(doubt ?? RunCourse.unknownQuorum)
         }

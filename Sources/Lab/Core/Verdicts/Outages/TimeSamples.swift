@@ -85,7 +85,16 @@ package struct TimeSamples: Sendable, Codable {
                 )
             }
             let waits = self.elections.filter { $0.counts(against: limit) }
-            guard waits.isEmpty else { return compare(waits, [Evidence(waits.count, "election")]) }
+            if !waits.isEmpty {
+                let others = waits.count(where: \.lacksElection)
+                let gaps = Evidence(
+                    others,
+                    "other time without a leader",
+                    plural: "other times without a leader"
+                )
+                let elections = Evidence(waits.count - others, "election")
+                return compare(waits, others == 0 ? [elections] : [elections, gaps])
+            }
             return .notApplicable(
                 self.elections.isEmpty ? "no leader change" : "no election could be timed"
             )

@@ -14,7 +14,9 @@ extension ProcessLauncher {
             if isStopped, [.starting, .running].contains(managed.state) {
                 self.members[name]?.stateBeforePause = managed.state
                 self.members[name]?.state = .paused
-                self.tell(.paused, name)
+                var event = MemberEvent(.paused, member: name, pid: child.pid, detail: nil)
+                event.isExternal = true
+                self.broadcast.send(event)
             } else if !isStopped, isReported, managed.state == .paused {
                 self.members[name]?.state = managed.stateBeforePause
                 self.tell(.running, name)

@@ -155,7 +155,7 @@ package struct RunSample: Sendable, Codable {
         self.samples = file.writeOutages.map {
             TimeSamples(
                 elections: (file.elections ?? []).compactMap(\.wait)
-                    + (file.leaderGaps ?? []).compactMap(\.wait?.inSameTerm),
+                    + (file.leaderGaps ?? []).compactMap(\.wait?.withoutElection),
                 writeOutages: $0.compactMap(\.wait),
                 writes: file.acknowledgedWrites,
                 hasObservedLeader: file.elections != nil,

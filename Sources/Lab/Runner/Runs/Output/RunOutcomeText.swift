@@ -12,14 +12,12 @@ package enum RunOutcomeText {
         if !rows.isEmpty {
             let subject = report.outageSubject.uppercased()
             let head = [subject, "NEW LEADER", "WRITE OUTAGE", "READ OUTAGE", "RECOVERY"]
-            let width = TextWrap.standardWidth - 2
-            let table = TextTable.lines([head] + rows, wrapping: 0, to: width)
-            lines += [""] + table.map { "  " + $0 }
+            lines += Self.table([head] + rows)
         }
         lines += report.outageNotes.map { "  " + $0 }
         for table in report.figureTables {
             let head = table.heads.map { $0.uppercased() } + table.members
-            lines += [""] + TextTable.lines([head] + table.rows).map { "  " + $0 }
+            lines += Self.table([head] + table.rows)
         }
         if !report.findings.isEmpty {
             lines += ["", "  FINDINGS"] + report.findings.map { "  \($0)" }
@@ -31,6 +29,11 @@ package enum RunOutcomeText {
             "report  \(directory.report)", "rerun   \(report.details.rerunCommand)",
         ]
         return lines.joined(separator: "\n")
+    }
+
+    private static func table(_ rows: [[String]]) -> [String] {
+        let width = TextWrap.standardWidth - 2
+        return [""] + TextTable.lines(rows, wrapping: 0, to: width).map { "  " + $0 }
     }
 
     /// One row, and a second with the time without a quorum or the outages after a restore.
@@ -46,13 +49,13 @@ package enum RunOutcomeText {
             [title, words.newLeader(row)] + gaps + [row.recovery.map(OutageWords.time) ?? "-"]
         let outages = [row.writeOutage, row.readOutage]
         if fault.isRestore {
-            return [first, ["after the restore", ""] + outages.map(Self.gap) + [""]]
+            return [first, ["… after the restore", ""] + outages.map(Self.gap) + [""]]
         }
         let parts = outages.map { $0?.withoutQuorum ?? 0 }
         guard !row.areOutagesCutShort, parts != [0, 0] else { return [first] }
         return [
             first,
-            ["without a quorum", Self.uncounted(row)]
+            ["… without a quorum", Self.uncounted(row)]
                 + parts.map { $0 == 0 ? "none" : Self.span($0) } + [""],
         ]
     }

@@ -209,6 +209,7 @@ package struct RunSession: Sendable {
             group.addTask { await load.run(from: start, to: end, board: self.board) }
             group.addTask { await nemesis?.run(from: start) }
         }
+        self.recorder.record(LoadEndEvent(), at: min(end, self.recorder.clock.now))
         // The final heal must not be what ends an outage.
         await canary?.awaitService()
         try Task.checkCancellation()

@@ -19,6 +19,7 @@ struct APIClient: Sendable {
     let tls: TLSContext
     let timeout: Duration
     let revisions: APIRevisions
+    let connections = IdleConnections(on: MultiThreadedEventLoopGroup.singleton.next())
     /// The end of the current operation, which may take several requests.
     var deadline: ContinuousClock.Instant?
 
@@ -184,7 +185,8 @@ struct APIClient: Sendable {
                 timeout: TimeAmount(
                     self.deadline.map { max(.milliseconds(1), $0 - .now) } ?? self.timeout
                 ),
-                on: MultiThreadedEventLoopGroup.singleton.any()
+                on: self.connections.loop,
+                reusing: self.connections
             ).get()
         } catch {
             let cause = error as? HTTPError
