@@ -13,6 +13,15 @@ struct LogCheck {
     private struct Mark: Equatable {
         var term: UInt64
         var chain: UInt64
+
+        /// The mark of the next entry.
+        func followed(by entry: Entry) -> Mark {
+            var digest = Digest()
+            digest.mix(self.chain)
+            digest.mix(entry.term << 8 | UInt64(truncatingIfNeeded: entry.type.rawValue))
+            digest.mix(UInt64(CRC32C.update(0, entry.data)) << 32 | UInt64(entry.data.count))
+            return Mark(term: entry.term, chain: digest.value)
+        }
     }
 
     private struct NodeLog {
@@ -59,10 +68,10 @@ struct LogCheck {
     /// The last entry that anybody applied.
     var committedIndex: UInt64 { UInt64(self.committed.count - 1) }
 
-    /// Notes the first entries of a restored cluster, which its members have only as a snapshot.
+    /// Notes the first entries of a restored cluster, which a snapshot covers from the start.
     mutating func noteRestored(_ entries: [Entry]) {
         for entry in entries {
-            let mark = Mark(term: entry.term, chain: entry.index)
+            let mark = self.first[self.first.count - 1].followed(by: entry)
             self.first.append(mark)
             self.committed.append(Committed(mark: mark, seenIn: entry.term, seenBy: 0))
         }
@@ -165,14 +174,8 @@ struct LogCheck {
     ) -> Finding? {
         self.entries.removeAll(keepingCapacity: true)
         core.copyLog(range, to: &self.entries)
-        var chain = self.logs[node].lastMark.chain
         for entry in self.entries {
-            var digest = Digest()
-            digest.mix(chain)
-            digest.mix(entry.term << 8 | UInt64(truncatingIfNeeded: entry.type.rawValue))
-            digest.mix(UInt64(CRC32C.update(0, entry.data)) << 32 | UInt64(entry.data.count))
-            chain = digest.value
-            let mark = Mark(term: entry.term, chain: chain)
+            let mark = self.logs[node].lastMark.followed(by: entry)
             self.logs[node].marks.append(mark)
             if let finding = self.compare(node, entry.index, mark) { return finding }
         }
