@@ -15,8 +15,6 @@ struct LoadRequests: Sendable {
     let end: Int64
     /// The end of the workload, after which only the canary sends; nil if the history does not record it.
     let workloadEnd: Int64?
-    /// The time after which no client would have sent another request.
-    private let sendingEnd: Int64
     private let expectedErrors: ExpectedErrors
 
     init(of history: History, _ timeline: RunTimeline, until duration: Int64) {
@@ -25,8 +23,6 @@ struct LoadRequests: Sendable {
         self.timeout = RecordedSetup(of: history).clientTimeout
         self.end = min(limit, duration)
         self.workloadEnd = history.events(of: LoadEndEvent.self).last?.time
-        self.sendingEnd =
-            self.workloadEnd ?? timeline.phases.first { $0.name == "recovery" }?.time ?? .min
         self.operations = history.operations.prefix { $0.call < limit }.filter {
             !history.wasWithheld($0)
         }
@@ -70,9 +66,9 @@ struct LoadRequests: Sendable {
                 let operation = own[index]
                 if index + 1 < own.count {
                     weight = max(1, min(weightMax, own[index + 1].call - operation.call))
-                } else {
+                } else if let end = self.workloadEnd {
                     // The last request has the weight of the one before, or of its wait if that is longer.
-                    let wait = self.wait(of: operation).clamped(to: Int64.min..<self.sendingEnd)
+                    let wait = self.wait(of: operation).clamped(to: Int64.min..<end)
                     weight = max(weight, min(weightMax, Int64(wait.count)))
                 }
                 // A request for a lock waits for other clients, and may time out in a healthy cluster.
