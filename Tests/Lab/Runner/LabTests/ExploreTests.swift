@@ -68,7 +68,7 @@ import Verdicts
         )
     }
 
-    @Test(.enabled(if: TestMachine.hasRecentKernel))
+    @Test(.enabled(if: TestMachine.hasRecentKernel, "needs Linux 5.19"))
     func `conditions, a delayed thread and the harder clients work together`() async throws {
         let shell = try Shell(
             experiment: """
@@ -90,7 +90,7 @@ import Verdicts
     }
 
     @Test(
-        .enabled(if: TestMachine.hasRecentKernel),
+        .enabled(if: TestMachine.hasRecentKernel, "needs Linux 5.19"),
         arguments: [
             ("when: receiving-snapshot, fault: kill n1", "was not met"),
             (

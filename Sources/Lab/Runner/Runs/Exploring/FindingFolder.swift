@@ -74,11 +74,13 @@ struct FindingFolder {
         }
         for _ in 0..<replays {
             try Files.remove(self.scratch.path)
-            let child = ChildRun(
+            var child = ChildRun(
                 RunPlan.Options(argument: self.folder.file("experiment.yaml")),
                 number: 1,
                 in: self.scratch
             )
+            // The symptom may be a run that hangs.
+            child.keepsOverdue = true
             guard let sample = try await child.run(within: Explorer.runLimit) else { break }
             reduced.finding.replays += 1
             if try Symptom.all(ofRun: child.path, sample).contains(where: {
