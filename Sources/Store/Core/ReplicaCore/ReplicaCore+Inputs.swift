@@ -60,6 +60,9 @@ extension ReplicaCore {
             return
         }
         if isProposal, message.entries.contains(where: self.isUnreadableChange) { return }
+        if isProposal, self.raft.leader == 0 {
+            return self.proposals.held.add(message, until: self.now + self.options.requestTicks)
+        }
         self.noteAnswer(message)
         self.raft.step(message)
         // Nothing leaves any more: no vote, no acknowledgement, no read.

@@ -1,8 +1,28 @@
 import EtcdAPI
+import Raft
 import ReplicaCore
 import Testing
 
 @Suite struct RedirectTests {
+    @Test func `a write that reaches a leader after it stepped down goes to the next one`() throws {
+        let simulation = try Simulation(3, seed: 1)
+        let leader = try simulation.waitForQuiet()
+        let (core, follower) = (try #require(simulation[leader].core), leader % 3 + 1)
+        var delayed: [Message] = []
+        simulation.loses = { message in
+            if message.type == .prop { delayed.append(message) }
+            return message.to == leader
+        }
+        var outcome: Outcome?
+        simulation.ask(follower, .put(PutRequest(key: [1]))) { outcome = $0 }
+        try #require(try simulation.run { core.leader == 0 })
+        try #require(delayed.count == 1)
+        core.receive(delayed[0])
+        simulation.loses = { _ in false }
+        try #require(try simulation.run { outcome != nil })
+        #expect(simulation[follower].core?.revision == 2)
+    }
+
     @Test(arguments: [true, false])
     func `only a write that Raft never took is redirected`(atLeader: Bool) throws {
         let simulation = try Simulation(3, seed: 1, .init(redirects: true))

@@ -8,6 +8,7 @@ struct Proposals {
     /// What raft has not taken yet, and what that takes, those included that nobody waits for any more.
     var queue: [Proposal] = []
     var queuedBytes = 0
+    var held = HeldProposals()
     /// What was proposed to an earlier leader: the ids below this one, and since when there is another.
     var orphans: (below: UInt64, since: UInt64)?
     /// Since when a proposal to raise NOSPACE is on its way.

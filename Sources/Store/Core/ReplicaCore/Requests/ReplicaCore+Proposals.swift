@@ -86,6 +86,9 @@ extension ReplicaCore {
     func proposeQueue() {
         guard self.raft.leader != 0 else { return }
         self.proposals.noteOrphans(in: self.raft.term, at: self.now)
+        if !self.proposals.held.isEmpty {
+            for message in self.proposals.held.takeAll() { self.raft.step(message) }
+        }
         guard !self.proposals.queue.isEmpty else { return }
         defer { self.proposals.queuedBytes = self.proposals.queue.reduce(0) { $0 + $1.bytes } }
         var queue: [Proposal] = []
@@ -182,6 +185,7 @@ extension ReplicaCore {
         guard self.checksDeadlines else { return }
         self.checksDeadlines = false
         self.giveUpOrphans()
+        self.proposals.held.dropExpired(at: self.now)
         let ticks = self.options.requestTicks
         if self.now >= ticks {
             while let slot = self.proposals.pending.takeOldest(before: self.now - ticks) {
