@@ -64,8 +64,13 @@ public enum StopReason: Equatable, Sendable {
 
     /// What an operator does about a member's damaged files.
     public static let damageRemedy =
-        "\(Self.replacement); if no other member is healthy, restore a backup, which loses the "
-        + "writes since it was saved"
+        "\(Self.replacement); \(Self.quorumRemedy); if no member is intact, restore a backup, "
+        + "which loses the writes since it was saved"
+
+    /// The next step if so many members are lost that none can be removed.
+    public static let quorumRemedy =
+        "if the others have no quorum, start the intact member that has the newest data with "
+        + "--force-new-cluster, which loses any writes that it lacks"
 }
 
 /// What is worth a line in the member's log.

@@ -58,6 +58,9 @@ extension ResolvedCluster {
     /// The lowest quota of its members, in bytes; a negative setting turns the quota off.
     package var quota: Int { self.members.map(\.quota).min() ?? .max }
 
+    /// An upper estimate of the size that a database of etcd has in `ternd`.
+    package static func sizeInTernd(ofEtcds bytes: Int) -> Int { bytes + bytes / 2 }
+
     /// The time that waits for a member allow beyond those of an empty cluster with default timeouts.
     package var extraTime: Duration {
         let rate = min(5_000_000, self.zonePairs.compactMap(\.path.bytesPerSecond).min() ?? .max)

@@ -141,8 +141,12 @@ extension ClusterAdmin {
                 throw ControlError("\(member.name) still has its old data; run the restore again")
             }
             let current = status.header?.revision ?? 0
+            let size = Int(status.dbSize)
+            let overQuota =
+                "; its \(Quantity.text(ofBytes: size)) exceed its quota of \(Quantity.text(ofBytes: member.quota)), which stops all writes"
             let detail =
                 "serves the restored data, at revision \(current)"
+                + (size >= member.quota ? overQuota : "")
                 + (learners.contains(member.name) ? ", as a voter" : "")
                 + (asides[member.name].map { "; its old data is in \($0)" } ?? "")
             results.append(.result(member.name, detail, passed: current >= revision + bump))

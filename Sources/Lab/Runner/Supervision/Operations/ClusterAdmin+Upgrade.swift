@@ -77,7 +77,7 @@ extension ClusterAdmin {
         for member in members where store.kind == .tern && cluster.store(of: member).kind == .etcd {
             let status = try? await self.clients.status(of: member)
             let used = status.map { Int($0.dbSizeInUse) } ?? self.databaseBytes
-            let estimate = used + used / 2
+            let estimate = ResolvedCluster.sizeInTernd(ofEtcds: used)
             guard estimate >= member.quota else { continue }
             throw ControlError(
                 "cannot upgrade \(member.name): its \(Quantity.text(ofBytes: used)) in etcd may take"

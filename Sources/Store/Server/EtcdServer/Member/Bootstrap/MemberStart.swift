@@ -235,16 +235,19 @@ struct MemberStart {
             try self.beginAgain(&log, recovered.metadata, into: &steps)
         }
         if self.configuration.forcesNewCluster {
-            try self.questions.mayGoOnAlone(recovered.metadata, members)
             try log.goOnAlone(
                 recovered.metadata.nodeID,
                 peerURLs: self.configuration.advertisePeerURLs.map(\.text),
                 rows: try LMDBBackend(database),
                 into: &steps
             )
+            try self.questions.mayGoOnAlone(recovered.metadata, members)
             self.logger.warn(
                 "forcing restart member",
-                .text("detail", "as a new one-member cluster")
+                .text(
+                    "detail",
+                    "as a new one-member cluster, without any writes that only others have"
+                )
             )
         }
         DiskWork.perform(steps, disk, self.logger)
@@ -379,7 +382,8 @@ struct MemberStart {
         else { return }
         throw ProgramError(
             "no database found in \(directory.databasePath), and the WAL starts after "
-                + "entry \(index): restore the database, or \(StopReason.replacement)"
+                + "entry \(index): put back this member's own copy of that file, or "
+                + StopReason.damageRemedy
         )
     }
 

@@ -121,7 +121,9 @@ struct StartQuestions {
             "member \(String(known.id, radix: 16)) has already been bootstrapped, but "
             + configuration.dataDirectory
         switch origin {
-        case .empty: return "\(start) has none of its data: \(StopReason.replacement)"
+        case .empty:
+            return
+                "\(start) has none of its data: \(StopReason.replacement); \(StopReason.quorumRemedy)"
         case .restored:
             return "\(start) has only a restored backup: \(StopReason.replacement); "
                 + LogOrigin.wholeRestore
