@@ -42,6 +42,15 @@ package struct LabLateness: Sendable {
         self.stretches.map(\.longest).max { $0.length < $1.length }
     }
 
+    /// Whether a period of more than two seconds has a delay in most of its seconds.
+    func isOverloaded(during time: Range<Int64>) -> Bool {
+        let second: Int64 = 1_000_000_000
+        let first = self.stretches.countInFront { $0.time.upperBound <= time.lowerBound }
+        let delays = self.stretches[first...].prefix { $0.time.lowerBound < time.upperBound }
+        let lateSeconds = Set(delays.map { $0.time.upperBound / second }).count
+        return time.count > 2 * second && 2 * Int64(lateSeconds) * second > time.count
+    }
+
     /// For how much of some times, apart from each other, the lab was late; nil when it was not.
     func share(of times: [Range<Int64>]) -> Share? {
         var share: Share?

@@ -126,9 +126,11 @@ package struct MeasuredFinding: Sendable, Hashable {
             guard let worst = counts.max(by: { $0.count.share < $1.count.share }),
                 worst.count.failed > 0
             else { return nil }
+            let isBusy = course.lateness.isOverloaded(during: course.outages[worst.fault].window)
             return Self(
                 .apiFailures,
                 "\(name) still failed \(worst.count.text) of its requests after the first 5 s of \(course.faults[worst.fault].rowTitle)."
+                    + (isBusy ? " This machine was busy, which may have added to that." : "")
             )
         }
     }

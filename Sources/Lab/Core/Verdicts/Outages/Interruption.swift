@@ -47,15 +47,10 @@ extension RunCourse {
         return vacancy.isSameTerm || !vacancy.isClosed ? wait.withoutElection : wait
     }
 
-    /// Whether an overloaded machine is the only known cause: the lab itself was late in most of its seconds.
+    /// Whether an overloaded machine is the only known cause.
     func isOverload(_ event: some Interruption) -> Bool {
-        let second: Int64 = 1_000_000_000
-        guard event is Outage, event.fault == nil, event.length > 2 * second,
-            self.vacancies.overlapping(event.time).isEmpty
-        else { return false }
-        let starts = stride(from: event.time.lowerBound, to: event.time.upperBound, by: Int(second))
-        let isLate = starts.prefix(3_600).map { self.lateness.share(of: [$0..<$0 + second]) != nil }
-        return 2 * isLate.count(where: \.self) > isLate.count
+        event is Outage && event.fault == nil && self.vacancies.overlapping(event.time).isEmpty
+            && self.lateness.isOverloaded(during: event.time)
     }
 
     /// Through endpoints, the time without a quorum is unknown and cannot be subtracted.
