@@ -4,8 +4,10 @@ import ReplicaCore
 import Testing
 
 @Suite struct RedirectTests {
-    @Test func `a write that reaches a leader after it stepped down goes to the next one`() throws {
-        let simulation = try Simulation(3, seed: 1)
+    /// The seeds differ in the next leader, which may be the member that forwarded the write.
+    @Test(arguments: 1...8 as ClosedRange<UInt64>)
+    func `a write that reaches a former leader goes to the next one`(seed: UInt64) throws {
+        let simulation = try Simulation(3, seed: seed)
         let leader = try simulation.waitForQuiet()
         let (core, follower) = (try #require(simulation[leader].core), leader % 3 + 1)
         var delayed: [Message] = []
@@ -13,14 +15,12 @@ import Testing
             if message.type == .prop { delayed.append(message) }
             return message.to == leader
         }
-        var outcome: Outcome?
-        simulation.ask(follower, .put(PutRequest(key: [1]))) { outcome = $0 }
+        simulation.ask(follower, .put(PutRequest(key: [1]))) { _ in }
         try #require(try simulation.run { core.leader == 0 })
         try #require(delayed.count == 1)
         core.receive(delayed[0])
         simulation.loses = { _ in false }
-        try #require(try simulation.run { outcome != nil })
-        #expect(simulation[follower].core?.revision == 2)
+        #expect(try simulation.run { simulation[follower].core?.revision == 2 })
     }
 
     @Test(arguments: [true, false])

@@ -14,7 +14,10 @@ extension RawCore {
     /// members that are no more, proposals that nobody can take, and the types that only ever travel
     /// inside a process.
     mutating func step(_ message: Message) {
-        let isOurs = message.from != self.id && (message.to == self.id || message.to == 0)
+        // A forwarded proposal comes back to its sender if that has become the leader meanwhile.
+        let hasReturned = message.type == .prop && self.role == .leader
+        let isOurs =
+            (message.from != self.id || hasReturned) && (message.to == self.id || message.to == 0)
         guard isOurs, !message.isLocal, message.fault == nil, self.divergence == nil else { return }
         if message.term > self.term {
             guard self.takeNewerTerm(of: message) else { return }
