@@ -82,7 +82,10 @@ extension Scenario {
             let stage = Stage([.writing, .writing, .writing], seed: seed) { options in
                 options.backlogBytesMax = 2_048
             }
-            stall(stage.world.nodes[(stage.waitForLeader() + 1) % 3])
+            let follower = (stage.waitForLeader() + 1) % 3
+            // A leader sends only one message at a time until the follower has acknowledged one.
+            stage.run(for: Stage.second)
+            stall(stage.world.nodes[follower])
             return stage.end()
         }
     }

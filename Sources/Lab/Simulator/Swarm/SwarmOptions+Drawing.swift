@@ -27,7 +27,7 @@ extension SwarmOptions {
         self.drawStalls(&random)
         self.drawSlowLink(&random)
         self.redirects = seed % 3 == 2
-        self.isRestored = seed % 5 == 3
+        self.isRestored = seed % 5 == 1
         if seed % 4 == 0, self.contains(.hazard(.stalledDisk)) { self.backlogBytesMax = 8_192 }
     }
 
