@@ -56,7 +56,7 @@ import Verdicts
         }
         #expect(!text.contains("No fault"), "\(text)")
         for start in [
-            "OPERATION NEW", "restore a.db new cluster 6.52 s ", "after the restore 30.0 ms ",
+            "OPERATION NEW", "restore a.db new cluster 6.52 s ", "… after the restore 30.0 ms ",
         ] {
             #expect(lines.contains { $0.hasPrefix(start) }, "\(text)")
         }

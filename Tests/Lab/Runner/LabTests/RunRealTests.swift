@@ -19,12 +19,16 @@ import Verdicts
         return try JSONDecoder().decode(SupervisorRecord.self, from: Data(json))
     }
 
-    @Test(.timeLimit(.minutes(2)))
+    @Test(.timeLimit(.minutes(5)))
     func `etcd survives the quick experiment, and a tampered history of it is caught`()
         async throws
     {
         let place = try Shell()
-        let result = try await place.tern(["run", "quick", "--seed", "7"])
+        var result = try await place.tern(["run", "quick", "--seed", "7"])
+        // The verdict advises a repetition if a busy machine left too little evidence.
+        for _ in 0..<3 where result.status == 2 && result.output.contains("machine was busy") {
+            result = try await place.tern(["run", "quick", "--seed", "7"])
+        }
         #expect(result.status == 0, "\(result.output)\(result.errors)")
         #expect(result.output.hasPrefix("Holds: "))
         #expect(result.output.contains("rerun   tern run quick --seed 7"))

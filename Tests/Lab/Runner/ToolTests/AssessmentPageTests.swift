@@ -12,11 +12,16 @@ import Testing
         try await Shell.use { shell in
             var environment = shell.environment
             environment["PATH"] = Files.parent(of: try BuiltTool.path("tern")) + ":/usr/bin:/bin"
+            // Beside 54 clients, the canary would starve a busy machine.
+            let assess = try Files.readText(
+                "\(BuiltTool.repository())/clusters/experiments/assess.yaml"
+            )
+            try shell.write(assess + "canary: false\n", to: "assess.yaml")
             // The shortest timing that the election timeout allows.
             let script = blocks.joined().replacing(
                 "tern run assess",
                 with:
-                    "tern run assess --duration 1s --flag election-timeout=500 --flag heartbeat-interval=50"
+                    "tern run assess.yaml --duration 1s --flag election-timeout=500 --flag heartbeat-interval=50"
             )
             let result = try await BuiltTool.run(
                 "/bin/sh",

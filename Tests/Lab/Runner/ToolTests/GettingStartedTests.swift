@@ -114,7 +114,9 @@ import Testing
             }
             inconclusive.append(result)
         }
-        let wasBusy = inconclusive.contains { $0.output.contains("The test harness delayed") }
+        let wasBusy = inconclusive.contains {
+            $0.output.contains(/The test harness delayed|this machine was busy/)
+        }
         return wasBusy ? nil : inconclusive.last
     }
 

@@ -75,6 +75,7 @@ import Testing
         kind: Experiment
         cluster: three
         rate: 40
+        canary: false
         clients: 3
         duration: 3s
         schedule: [{at: 500ms, fault: kill n1, for: 500ms}]

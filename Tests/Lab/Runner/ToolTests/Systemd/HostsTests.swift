@@ -74,7 +74,9 @@ import Testing
             shows 'host2 cannot reach http://10.77.0.1:2380'
             ssh host1 nft flush ruleset
             exits 0 doctor lab.yaml
-            exits 0 run quick --cluster lab.yaml
+            experiment 9s '{at: 1s, fault: "kill @leader", for: 2s}' \
+                '{at: 5s, fault: "isolate @leader", for: 2s}' >short.yaml
+            exits 0 run short.yaml --cluster lab.yaml
             hosts_clean
             ssh host3 'rm /usr/lib*/*/liblmdb.so.0'
             exits 3 doctor lab.yaml
