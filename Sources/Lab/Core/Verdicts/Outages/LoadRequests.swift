@@ -45,7 +45,8 @@ struct LoadRequests: Sendable {
             let isClientTimeout =
                 error.isEmpty || error == "timed out"
                 || ["deadline", "timeout"].contains { error.contains($0) }
-            let isServerTimeout = error.contains("request timed out")
+            // With a cause after these words, the error can come early.
+            let isServerTimeout = error.hasSuffix("request timed out")
             let least =
                 isClientTimeout
                 ? self.timeout : isServerTimeout ? min(self.timeout, Self.serverTimeoutMin) : 1
