@@ -90,12 +90,15 @@ extension SystemdManager {
             try await self.call("ThawUnit", .text(unit))
             try await self.refresh(unit)
         }
-        guard try self.tracker(of: unit).isSuspended else { return }
+        let tracker = try self.tracker(of: unit)
+        guard tracker.isSuspended || tracker.isStoppedExternally else { return }
         try await self.signal(unit, SIGCONT)
         self.update(unit) { $0.isSuspended = false }
     }
 
     private func signal(_ unit: String, _ number: Int32, whom: String = "all") async throws {
+        self.pendingSignals += 1
+        defer { self.pendingSignals -= 1 }
         try await self.call("KillUnit", .text(unit), .text(whom), .number(Int64(number)))
     }
 }

@@ -20,12 +20,15 @@ actor SystemdManager {
     private(set) var isConnected = false
     /// The ssh process of a remote connection.
     private var transport: ChildProcess?
+    private var stopWatcher: Task<Void, Never>?
     /// The reason for the end of the last connection.
     private var loss = "not connected"
     private var calls: [UInt64: Call] = [:]
     private var units: [String: UnitTracker] = [:]
     /// The units whose first properties have not arrived yet.
     private var unseen: Set<String> = []
+    /// The number of the lab's signals whose effect the trackers do not show yet.
+    var pendingSignals = 0
 
     init(_ shell: HostShell, report: @escaping @Sendable (MemberEvent) -> Void) {
         self.shell = shell
@@ -49,7 +52,29 @@ actor SystemdManager {
         try await self.call("Subscribe")
         self.isConnected = self.connection != nil
         for unit in self.units.keys.sorted() { try await self.refresh(unit) }
+        self.stopWatcher = Task { await self.watchForExternalStops() }
         return receiving
+    }
+
+    /// Reports a member as paused while a signal from outside the lab has stopped it.
+    private func watchForExternalStops() async {
+        guard self.isConnected, var processes = try? await StoppedProcesses(on: self.shell) else {
+            return
+        }
+        defer { processes.end() }
+        while (try? await Task.sleep(for: .milliseconds(50))) != nil {
+            let asked = self.units.compactMapValues { $0.isSuspended ? nil : $0.process?.pid }
+            guard let stopped = await processes.among(Array(asked.values)) else { return }
+            guard self.pendingSignals == 0 else { continue }
+            for (unit, pid) in asked {
+                let isStopped = stopped.contains(pid)
+                guard let tracker = self.units[unit], tracker.process?.pid == pid,
+                    !tracker.isSuspended,
+                    tracker.isStoppedExternally != isStopped
+                else { continue }
+                self.update(unit) { $0.isStoppedExternally = isStopped }
+            }
+        }
     }
 
     func disconnect() {
@@ -107,6 +132,7 @@ actor SystemdManager {
     private func disconnected(_ reason: String) {
         self.connection = nil
         self.isConnected = false
+        self.stopWatcher?.cancel()
         self.loss = reason
         for call in self.calls.values { call.reply.resume(throwing: self.failure(reason)) }
         self.calls = [:]

@@ -25,6 +25,8 @@ struct UnitTracker: Sendable {
     var isStopRequested = false
     /// Whether the lab has paused the process with SIGSTOP, which systemd does not report.
     var isSuspended = false
+    /// Whether a signal from outside the lab has stopped the process.
+    var isStoppedExternally = false
 
     init(member: String) {
         self.member = member
@@ -85,6 +87,7 @@ struct UnitTracker: Sendable {
         if next != self.state, let (kind, detail) = self.transition(to: next) {
             var event = self.event(kind, detail)
             if kind == .stopping, !self.isStopRequested { event.isExternal = true }
+            if kind == .paused, self.isStoppedExternally { event.isExternal = true }
             events.append(event)
             self.isAtStartLimit = detail?.hasPrefix(Self.startLimit) == true
         }
@@ -137,6 +140,7 @@ struct UnitTracker: Sendable {
         )
         self.lastExit = event.detail
         self.isSuspended = false
+        self.isStoppedExternally = false
         return event
     }
 
@@ -150,7 +154,9 @@ struct UnitTracker: Sendable {
             let isDown = self.state == .stopped || self.state == .failed
             return self.seemsDown && isDown ? self.state : .waiting
         }
-        if self.text("FreezerState") == "frozen" || self.isSuspended { return .paused }
+        if self.text("FreezerState") == "frozen" || self.isSuspended || self.isStoppedExternally {
+            return .paused
+        }
         return active == "active" ? .running : active == "deactivating" ? .stopping : .starting
     }
 
