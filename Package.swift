@@ -255,7 +255,8 @@ let package = Package(
         edge(
             "Lab/Runner/Board",
             [
-                "Basics", "ClusterCommands", "ClusterModel", "Clusters", "Disks", "EtcdAPI",
+                "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Disks",
+                "EtcdAPI",
                 "Faults", "Histories", "HTTP", "Platform", "Reports", "Runs", "Supervision",
                 "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
             ] + nio,
@@ -436,7 +437,11 @@ let package = Package(
         tests("Lab/Core/HistoriesTests", ["Basics", "CheckerSupport", "Histories"]),
         tests("Lab/Core/CheckersTests", ["Basics", "Checkers", "CheckerSupport", "Histories"]),
         tests("Lab/Core/FaultsTests", ["Basics", "Faults"]),
-        tests("Lab/Core/VerdictsTests", ["Basics", "Checkers", "Faults", "Histories", "Verdicts"]),
+        tests(
+            "Lab/Core/VerdictsTests",
+            ["Basics", "Checkers", "Faults", "Histories", "Verdicts"],
+            exclude: ["wording.txt"]
+        ),
         tests("Lab/Core/WorkloadsTests", ["Histories", "Workloads"]),
         tests("Store/Core/StoreBasicsTests", ["Basics", "StoreBasics"]),
         tests("Lab/Runner/LabPlatformTests", ["LabPlatform", "Platform", "StorePlatform"]),
@@ -475,7 +480,7 @@ let package = Package(
         ),
         tests(
             "Lab/Runner/ReportsTests",
-            ["Basics", "Faults", "Histories", "Reports", "TerminalText", "Verdicts"],
+            ["Basics", "Checkers", "Faults", "Histories", "Reports", "TerminalText", "Verdicts"],
             exclude: ["Snapshots"]
         ),
         tests(

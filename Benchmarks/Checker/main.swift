@@ -66,7 +66,7 @@ func measure(_ path: String) throws {
     let afterReading = memory("VmRSS")
     let readingProcessor = processorTime()
     let (report, checking) = timed { RevisionSweep.check(history) }
-    print(VerdictText(history: history, report: report).text)
+    print(VerdictText(history: history, checks: CheckerResults(sweep: report)).text)
     print(
         "file to history \(rounded(reading)) s, history to verdict \(rounded(checking)) s, "
             + "file to verdict \(rounded(reading + checking)) s "
@@ -116,7 +116,9 @@ func legal(_ shape: BigHistory.Shape, _ seeds: Range<UInt64>) -> Int32 {
         worst = max(worst, processorTime() - start)
         if report.verdict != .valid {
             missed.append(seed)
-            print("seed \(seed): \(VerdictText(history: history, report: report).text.prefix(600))")
+            print(
+                "seed \(seed): \(VerdictText(history: history, checks: CheckerResults(sweep: report)).text.prefix(600))"
+            )
         }
     }
     print(
@@ -164,7 +166,7 @@ case ("show", let rest) where rest.count == 1:
     print(String(decoding: writer.buffer, as: UTF8.self), terminator: "")
     print("exhaustive search: \(ExhaustiveSearch(history).isLinearizable())")
     let report = RevisionSweep.check(history)
-    print(VerdictText(history: history, report: report).text)
+    print(VerdictText(history: history, checks: CheckerResults(sweep: report)).text)
 default:
     print(
         "usage: tern-bench-checker generate FILE OPERATIONS KEYS SEED | measure FILE | search FILE... | "

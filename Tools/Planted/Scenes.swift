@@ -1,3 +1,5 @@
+import Checkers
+
 #if PlantedBugs
 
 import Basics

@@ -89,7 +89,7 @@ import Workloads
     private func judged(
         _ kind: WorkloadOptions.Kind,
         usesTokens: Bool = false
-    ) throws -> [String: GuaranteeReport] {
+    ) throws -> [String: CheckOutcome] {
         var options = SwarmOptions(calm: 11)
         options.faultPhase = 12_000_000_000
         options.operations = 900
@@ -105,8 +105,8 @@ import Workloads
         }
         let result = Simulation.run(options)
         #expect(result.violation == nil, "\(result.trace.joined(separator: "\n"))")
-        let reports = try #require(result.judgement).guarantees.reports
-        return Dictionary(uniqueKeysWithValues: reports.map { ($0.name, $0.report) })
+        let reports = try #require(result.judgement).checks.reports
+        return Dictionary(uniqueKeysWithValues: reports.map { ($0.subject.rawValue, $0.outcome) })
     }
 
     @Test func `watches of every sort are judged`() throws {

@@ -18,7 +18,7 @@ import Workloads
         }
         let result = Simulation.run(options)
         #expect(result.violation == nil, "\(result.trace.joined(separator: "\n"))")
-        let sweep = try #require(result.judgement).sweep
+        let sweep = try #require(result.judgement).checks.sweep
         #expect(sweep.verdict == .valid && sweep.writes > 200 && sweep.failed > 20, "\(sweep)")
     }
 }

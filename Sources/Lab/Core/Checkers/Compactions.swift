@@ -2,7 +2,6 @@ package import Histories
 
 /// The compactions that may have happened during a history.
 package struct Compactions: Sendable {
-    private static let fieldName = "autoCompaction"
     /// The store flag that turns automatic compaction on.
     package static let retentionFlag = "auto-compaction-retention"
 
@@ -15,9 +14,9 @@ package struct Compactions: Sendable {
 
     package init(of history: History) {
         var requests: [RunningMaximum.Entry] = []
-        var commands: Set<String> = []
+        var revisions: Set<Int64> = []
         for (id, operation) in history.operations.enumerated() where operation.kind == .compaction {
-            commands.insert("compact \(operation.argument)")
+            revisions.insert(operation.argument)
             if operation.outcome == .fail { continue }
             // Intervals are closed, so a request counts at the moment of its call.
             requests.append(
@@ -26,24 +25,23 @@ package struct Compactions: Sendable {
         }
         self.requested = RunningMaximum(requests)
         self.firstCalls = Dictionary(requests.map { ($0.value, $0.time) }, uniquingKeysWith: min)
-        let setting = history.header.first { $0.name == Self.fieldName }
-        let flags = history.header.filter { $0.name.hasSuffix(Self.retentionFlag) }
-        let isAutomatic = (setting ?? Self.field(retentions: flags.map(\.value))) == Self.automatic
+        let setting = history[.autoCompaction]
+        let retention = Self.field(retentions: history.values(ofFlag: Self.retentionFlag))
+        let isAutomatic = (setting ?? retention.value) == Self.automatic.value
         let isByOperator = history.events.contains { event in
-            guard event.name == "fault", let command = event["fault"] else { return false }
-            return command.hasPrefix("compact") && !commands.contains(command)
+            event["compacts"].map { Int64($0).map(revisions.contains) != true } ?? false
         }
         self.hasUnrecorded = history.hasForeignWrites || isAutomatic || isByOperator
-        self.isSettingUnknown = setting == nil && history.header.contains { $0.name == "run" }
+        self.isSettingUnknown = setting == nil && history[.run] != nil
     }
 
     /// The header field of a store that compacts by itself.
-    package static let automatic = LabEvent.Field(Self.fieldName, "yes")
+    package static let automatic = LabEvent.Field(HeaderKey.autoCompaction.rawValue, "yes")
 
     /// The header field for the members' values of `retentionFlag`, where zero means off.
     package static func field(retentions: [String]) -> LabEvent.Field {
         retentions.joined().contains { $0.isNumber && $0 != "0" }
-            ? Self.automatic : LabEvent.Field(Self.fieldName, "no")
+            ? Self.automatic : LabEvent.Field(HeaderKey.autoCompaction.rawValue, "no")
     }
 
     /// Whether the store may have been compacted to a revision or beyond by a time.

@@ -5,11 +5,11 @@ package struct VerdictText: Sendable {
     private let report: SweepReport
     private let wording: Wording
     private let isTruncated: Bool
-    private let guarantees: Guarantees
+    private let checks: CheckerResults
 
-    package init(history: History, report: SweepReport, guarantees: Guarantees = Guarantees()) {
-        self.report = report
-        self.guarantees = guarantees
+    package init(history: History, checks: CheckerResults) {
+        self.report = checks.sweep
+        self.checks = checks
         self.wording = Wording(history: history)
         self.isTruncated = history.isTruncated
     }
@@ -18,7 +18,7 @@ package struct VerdictText: Sendable {
     package var text: String {
         var lines: [String] = []
         switch self.report.verdict {
-        case .valid where self.guarantees.lock != nil:
+        case .valid where self.checks.outcomes[.lock] != nil:
             lines.append("valid: revisions are distinct and follow real-time order.\(self.cut)")
         case .valid where self.isTruncated:
             lines.append(
@@ -28,7 +28,7 @@ package struct VerdictText: Sendable {
             lines.append("valid: the history is linearizable.")
         case .invalid(let violation):
             lines.append(
-                "invalid (\(violation.kind.rawValue)): \(violation.sentence)\(self.cut)"
+                "invalid (\(violation.name)): \(violation.sentence)\(self.cut)"
             )
             lines.append("  \(violation.detail)")
             lines += self.witnesses(violation.witness)
@@ -71,7 +71,7 @@ package struct VerdictText: Sendable {
 
     private static func fields(of violation: Violation) -> [(String, JSONText)] {
         [
-            ("kind", .string(violation.kind.rawValue)), ("sentence", .string(violation.sentence)),
+            ("kind", .string(violation.name)), ("sentence", .string(violation.sentence)),
             ("detail", .string(violation.detail)), ("witness", .integers(violation.witness)),
         ]
     }
@@ -85,21 +85,21 @@ package struct VerdictText: Sendable {
 
     /// A line for each violation and each doubt, or one that says that all is well.
     private var guaranteeLines: [String] {
-        self.guarantees.reports.flatMap { name, report -> [String] in
+        self.checks.reports.flatMap { name, report -> [String] in
             var lines = report.violations.map {
-                "invalid (\($0.kind.rawValue)): \($0.sentence)\n  \($0.detail)"
+                "invalid (\($0.name)): \($0.sentence)\n  \($0.detail)"
             }
             lines += report.undecided.map { "unknown (\(name)): \($0.sentence)" }
             let kept =
                 switch name {
-                case "watch": "watches met their guarantees"
-                case "lease": "leases met their guarantees"
-                case "lock": "lock acquisitions were exclusive, with rising fencing revisions"
-                default: "requests were served or denied according to their users' permissions"
+                case .watch: "watches met their guarantees"
+                case .lease: "leases met their guarantees"
+                case .lock: "lock acquisitions were exclusive, with rising fencing revisions"
+                case .users: "requests were served or denied according to their users' permissions"
                 }
             if lines.isEmpty { lines = ["valid: \(report.judged) \(kept)."] }
             // The first line of the text already has the lock checker's first result.
-            if name == "lock", report.verdict != .valid, report.verdict == self.report.verdict {
+            if name == .lock, report.verdict != .valid, report.verdict == self.report.verdict {
                 lines.removeFirst()
             }
             return lines + (report.note.map { ["  \($0)"] } ?? [])
@@ -108,10 +108,10 @@ package struct VerdictText: Sendable {
 
     /// The same as fields of an object.
     private var guaranteeFields: [(String, JSONText)] {
-        self.guarantees.reports.map { name, report in
+        self.checks.reports.map { name, report in
             let violations = report.violations.map { JSONText.object(Self.fields(of: $0)) }
             return (
-                name,
+                name.rawValue,
                 .object(
                     [
                         ("judged", .integer(report.judged)), ("violations", .array(violations)),

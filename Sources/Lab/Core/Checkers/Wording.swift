@@ -22,10 +22,10 @@ struct Wording: Sendable {
         if operation.member >= 0 {
             parts[0] += " through \(self.history.members[Int(operation.member)])"
         }
-        parts.append("called at \(Self.seconds(operation.call))")
+        parts.append("called at \(self.moment(operation.call))")
         switch operation.outcome {
         case .ok:
-            parts.append("returned at \(Self.seconds(operation.ret))")
+            parts.append("returned at \(self.moment(operation.ret))")
             if operation.kind != .access { parts.append("revision \(operation.revision)") }
             if operation.term > 0 { parts.append("term \(operation.term)") }
         case .fail:
@@ -124,14 +124,7 @@ struct Wording: Sendable {
             )
     }
 
-    /// Nanoseconds as seconds with six decimals.
-    static func seconds(_ nanoseconds: Int64) -> String {
-        let microseconds = nanoseconds.magnitude / 1_000
-        let fraction = String(microseconds % 1_000_000)
-        let zeros = String(repeating: "0", count: 6 - fraction.utf8.count)
-        let sign = nanoseconds < 0 ? "-" : ""
-        return "\(sign)\(microseconds / 1_000_000).\(zeros)\(fraction) s"
-    }
+    func moment(_ time: Int64) -> String { self.history.clock.preciseMoment(time) }
 
     private func step(_ step: Step) -> String {
         switch step {

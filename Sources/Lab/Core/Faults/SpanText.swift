@@ -31,6 +31,43 @@ public enum SpanText {
         return nanoseconds == 0 ? "0s" : "\(nanoseconds)ns"
     }
 
+    /// A measured time with about three significant digits: `1.43 s`.
+    package static func rounded(_ nanoseconds: Int64) -> String {
+        let (sign, length) = (nanoseconds < 0 ? "-" : "", nanoseconds.magnitude)
+        guard length < 60_000_000_000 else {
+            let (minutes, seconds) = ((length + 500_000_000) / 1_000_000_000).quotientAndRemainder(
+                dividingBy: 60
+            )
+            return "\(sign)\(minutes) min \(seconds < 10 ? "0" : "")\(seconds) s"
+        }
+        for (unit, size) in [("s", 1_000_000_000), ("ms", 1_000_000), ("µs", 1_000 as UInt64)]
+        where length >= size {
+            let places = length * 1_000 < 9_995 * size ? 2 : length * 100 < 9_995 * size ? 1 : 0
+            return "\(sign)\(Self.fixed(length, of: size, places: places)) \(unit)"
+        }
+        return "\(nanoseconds) ns"
+    }
+
+    /// Seconds with two decimals and without the unit, for the columns of a table.
+    package static func seconds(_ nanoseconds: Int64) -> String {
+        (nanoseconds < 0 ? "-" : "")
+            + Self.fixed(nanoseconds.magnitude, of: 1_000_000_000, places: 2)
+    }
+
+    /// A whole number of the largest unit that allows one, as cluster files write it: `90s`, `2m`.
+    package static func whole(_ duration: Duration) -> String {
+        let nanoseconds = Int64(duration.attoseconds / 1_000_000_000)
+        let unit = Measure.spans.units.last { nanoseconds != 0 && nanoseconds % $0.1 == 0 }
+        return unit.map { "\(nanoseconds / $0.1)\($0.0)" } ?? "0s"
+    }
+
+    private static func fixed(_ length: UInt64, of size: UInt64, places: Int) -> String {
+        let scale: UInt64 = [1, 10, 100][places]
+        let step = size / scale
+        let (whole, fraction) = ((length + step / 2) / step).quotientAndRemainder(dividingBy: scale)
+        return places == 0 ? "\(whole)" : "\(whole).\("\(fraction + scale)".dropFirst())"
+    }
+
     /// A range `A..B`, or a single span as the range of one value.
     ///
     /// - Throws: `FaultSyntaxError` when either end is no duration or the first is the longer.

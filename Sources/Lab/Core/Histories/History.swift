@@ -105,7 +105,7 @@ public struct History: Sendable {
     ///
     /// Nil if the header has no client count or the process is not a client's.
     package func client(ofProcess process: Int32) -> Int? {
-        let clients = self.header.first { $0.name == "clients" }.flatMap { Int($0.value) }
+        let clients = self[.clients].flatMap { Int($0) }
         guard let clients, clients > 0, (0..<Self.firstReservedProcess).contains(process) else {
             return nil
         }
@@ -132,20 +132,6 @@ public struct History: Sendable {
         self.members.append(name)
         return Int16(self.members.count - 1)
     }
-}
-
-extension History {
-    /// The header field with the features that the store lacks, separated by spaces.
-    package static let lacksField = "lacks"
-
-    package func storeLacks(_ feature: String) -> Bool {
-        self.header.contains {
-            $0.name == Self.lacksField && $0.value.split(separator: " ").contains(feature[...])
-        }
-    }
-
-    /// Whether the `version` of a key in a response means nothing.
-    package var lacksVersions: Bool { self.storeLacks("version") }
 }
 
 extension Operation {

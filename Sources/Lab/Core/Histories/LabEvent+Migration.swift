@@ -19,9 +19,12 @@ extension LabEvent {
         }
     }
 
-    /// Marks the prevented probes, which versions 1 to 5 told apart only by their text.
+    /// Marks the prevented probes and the compactions, which versions 1 to 5 told apart only by their text.
     mutating func migrateFromVersion5() {
         guard self.name == "fault" else { return }
+        if let words = self["fault"]?.split(separator: " "), words.first == "compact" {
+            self.fields.append(Field("compacts", String(words.dropFirst().first ?? "current")))
+        }
         self.fields = self.fields.enumerated().flatMap { index, field in
             let isPrevented =
                 field.name == "probe" && self.fields.dropFirst(index + 1).first?.name != "mark"

@@ -1,37 +1,26 @@
-import Checkers
+package import Checkers
 import Histories
 
-/// How the parts of a judgement become findings and doubts.
 extension CheckOutcome {
-    /// Adds what those who recorded the history knew and its operations do not tell: its events
-    /// `finding` and `doubt`.
-    mutating func addRecorded(in history: History) {
-        self.findings += history.events(of: Finding.self).map(\.event)
-        for (_, doubt) in history.events(of: DoubtEvent.self) { self.doubt(doubt.text) }
+    package var status: RunStatus {
+        if !self.violations.isEmpty { return .violated }
+        return self.undecided.isEmpty ? .holds : .inconclusive
     }
 
-    mutating func add(_ verdict: Verdict) {
-        switch verdict {
-        case .valid: break
-        case .invalid(let violation): self.add(violation)
-        case .unknown(let undecided): self.doubt(undecided.sentence)
+    /// Adds the parts of another outcome that are new.
+    mutating func append(_ other: CheckOutcome) {
+        self.violations += other.violations.filter { !self.violations.contains($0) }
+        for undecided in other.undecided { self.append(undecided) }
+    }
+
+    mutating func append(_ undecided: Undecided) {
+        if !self.undecided.contains(where: { $0.sentence == undecided.sentence }) {
+            self.undecided.append(undecided)
         }
     }
 
-    mutating func add(_ report: GuaranteeReport?) {
-        guard let report else { return }
-        for violation in report.violations { self.add(violation) }
-        for undecided in report.undecided { self.doubt(undecided.sentence) }
-    }
-
-    private mutating func add(_ violation: Violation) {
-        let finding = Finding(violation)
-        if !self.findings.contains(finding) { self.findings.append(finding) }
-    }
-
-    /// Adds a reason to doubt the run, once.
-    mutating func doubt(_ sentence: String) {
-        if !self.undecided.contains(sentence) { self.undecided.append(sentence) }
+    mutating func doubt(_ reason: Undecided.Reason, _ sentence: String) {
+        self.append(Undecided(reason, sentence))
     }
 
     /// Doubts a run that lacks a final read through a member from which it demands progress.
@@ -48,7 +37,7 @@ extension CheckOutcome {
         }
         guard plan.needsOnlyOne ? served.isEmpty : !unread.isEmpty else { return }
         let names = plan.needsOnlyOne ? "any endpoint" : unread.joined(separator: ", ")
-        self.doubt("No final read succeeded through \(names).")
+        self.doubt(.noFinalRead, "No final read succeeded through \(names).")
     }
 
     /// Doubts a run with too few successful operations, unless it shows a violation.
@@ -60,25 +49,18 @@ extension CheckOutcome {
         }
         guard succeeded < least else { return }
         if history.operations.isEmpty {
-            self.doubt("The history contains no operations.")
+            self.doubt(.tooFewOperations, "The history contains no operations.")
         } else if succeeded == 0 {
-            self.doubt("No operation \(end == nil ? "in the history" : "of the load") succeeded.")
-        } else if self.findings.isEmpty, !results.contains(where: { $0.status == .violated }) {
             self.doubt(
+                .tooFewOperations,
+                "No operation \(end == nil ? "in the history" : "of the load") succeeded."
+            )
+        } else if self.violations.isEmpty, !results.contains(where: { $0.status == .violated }) {
+            self.doubt(
+                .tooFewOperations,
                 "Only \(Figures.quantity(succeeded, "operation")) succeeded. Holds requires at"
                     + " least \(Figures.count(least))."
             )
         }
-    }
-}
-
-extension Finding {
-    init(_ violation: Violation) {
-        self.init(
-            kind: violation.kind.rawValue,
-            sentence: violation.sentence,
-            detail: violation.detail,
-            witness: violation.witness
-        )
     }
 }

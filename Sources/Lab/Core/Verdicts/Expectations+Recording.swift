@@ -5,7 +5,6 @@ package import Histories
 ///
 ///     "expected":"linearizable lostAcks=0 newLeaderWithin=8s agreement operations=100"
 extension Expectations {
-    private static let name = "expected"
 
     package var field: LabEvent.Field {
         var words: [String] = []
@@ -27,7 +26,7 @@ extension Expectations {
         if self.agreement { words.append("agreement") }
         if self.progress { words.append("progress") }
         words.append("operations=\(self.operationsMin)")
-        return LabEvent.Field(Self.name, words.joined(separator: " "))
+        return LabEvent.Field(HeaderKey.expected.rawValue, words.joined(separator: " "))
     }
 
     /// What the header of a history says, with the words that this version does not know; nil when it
@@ -37,7 +36,7 @@ extension Expectations {
     ) -> (
         expectations: Expectations, unknown: [String]
     )? {
-        guard let text = history.header.first(where: { $0.name == Self.name })?.value else {
+        guard let text = history[.expected] else {
             return nil
         }
         var expectations = Expectations()

@@ -37,7 +37,7 @@ extension FaultRecord {
     /// The ends it hit: the members of a process fault; of a link fault the end that all its links
     /// share (the isolated member), or without such a one every end.
     package var hit: [String] {
-        let links = self.resolved.map { $0.split(separator: ">").map(String.init) }
+        let links = self.links.map(\.names)
         // The links around a zone have no common end, but each pair of them starts inside it.
         if case .around(let targets, _) = self.fault.link?.topology, targets.count == 1,
             case .zone = targets[0]
@@ -46,8 +46,8 @@ extension FaultRecord {
                 into: []) { if !$0.contains($1) { $0.append($1) } }
         }
         var ends: [String] = []
-        for end in links.joined() where !ends.contains(end) { ends.append(end) }
-        guard links.contains(where: { $0.count > 1 }) else { return ends }
+        for end in self.ends where !ends.contains(end) { ends.append(end) }
+        guard !links.isEmpty else { return ends }
         let shared = ends.filter { end in links.allSatisfy { $0.contains(end) } }
         return shared.isEmpty ? ends : shared
     }

@@ -28,36 +28,8 @@ package enum Figures {
         return "\(sign)\(magnitude / scale).\(padding)\(fraction)"
     }
 
-    /// A length of time, from nanoseconds, with about three significant digits.
-    package static func duration(_ nanoseconds: Int64) -> String {
-        let value = Double(nanoseconds)
-        switch nanoseconds.magnitude {
-        case ..<1_000: return "\(nanoseconds) ns"
-        case ..<1_000_000: return "\(Self.significant(value / 1e3)) µs"
-        case ..<1_000_000_000: return "\(Self.significant(value / 1e6)) ms"
-        case ..<60_000_000_000: return "\(Self.significant(value / 1e9)) s"
-        default:
-            let seconds = Int((value / 1e9).rounded())
-            let rest = seconds % 60
-            return "\(seconds / 60) min \(rest < 10 ? "0" : "")\(rest) s"
-        }
-    }
-
-    /// A moment of the run, from nanoseconds since its start, in seconds to the millisecond.
-    package static func moment(_ nanoseconds: Int64) -> String {
-        "\(Self.fixed(Double(nanoseconds) / 1e9, 3)) s"
-    }
-
     /// A noun with its number: `1 fault`, `3 faults`.
     package static func quantity(_ count: Int, _ noun: String) -> String {
         "\(Self.count(count)) \(noun)\(count == 1 ? "" : "s")"
-    }
-
-    private static func significant(_ value: Double) -> String {
-        switch value.magnitude {
-        case ..<9.995: Self.fixed(value, 2)
-        case ..<99.95: Self.fixed(value, 1)
-        default: Self.fixed(value, 0)
-        }
     }
 }

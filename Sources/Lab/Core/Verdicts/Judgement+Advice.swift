@@ -11,7 +11,7 @@ extension Judgement {
         let history = self.course.history
         let causes = self.alarms + self.symptoms + self.busyMachine
         // Other histories have no logs, and no experiment to repeat.
-        guard history.events(of: RunPhase.self).contains(where: { $0.event == .setup }) else {
+        guard self.course.timeline.start(of: .setup) != nil else {
             return causes
         }
         if self.status == .violated {
@@ -116,11 +116,11 @@ extension Judgement {
     private var busyMachine: [String] {
         guard self.status == .inconclusive, let delay = self.course.delay,
             delay.length >= 100_000_000,
-            delay.complaint != nil || !self.course.faults.contains(where: \.missedItsPoint)
+            delay.isLong || !self.course.faults.contains(where: \.missedItsPoint)
         else { return [] }
         return [
-            "\(delay.complaint == nil ? "Possible cause" : "Cause"): this machine was busy, and the lab ran up to"
-                + " \(Figures.duration(delay.length)) late. Stop other work or lower the rate, and repeat the run."
+            "\(delay.isLong ? "Cause" : "Possible cause"): this machine was busy, and the lab ran up to"
+                + " \(SpanText.rounded(delay.length)) late. Stop other work or lower the rate, and repeat the run."
         ]
     }
 

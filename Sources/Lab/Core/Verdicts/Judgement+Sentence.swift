@@ -1,4 +1,4 @@
-import Checkers
+package import Checkers
 import Faults
 import Histories
 
@@ -24,27 +24,39 @@ extension Judgement {
     /// What shows the violation, with names, values and times; empty when nothing is violated, or the
     /// sentence says it all.
     package var evidence: String {
-        if let finding = self.outcome.findings.first { return finding.detail }
+        if let finding = self.outcome.violations.first { return finding.detail }
         return self.results.first { $0.status == .violated }?.detail ?? ""
     }
 
-    /// Every reason to doubt the run, a sentence each.
+    /// Every reason to doubt the run.
     ///
     /// That the lab was late comes first, because it may be why a fault or a promise failed.
-    package var doubts: [String] {
-        var doubts = [self.course.delay?.complaint].compactMap(\.self)
-        doubts += self.course.faults.compactMap(\.complaint)
-        // Without any response, the checks have nothing to add.
-        let isEmpty = self.sweep.ok == 0 && !self.outcome.undecided.isEmpty
-        let rest = self.results.filter { $0.status == .inconclusive && !isEmpty }.map(\.statement)
-        for sentence in self.outcome.undecided + rest where !doubts.contains(sentence) {
-            doubts.append(sentence)
+    package var undecided: [Undecided] {
+        var all = CheckOutcome(undecided: [self.course.longDelay].compactMap(\.self))
+        for fault in self.course.faults {
+            guard let complaint = fault.complaint else { continue }
+            all.undecided.append(
+                Undecided(
+                    fault.outcome == .notHealed ? .faultNotHealed : .faultNotVerified,
+                    complaint
+                )
+            )
         }
-        return doubts
+        all.append(self.outcome)
+        // Without any response, the checks have nothing to add.
+        guard self.checks.sweep.ok > 0 || self.outcome.undecided.isEmpty else {
+            return all.undecided
+        }
+        for result in self.results where result.status == .inconclusive {
+            all.doubt(.expectation, result.statement)
+        }
+        return all.undecided
     }
 
+    package var doubts: [String] { self.undecided.map(\.sentence) }
+
     private var violation: String {
-        if let finding = self.outcome.findings.first { return finding.sentence }
+        if let finding = self.outcome.violations.first { return finding.sentence }
         let broken = self.results.first { $0.status == .violated }
         return broken?.statement ?? "An expectation was not met."
     }

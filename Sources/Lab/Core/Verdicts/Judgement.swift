@@ -16,10 +16,7 @@ package struct Judgement: Sendable {
     }
 
     package let course: RunCourse
-    /// What the sweep says of reads and writes.
-    package let sweep: SweepReport
-    /// What the checkers of watches, leases and rights say.
-    package let guarantees: Guarantees
+    package let checks: CheckerResults
     /// The cost of each restore, in order of time.
     package let restores: [RestoreOutcome]
     package let outcome: CheckOutcome
@@ -45,43 +42,48 @@ package struct Judgement: Sendable {
         var (checks, restores) = Self.check(course, held: expectations, effort: effort)
         checks.sweep.verdict = checks.sweep.verdict.explained(in: course, held: expectations)
         checks.order = checks.order.explained(in: course, held: expectations)
+        let (crashes, pauses) = (CrashReview(of: course), PauseReview(of: course))
+        let results = expectations.results(of: checks, course: course)
         var outcome = known
-        if let complaint = course.delay?.complaint { outcome.doubt(complaint) }
-        outcome.addRecorded(in: history)
-        let crashes = CrashReview(of: course)
-        outcome.findings += crashes.outcome.findings
-        let pauses = PauseReview(of: course)
-        for doubt in crashes.outcome.undecided + pauses.doubts { outcome.doubt(doubt) }
-        checks.add(to: &outcome)
-        if expectations.exclusive, let finding = course.program.exclusivity.finding {
-            outcome.findings.append(finding)
+        if let delay = course.longDelay { outcome.append(delay) }
+        outcome.violations +=
+            history.events(of: Violation.self).map(\.event) + crashes.outcome.violations
+        let recorded = history.events(of: Undecided.self).map(\.event)
+        outcome.append(
+            CheckOutcome(undecided: recorded + crashes.outcome.undecided + pauses.undecided)
+        )
+        outcome.append(checks.outcome(held: expectations))
+        if expectations.exclusive, let violation = course.program.exclusivity.violation {
+            outcome.violations.append(violation)
         }
         if history.isTruncated, expectations.agreement {
-            outcome.doubt("The last line of the history is truncated and was ignored.")
+            outcome.doubt(
+                .incompleteHistory,
+                "The last line of the history is truncated and was ignored."
+            )
         }
         if let difference = AgreementChecker.difference(in: course) {
-            outcome.findings.append(difference)
+            outcome.violations.append(difference)
         }
-        let results = expectations.results(of: checks, course: course)
         outcome.weigh(history, least: expectations.operationsMin, results: results)
         // Each undecided check is a reason for doubt, unless nothing at all was answered.
         for result in results where result.status == .inconclusive && checks.sweep.ok > 0 {
-            outcome.doubt(result.statement)
+            outcome.doubt(.expectation, result.statement)
         }
         outcome.requireFinalReads(in: history)
         let effects = FaultEffects(course.faults)
-        if let doubt = effects.doubt { outcome.doubt(doubt) }
+        if let doubt = effects.doubt { outcome.doubt(.faultNotVerified, doubt) }
         self.init(
             course: course,
             outcome: outcome,
             results: results,
-            sweep: checks.sweep,
-            guarantees: Guarantees(checks.reports),
+            checks: checks,
             restores: restores
         )
         self.remarks =
             (self.status == .holds ? [] : course.exits.sentences) + crashes.remarks + pauses.remarks
-            + effects.remarks.filter { !outcome.undecided.contains($0) } + self.advice
+            + effects.remarks.filter { !outcome.undecided.map(\.sentence).contains($0) }
+            + self.advice
             + UnsupportedEvent.remarks(on: history)
     }
 
@@ -92,14 +94,13 @@ package struct Judgement: Sendable {
     ) -> (CheckerResults, [RestoreOutcome]) {
         guard course.epochs.all.count > 1 else {
             let leases = LeaseOptions(expectations, of: course.history)
-            return (
-                CheckerResults(
-                    of: course.history,
-                    held: expectations,
-                    leases: leases,
-                    effort: effort
-                ), []
+            let results = CheckerResults(
+                of: course.history,
+                held: expectations,
+                leases: leases,
+                effort: effort
             )
+            return (results, [])
         }
         let likely = PlacedHistory(course.history, course.epochs)
         let (results, placed) = CheckerResults.search(likely, held: expectations, effort: effort)
@@ -114,15 +115,13 @@ package struct Judgement: Sendable {
         course: RunCourse,
         outcome: CheckOutcome,
         results: [ExpectationResult] = [],
-        sweep: SweepReport = SweepReport(verdict: .valid),
-        guarantees: Guarantees = Guarantees(),
+        checks: CheckerResults = CheckerResults(),
         restores: [RestoreOutcome] = []
     ) {
         self.course = course
         self.outcome = outcome
         self.results = results
-        self.sweep = sweep
-        self.guarantees = guarantees
+        self.checks = checks
         self.restores = restores
         var status = outcome.status
         for result in results { status = status.combined(with: result.status) }
@@ -136,15 +135,16 @@ package struct Judgement: Sendable {
 extension Verdict {
     /// Adds whether the member at fault was partitioned, and whether etcd allows its response.
     fileprivate func explained(in course: RunCourse, held expectations: Expectations) -> Verdict {
-        guard case .invalid(var violation) = self, let id = violation.charge.answer else {
+        guard case .invalid(var violation) = self, let (id, predicate) = violation.response else {
             return self
         }
         let answer = course.history.operations[id]
+        let member = course.history.members[Int(answer.member)]
         let isCutOff = [answer.call, answer.ret].contains {
             course.states.state(at: min($0, course.duration)).cluster
-                .isCutOff(course.history.members[Int(answer.member)])
+                .isCutOff(member)
         }
-        if isCutOff { violation.charge.circumstance = "while partitioned" }
+        if isCutOff { violation.sentence = "\(member), while partitioned, \(predicate)." }
         if violation.kind == .staleRead, !expectations.serializableReadsMayBeStale,
             course.history.operationClass(answer) == .serializableRead
         {

@@ -1,4 +1,4 @@
-import Checkers
+package import Checkers
 import Faults
 package import Histories
 
@@ -25,7 +25,7 @@ package struct OnlineCheck: Sendable {
     }
 
     /// Checks linearizability, at a cost that grows with the operations since the last call.
-    package mutating func checkOrder(_ history: History) -> Finding? {
+    package mutating func checkOrder(_ history: History) -> Violation? {
         guard self.expectations.linearizable else { return nil }
         if self.nextEpochCheck == nil,
             history.events[self.eventsSeen...].contains(where: Self.isRestore)
@@ -35,7 +35,7 @@ package struct OnlineCheck: Sendable {
         self.eventsSeen = history.events.count
         guard let due = self.nextEpochCheck else {
             self.orderedCount = history.operations.count
-            return self.sweep.advance(history).map(Finding.init)
+            return self.sweep.advance(history)
         }
         // The incremental sweep needs rising revisions. Checking everything whenever the history has
         // grown by an eighth costs a constant factor.
@@ -46,7 +46,7 @@ package struct OnlineCheck: Sendable {
         let placed = likely.with(likely.placement.relaxed)
         let results = CheckerResults(epochsOf: placed, held: self.expectations, effort: .brief)
         guard case .invalid(let violation) = results.order else { return nil }
-        return Finding(violation)
+        return violation
     }
 
     private static func isRestore(_ event: LabEvent) -> Bool {
@@ -56,13 +56,13 @@ package struct OnlineCheck: Sendable {
     }
 
     /// Checks watches, leases and permissions, at a cost that grows with the whole history.
-    package func checkGuarantees(_ history: History) -> Finding? {
+    package func checkGuarantees(_ history: History) -> Violation? {
         let isWanted =
             self.expectations.watch && !history.watches.isEmpty
             || self.expectations.lease && !history.leaseCalls.isEmpty
             || self.expectations.users && history.hasUsers
         guard isWanted else { return nil }
-        return Judgement(of: history, held: self.expectations, effort: .brief).outcome.findings
+        return Judgement(of: history, held: self.expectations, effort: .brief).outcome.violations
             .first
     }
 }

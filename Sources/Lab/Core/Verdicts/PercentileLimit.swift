@@ -75,15 +75,15 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
 
     /// The result for the pooled samples of a set.
     package func result(of samples: TimeSamples) -> ExpectationResult {
-        self.check(samples).result(named: self.name, expected: self.expected)
+        self.check(samples).named(self.name, expected: self.expected)
     }
 
-    func check(_ course: RunCourse) -> CheckResult {
+    func check(_ course: RunCourse) -> ExpectationResult {
         self.check(TimeSamples(of: course)).doubted(course.quorumDoubt ?? course.harnessDoubt())
     }
 
     /// The result is undecided if it depends on harness delays, or on the real lengths of unfinished waits.
-    private func check(_ samples: TimeSamples) -> CheckResult {
+    private func check(_ samples: TimeSamples) -> ExpectationResult {
         samples.check(self.subject, limit: self.limit) { all, evidence in
             // A short pause of the leader is no fast election.
             let hasElection = all.contains { !$0.lacksElection }
@@ -95,7 +95,7 @@ package struct PercentileLimit: Checker, Sendable, Hashable, Codable {
             }
             let least = percentile(\.length)
             let most = percentile { $0.isOver ? $0.length : .max }
-            let observed = "\(least == most ? "" : "at least ")\(Figures.duration(least))"
+            let observed = "\(least == most ? "" : "at least ")\(SpanText.rounded(least))"
             if most <= self.limit { return .met(evidence, observed: observed) }
             if percentile(\.lengthMin) > self.limit {
                 return .violated(

@@ -15,24 +15,22 @@ package struct RecordedSetup: Sendable {
     package let components: [String]
 
     package init(of history: History) {
-        func words(_ name: String) -> [String] {
-            (history.header.first { $0.name == name }?.value ?? "").split(separator: " ").map(
-                String.init
-            )
-        }
-        let timeout = words("clientTimeout").first.flatMap { Int64($0) } ?? 0
+        let timeout = history[.clientTimeout].flatMap { Int64($0) } ?? 0
         // The limit of a day keeps sums of times from overflowing.
         self.clientTimeout = timeout > 0 ? min(timeout, 86_400_000_000_000) : 1_000_000_000
-        self.electionTimeout = words("election-timeout").first.flatMap { UInt16($0) }.map {
+        self.electionTimeout = history[.electionTimeout].flatMap { UInt16($0) }.map {
             Int64($0) * 1_000_000
         }
-        let lease = words("controllerLease").compactMap { Int64($0) }.filter { $0 > 0 }
+        let lease = history.words(of: .controllerLease).compactMap { Int64($0) }.filter { $0 > 0 }
         self.controllerLease = lease.count == 2 ? (lease[0], lease[1]) : nil
-        let pairs = words("zones").map { $0.split(separator: "=", maxSplits: 1).map(String.init) }
+        let pairs = history.words(of: .zones).map {
+            $0.split(separator: "=", maxSplits: 1).map(String.init)
+        }
         self.zones = Dictionary(grouping: pairs.filter { $0.count == 2 }) { $0[1] }
             .sorted { $0.key < $1.key }.map { ($0.key, $0.value.map { $0[0] }) }
-        let apiservers = words("apiservers")
+        let apiservers = history.words(of: .apiservers)
         self.apiservers = apiservers
-        self.components = apiservers + words("components").filter { !apiservers.contains($0) }
+        self.components =
+            apiservers + history.words(of: .components).filter { !apiservers.contains($0) }
     }
 }

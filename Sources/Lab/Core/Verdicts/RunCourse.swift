@@ -1,3 +1,4 @@
+import Checkers
 package import Faults
 package import Histories
 
@@ -5,6 +6,7 @@ package import Histories
 package struct RunCourse: Sendable {
     package let history: History
     package let setup: RecordedSetup
+    package var clock: LoadClock { self.history.clock }
     /// What became of each fault, by the time it was asked for.
     package let faults: [FaultRecord]
     /// When the last thing happened: nanoseconds since the run's start.
@@ -85,7 +87,7 @@ package struct RunCourse: Sendable {
         self.duration = duration
         self.timeline = timeline
         self.states = states
-        self.finalHeal = timeline.phases.first { $0.name == "recovery" }.flatMap { _, time in
+        self.finalHeal = timeline.start(of: .recovery).flatMap { time in
             let isHealing = faults.contains {
                 !$0.isOperation && $0.start <= time && time <= ($0.requestedEnd ?? .max)
             }
@@ -134,6 +136,12 @@ package struct RunCourse: Sendable {
 
     /// The longest time for which the lab itself held somebody up; nil when it was never late.
     package var delay: LabDelay? { self.lateness.longest }
+
+    /// The doubt that a long delay casts on the whole run.
+    var longDelay: Undecided? {
+        guard let delay = self.delay, delay.isLong else { return nil }
+        return Undecided(.harnessDelay, delay.sentence(on: self.clock))
+    }
 
     private static func duration(_ history: History) -> Int64 {
         var last: Int64 = 1

@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 package import Histories
 import Platform
@@ -50,7 +51,7 @@ struct BoardCheck: Sendable {
         } else {
             guard isLast else { return }
             // Its events arrive in order, so every restore before the last of them is known too.
-            let last = history.events.last { $0.name == "member" }?.time ?? .min
+            let last = history.events.last { $0.name == MemberStateEvent.eventName }?.time ?? .min
             self.confirmed = max(self.confirmed, last)
             history = history.asKnown(at: self.confirmed)
         }
@@ -77,7 +78,7 @@ struct BoardCheck: Sendable {
     }
 
     private mutating func judge(_ history: History, isLast: Bool) async {
-        var early: Finding?
+        var early: Violation?
         if !isLast {
             (self.online, early) = await SideWork.compute { [online = self.online] in
                 var online = online
@@ -91,8 +92,8 @@ struct BoardCheck: Sendable {
             Judgement(of: history, held: held, effort: .brief).outcome
         }
         self.judgementDue = due
-        if let finding = outcome.findings.first ?? early { self.session.board.violated(finding) }
-        self.session.board.checked(until: self.confirmed, doubt: outcome.undecided.first)
+        if let finding = outcome.violations.first ?? early { self.session.board.violated(finding) }
+        self.session.board.checked(until: self.confirmed, doubt: outcome.undecided.first?.sentence)
     }
 }
 

@@ -50,7 +50,7 @@ actor BoardHistory {
 
     /// Nil unless a load is running.
     func writes() async -> BoardTile? {
-        guard self.session.board.snapshot.phase == "load" else { return nil }
+        guard self.session.board.snapshot.phase == .load else { return nil }
         await self.readMore()
         return .writes(in: self.tail.history, now: self.session.recorder.clock.now)
     }

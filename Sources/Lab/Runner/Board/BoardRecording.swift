@@ -69,7 +69,7 @@ struct BoardRecording: Sendable {
     /// Whether a load can still begin: none has, and no operation has changed the members or their data.
     var isFresh: Bool {
         let run = self.session.board.snapshot
-        return run.phase == "setup" && !run.endsEarly && !run.faults.contains(where: \.isOperation)
+        return run.phase == .setup && !run.endsEarly && !run.faults.contains(where: \.isOperation)
     }
 
     /// The apiservers that take the load; nil without Kubernetes.

@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 package import Histories
 package import Runs
@@ -26,7 +27,7 @@ extension BoardTile {
         if let first = unanswered.last(where: { $0 > acknowledged ?? .min }),
             now - first >= Self.waitMin
         {
-            let length = acknowledged.map { " for \(Figures.duration(now - $0))" } ?? ""
+            let length = acknowledged.map { " for \(SpanText.rounded(now - $0))" } ?? ""
             return BoardTile(.violated, "Writes fail", "none acknowledged\(length)")
         }
         guard let acknowledged, now - acknowledged < 5_000_000_000 else { return nil }
@@ -46,7 +47,7 @@ extension BoardTile {
             return BoardTile(.inconclusive, "Not checked", problem)
         }
         let checked = history.operations.count { $0.outcome == .ok && $0.ret <= run.checkedUntil }
-        let recorded = history.events.first { $0.name == "doubt" }?["text"]
+        let recorded = history.events(of: Undecided.self).first?.event.sentence
         let complaint = expectations == nil ? nil : run.faults.compactMap(\.complaint).first
         if let doubt = recorded ?? complaint ?? (checked > 0 ? run.checkDoubt : nil) {
             return BoardTile(.inconclusive, "Inconclusive so far", doubt)

@@ -19,7 +19,7 @@ extension ExperimentRun {
         defer { following.cancel() }
         do {
             let report = try await self.run()
-            let verdict = LoadClock(report.judgement.course).rebased(report.sentence)
+            let verdict = report.sentence
             await board.end(
                 "The run has ended, and its cluster is down. \(verdict) Its report is \(self.plan.directory.report)",
                 report: report

@@ -21,10 +21,8 @@ extension FaultRecord {
     }
 
     private func named(_ topology: Topology, leader: String) -> Topology {
-        let links = self.resolved.map { link in
-            link.split(separator: ">").map {
-                $0 == "clients" ? Target.clients : .member(String($0))
-            }
+        let links = self.links.map { link in
+            [link.source, link.target].map { $0 == .clients ? Target.clients : .member("\($0)") }
         }
         // Each link of a fault in both directions is followed by its reverse. Those of members that
         // share an address with a target come last, in no such order.

@@ -170,7 +170,7 @@ actor LiveBoard: BoardSource {
             fields.append(("workload", .string(await workload.state.rawValue)))
         case .run(let plan, _):
             fields.append(("run", .string(plan.experiment.name)))
-            fields.append(("phase", .string(history.session.board.snapshot.phase)))
+            fields.append(("phase", .string(history.session.board.snapshot.phase.rawValue)))
         }
         if let status = try? await self.directory.client.status() {
             fields += status.boardFields(writes: await history.writes())
@@ -249,7 +249,7 @@ actor LiveBoard: BoardSource {
         case .run(let plan, let history):
             // These include the faults on a program's instances, and those that were given up.
             let run = history.session.board.snapshot
-            guard run.phase == "load", let start = run.loadStart else {
+            guard run.phase == .load, let start = run.loadStart else {
                 throw ControlError("a run can be saved only during its load")
             }
             let begun = run.faults.filter { $0.effectiveStart != nil || $0.outcome != .effective }

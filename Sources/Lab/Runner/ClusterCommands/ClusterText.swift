@@ -12,7 +12,7 @@ package enum ClusterText {
     /// What `tern up` prints.
     package static func up(_ result: ClusterUp.Result) -> String {
         let status = result.status
-        let time = Figures.duration(Int64(result.milliseconds * 1e6))
+        let time = SpanText.rounded(Int64(result.milliseconds * 1e6))
         let state = result.wasUp ? "is already up" : "is up after \(time)"
         let rows = status.members.map { member in
             [

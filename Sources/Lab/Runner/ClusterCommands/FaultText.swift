@@ -22,7 +22,7 @@ package enum FaultText {
     /// Link probes appear only if they failed.
     private static func completed(_ record: FaultRecord) -> String {
         let end = record.fault.endsAtSnapshot ? record.effectiveEnd : record.effectiveStart
-        let time = Figures.duration(max(0, (end ?? 0) - record.requestedStart))
+        let time = SpanText.rounded(max(0, (end ?? 0) - record.requestedStart))
         let outcome = record.outcome == .effective ? "done" : "FAILED"
         let results = record.probes.filter { !$0.passed || !$0.name.hasPrefix("link ") }.map {
             probe -> String in
@@ -41,7 +41,7 @@ package enum FaultText {
         return records.map { record in
             let gone = record.outcome != .notHealed
             let lasted = (record.effectiveEnd ?? 0) - (record.effectiveStart ?? 0)
-            let after = Figures.duration(max(0, lasted))
+            let after = SpanText.rounded(max(0, lasted))
             let doubt = record.tookEffect ? "" : ", and was not seen to take effect"
             let verdict =
                 record.earlyEnd != nil

@@ -8,8 +8,8 @@ extension Judgement {
         var lines = [self.sentence]
         if !self.evidence.isEmpty { lines.append("  \(self.evidence)") }
         if self.status == .inconclusive { lines += self.doubts.dropFirst().map { "  \($0)" } }
-        if let finding = self.outcome.findings.first {
-            let words = VerdictText(history: self.course.history, report: self.sweep)
+        if let finding = self.outcome.violations.first {
+            let words = VerdictText(history: self.course.history, checks: self.checks)
             lines += words.witnesses(finding.witness)
         }
         // Only the sentence of a run that holds includes the restores.
@@ -17,22 +17,21 @@ extension Judgement {
             lines.append("  \(self.restores.summary)")
         }
         lines += self.remarks.map { "  \($0)" }
-        return lines.map(LoadClock(self.course).rebased) + self.furtherViolations
+        return lines + self.furtherViolations
             + self.results.flatMap { result in
                 let hasNote = result.status == .holds && !result.sentence.isEmpty
-                let note = "       \(LoadClock(self.course).rebased(result.sentence))"
+                let note = "       \(result.sentence)"
                 return hasNote ? [result.line, note] : [result.line]
             }
     }
 
     /// Every kind of violation by name, when there is more than the one that the verdict describes.
     package var furtherViolations: [String] {
-        let findings = self.outcome.findings
+        let findings = self.outcome.violations
         guard findings.count > 1 else { return [] }
-        let kinds = findings.map(\.kind).joined(separator: ", ")
-        let clock = LoadClock(self.course)
+        let kinds = findings.map(\.name).joined(separator: ", ")
         return ["  \(findings.count) violations: \(kinds)"]
-            + findings.dropFirst().map { "  \($0.kind): \(clock.rebased($0.explanation))" }
+            + findings.dropFirst().map { "  \($0.name): \($0.explanation)" }
     }
 }
 
@@ -49,7 +48,7 @@ package struct CheckText: Sendable {
 
     /// A few lines: the verdict in a sentence, what it rests on, and the counts.
     package var text: String {
-        guard self.isHeld else { return LoadClock(self.judgement.course).rebased(self.bareText) }
+        guard self.isHeld else { return self.bareText }
         return (self.judgement.lines + [self.words.counts]).joined(separator: "\n")
     }
 
@@ -57,10 +56,10 @@ package struct CheckText: Sendable {
     private var bareText: String {
         let text = self.words.text
         let outcome = self.judgement.outcome
-        let findings = outcome.findings.filter { !text.contains($0.sentence) }
-        let doubts = outcome.undecided.filter { !text.contains($0) }
+        let findings = outcome.violations.filter { !text.contains($0.sentence) }
+        let doubts = outcome.undecided.map(\.sentence).filter { !text.contains($0) }
         let others =
-            findings.map { "invalid (\($0.kind)): \($0.sentence)\n  \($0.detail)" }
+            findings.map { "invalid (\($0.name)): \($0.sentence)\n  \($0.detail)" }
             + doubts.map { "unknown: \($0)" }
         let restores = [self.judgement.restores.summary].filter { !$0.isEmpty }
         return ([text] + others + restores + self.judgement.remarks).joined(separator: "\n")
@@ -86,14 +85,12 @@ package struct CheckText: Sendable {
 
     /// The checkers' own words; a history in which nothing was answered is called neither good nor bad.
     private var words: VerdictText {
-        var sweep = self.judgement.sweep
-        if sweep.ok == 0, case .valid = sweep.verdict, let doubt = self.judgement.doubts.first {
-            sweep.verdict = .unknown(Undecided(sentence: doubt, operations: []))
+        var checks = self.judgement.checks
+        if checks.sweep.ok == 0, checks.sweep.verdict == .valid,
+            let doubt = self.judgement.undecided.first
+        {
+            checks.sweep.verdict = .unknown(doubt)
         }
-        return VerdictText(
-            history: self.judgement.course.history,
-            report: sweep,
-            guarantees: self.judgement.guarantees
-        )
+        return VerdictText(history: self.judgement.course.history, checks: checks)
     }
 }

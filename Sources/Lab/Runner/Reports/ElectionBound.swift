@@ -1,3 +1,4 @@
+import Faults
 import Verdicts
 
 /// The times after a leader's failure between which a follower starts an election, in nanoseconds.
@@ -16,10 +17,5 @@ package struct ElectionBound: Sendable, Hashable, Codable {
         self.to = (2 * ticks - 1) * heartbeat * 1_000_000
     }
 
-    var text: String { "\(Figures.seconds(self.from))–\(Figures.seconds(self.to)) s" }
-}
-
-extension Figures {
-    /// Nanoseconds as seconds with two decimals, without the unit.
-    static func seconds(_ time: Int64) -> String { Self.fixed(Double(time) / 1e9, 2) }
+    var text: String { "\(SpanText.seconds(self.from))–\(SpanText.seconds(self.to)) s" }
 }

@@ -33,7 +33,7 @@ struct EventTable {
         else {
             return OutageWords(report: self.report).newLeader(row)
         }
-        return Figures.duration(time)
+        return SpanText.rounded(time)
     }
 
     private func notes(on outage: Outage, of kind: OperationClass, _ row: FaultOutage) -> [String] {
@@ -64,7 +64,7 @@ struct EventTable {
         guard times.count >= 10, case let median = times.percentile(50), median >= 50_000_000,
             median / 5 >= self.report.latency.median
         else { return "" }
-        return "; writes took \(Figures.duration(median))"
+        return "; writes took \(SpanText.rounded(median))"
     }
 
     private func effect(_ row: FaultOutage) -> String {
@@ -80,7 +80,7 @@ struct EventTable {
             let notes = downtime == nil ? self.notes(on: outage, of: kind, row) : []
             let cause = notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))"
             return
-                "no \(name) for \(outage.isClosed ? "" : "over ")\(Figures.duration(outage.gap))\(cause)\(share)"
+                "no \(name) for \(outage.isClosed ? "" : "over ")\(SpanText.rounded(outage.gap))\(cause)\(share)"
         }
         if !self.report.judgement.course.writes.outages.overlapping(row.window).isEmpty {
             return "an outage with another cause" + share
@@ -92,7 +92,7 @@ struct EventTable {
 extension RunReport {
     /// The limit of the report's times; nil for a history that no run on real processes recorded.
     package var timesNote: String? {
-        guard self.timeline.phases.contains(where: { $0.name == "setup" }) else { return nil }
+        guard self.timeline.start(of: .setup) != nil else { return nil }
         let origin =
             self.history.isOfExistingCluster || self.details.links == "hosts"
             ? "The times are those of this cluster's machines under this load."
@@ -105,11 +105,11 @@ extension RunReport {
         let course = self.judgement.course
         guard let writes = course.writes.resolution else { return nil }
         let parts = [
-            "\(Figures.duration(course.electionResolution)) for elections",
-            course.reads.resolution.map { "\(Figures.duration($0)) for read outages" },
+            "\(SpanText.rounded(course.electionResolution)) for elections",
+            course.reads.resolution.map { "\(SpanText.rounded($0)) for read outages" },
         ]
         return "Their resolution is \(parts.compactMap(\.self).joined(separator: ", "))"
-            + " and \(Figures.duration(writes)) for write outages."
+            + " and \(SpanText.rounded(writes)) for write outages."
     }
 }
 
@@ -117,7 +117,7 @@ extension Redundancy {
     var text: String {
         switch self {
         case .kept: "kept"
-        case .restored(let time): Figures.duration(time)
+        case .restored(let time): SpanText.rounded(time)
         case .reduced: "fewer voters"
         case .notObserved: "not observed"
         }
@@ -129,7 +129,7 @@ extension Takeover {
         switch self {
         case .notNeeded: "no holder was hit"
         case .missing: "no other instance took over"
-        case .by(let instance, let time): "\(instance) took over after \(Figures.duration(time))"
+        case .by(let instance, let time): "\(instance) took over after \(SpanText.rounded(time))"
         }
     }
 }

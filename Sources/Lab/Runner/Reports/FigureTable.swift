@@ -1,3 +1,4 @@
+import Histories
 import Faults
 import Verdicts
 
@@ -31,7 +32,7 @@ extension RunReport {
         let course = self.judgement.course
         let rows = elections.map { election in
             let leader = election.newLeader.map {
-                "\(Figures.duration(election.length)) (\($0), \(election.isSameTerm ? "still " : "")term \(election.term ?? 0))"
+                "\(SpanText.rounded(election.length)) (\($0), \(election.isSameTerm ? "still " : "")term \(election.term ?? 0))"
             }
             return [self.start(of: election.time), election.oldLeader, leader ?? "none observed"]
                 + [course.writes, course.reads].map {
@@ -140,6 +141,6 @@ extension RunReport {
     }
 
     private func start(of time: Range<Int64>) -> String {
-        Figures.moment(time.lowerBound - self.clock.origin)
+        self.clock.moment(time.lowerBound)
     }
 }

@@ -17,8 +17,6 @@ struct JUnitDocument {
     var suites: [(String, [(String, Result)])]
     /// The output of the first suite.
     var remarks: [String] = []
-    /// Changes each message before it is written.
-    var reworded: (String) -> String = { $0 }
 
     var text: String {
         let name = Self.escape("tern \(self.experiment)")
@@ -56,11 +54,11 @@ struct JUnitDocument {
     }
 
     private func output(_ text: String) -> String {
-        "<system-out>\(Self.escape(self.reworded(text)))</system-out>"
+        "<system-out>\(Self.escape(text))</system-out>"
     }
 
     private func element(_ head: String, _ kind: String, _ text: String) -> String {
-        let body = Self.escape(self.reworded(text))
+        let body = Self.escape(text)
         return "\(head)>\n      <\(kind) message=\"\(body)\">\(body)</\(kind)>\n    </testcase>"
     }
 

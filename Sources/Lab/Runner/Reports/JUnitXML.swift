@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Verdicts
 
@@ -17,8 +18,7 @@ struct JUnitXML {
             experiment: report.details.experiment,
             duration: report.duration,
             suites: [("expectations", junit.expectations()), ("faults", junit.probes())],
-            remarks: report.judgement.remarks,
-            reworded: report.clock.rebased
+            remarks: report.judgement.remarks
         ).text
     }
 
@@ -31,10 +31,12 @@ struct JUnitXML {
         }
         let stated = self.report.expectations.filter { $0.status == .inconclusive }.map(\.statement)
         let covered = self.report.expectations.filter { $0.status == .violated }.map(\.explanation)
-        for finding in self.report.outcome.findings where !covered.contains(finding.explanation) {
-            cases.append((finding.kind, .failure(finding.explanation)))
+        for finding in self.report.outcome.violations where !covered.contains(finding.explanation) {
+            cases.append((finding.name, .failure(finding.explanation)))
         }
-        if let doubt = self.report.outcome.undecided.first(where: { !stated.contains($0) }) {
+        if let doubt = self.report.outcome.undecided.map(\.sentence).first(where: {
+            !stated.contains($0)
+        }) {
             cases.append(("decided", .error(doubt)))
         }
         return cases

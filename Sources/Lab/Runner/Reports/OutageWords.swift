@@ -37,7 +37,7 @@ package struct OutageWords {
         case .notHit: self.report.leaderText(sparedBy: self.report.faults[outage.fault])
         case .kept(let member):
             if let vacancy = outage.vacancy {
-                "\(Figures.duration(vacancy.length)) (\(member) returned)"
+                "\(SpanText.rounded(vacancy.length)) (\(member) returned)"
             } else {
                 self.report.judgement.course.elections.overlapping(outage.window).isEmpty
                     ? "still \(member)" : Self.otherCause
@@ -45,7 +45,7 @@ package struct OutageWords {
         case .lost(after: 0): "no quorum"
         case .lost: "none elected"
         case .changed(let after, let member, let term):
-            "\(after == 0 ? "with the quorum" : Figures.duration(after)) (\(member), term \(term))"
+            "\(after == 0 ? "with the quorum" : SpanText.rounded(after)) (\(member), term \(term))"
         }
     }
 
@@ -77,15 +77,15 @@ package struct OutageWords {
     static func parts(of outage: Outage?) -> [String] {
         guard let outage else { return ["not measured"] }
         guard outage.gap > 0 else { return ["none"] }
-        return [Figures.duration(outage.gap) + (outage.isClosed ? "" : Self.openMark)]
+        return [SpanText.rounded(outage.gap) + (outage.isClosed ? "" : Self.openMark)]
             + (outage.withoutQuorum > 0
-                ? ["\(Figures.duration(outage.withoutQuorum)) without a quorum"] : [])
+                ? ["\(SpanText.rounded(outage.withoutQuorum)) without a quorum"] : [])
     }
 
     func recovery(_ outage: FaultOutage) -> String { Self.time(outage.recovery) }
 
     package static func time(_ length: Int64?) -> String {
-        length.map { $0 == 0 ? "immediate" : Figures.duration($0) } ?? "not observed"
+        length.map { $0 == 0 ? "immediate" : SpanText.rounded($0) } ?? "not observed"
     }
 
     /// The errors, most frequent first.
@@ -133,7 +133,7 @@ extension RunReport {
             )
         }
         if let gap = self.judgement.course.program.longestGap {
-            let length = Figures.duration(gap.length)
+            let length = SpanText.rounded(gap.length)
             notes.append(
                 gap.isLast
                     ? "Your program did not act in the last \(length) of the load."

@@ -22,7 +22,7 @@ enum ReportFacts {
                 Fact(
                     name: "longest failover",
                     value: (slowest.newLeader == nil || slowest.isSameTerm ? "over " : "")
-                        + Figures.duration(slowest.length),
+                        + SpanText.rounded(slowest.length),
                     note: count == 0
                         ? "without an election" : "of \(Figures.quantity(count, "election"))"
                 )
@@ -52,8 +52,8 @@ enum ReportFacts {
         return facts + [
             Fact(
                 name: "median latency",
-                value: Figures.duration(latency.median),
-                note: "p99 \(Figures.duration(latency.p99)), max \(Figures.duration(latency.max))"
+                value: SpanText.rounded(latency.median),
+                note: "p99 \(SpanText.rounded(latency.p99)), max \(SpanText.rounded(latency.max))"
             )
         ]
     }
@@ -66,9 +66,9 @@ enum ReportFacts {
                 [$0.first, $0.max].map(Figures.decimalBytes).distinct
             } ?? []
         let trips = report.assessment.roundTrips.map {
-            "\($0.zones.joined(separator: "–")) \(Figures.duration($0.measured))"
+            "\($0.zones.joined(separator: "–")) \(SpanText.rounded($0.measured))"
         }
-        let hasTimeout = report.history.header.contains { $0.name == "clientTimeout" }
+        let hasTimeout = report.history[.clientTimeout] != nil
         return [
             Fact(name: "store", value: StoreName.text(details.store)),
             Fact(
@@ -111,9 +111,9 @@ enum ReportFacts {
             Fact(name: "seed", value: String(details.seed)),
             Fact(
                 name: "duration",
-                value: Figures.duration(duration),
+                value: SpanText.rounded(duration),
                 note: [
-                    setup > 0 ? "after \(Figures.duration(setup)) of setup" : "", details.startedAt,
+                    setup > 0 ? "after \(SpanText.rounded(setup)) of setup" : "", details.startedAt,
                 ]
                 .filter { !$0.isEmpty }.joined(separator: "; ")
             ),

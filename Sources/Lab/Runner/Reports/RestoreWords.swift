@@ -1,3 +1,4 @@
+import Faults
 import Histories
 import Verdicts
 
@@ -13,7 +14,7 @@ struct RestoreWords {
     ]
 
     var title: String {
-        "Restore at \(Figures.moment(self.outcome.time - self.report.clock.origin))"
+        "Restore at \(self.report.clock.moment(self.outcome.time))"
     }
 
     var facts: [ReportFacts.Fact] {
@@ -24,7 +25,7 @@ struct RestoreWords {
         ]
         let resumed = self.outcome.timeToResume
         let start = self.outcome.requestTime.map {
-            "the request at \(Figures.moment($0 - self.report.clock.origin))"
+            "the request at \(self.report.clock.moment($0))"
         }
         return [
             .init(
@@ -39,7 +40,7 @@ struct RestoreWords {
             ),
             .init(
                 name: "service resumed",
-                value: resumed.map { "after \(Figures.duration($0))" } ?? "not observed",
+                value: resumed.map { "after \(SpanText.rounded($0))" } ?? "not observed",
                 note: "from \(start ?? "the restore") to the first acknowledged write"
             ),
             .init(

@@ -38,9 +38,6 @@ package struct RunDetails: Sendable, Hashable {
     package var data = ""
     package var kubernetes = ""
 
-    /// The start of the name of a flag's field in a history's header.
-    package static let flagPrefix = "flag."
-
     /// Flags as `NAME=VALUE`, sorted by name.
     package static func words(of flags: [String: String]) -> [String] {
         flags.map { "\($0)=\($1)" }.sorted()

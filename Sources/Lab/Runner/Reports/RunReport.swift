@@ -1,3 +1,4 @@
+package import Checkers
 package import Faults
 package import Histories
 package import Verdicts
@@ -50,7 +51,7 @@ package struct RunReport: Sendable {
         self.faultNumbers = Dictionary(zip(judgement.course.faults.map(\.id), 1...)) { first, _ in
             first
         }
-        self.clock = LoadClock(judgement.course)
+        self.clock = history.clock
         let workload = history.withoutCanary
         self.counts = Self.counts(workload)
         self.latency = Self.latency(workload)
@@ -121,10 +122,10 @@ extension RunReport {
     /// The verdict without its word.
     package var reason: String { self.judgement.reason }
     package var doubts: [String] { self.judgement.doubts }
-    /// The sentences that follow the verdict, with times since the start of the load.
-    var remarks: [String] { self.assessment.remarks.map(self.clock.rebased) }
+    /// The sentences that follow the verdict.
+    var remarks: [String] { self.assessment.remarks }
     package var findings: [String] {
-        self.assessment.findings.map { self.clock.rebased($0.sentence) }
+        self.assessment.findings.map { $0.sentence }
     }
     /// The rows of `outages` without the faults on the user's program.
     package var clusterOutages: [FaultOutage] {

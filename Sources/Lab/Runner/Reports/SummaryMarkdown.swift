@@ -1,3 +1,4 @@
+import Checkers
 import Basics
 import Faults
 import Histories
@@ -37,7 +38,7 @@ struct SummaryMarkdown {
             case .violated: "✘"
             case .inconclusive: "?"
             }
-        var text = "### \(sign) \(Self.escape(self.report.clock.rebased(self.report.sentence)))"
+        var text = "### \(sign) \(Self.escape(self.report.sentence))"
         let command = self.report.details.rerunCommand
         if !command.isEmpty {
             // Code ends where a line is not indented.
@@ -81,8 +82,8 @@ struct SummaryMarkdown {
     }
 
     private func violation() -> String {
-        let evidence = Self.paragraph(self.report.clock.rebased(self.report.judgement.evidence))
-        guard let finding = self.report.outcome.findings.first, !finding.witness.isEmpty else {
+        let evidence = Self.paragraph(self.report.judgement.evidence)
+        guard let finding = self.report.outcome.violations.first, !finding.witness.isEmpty else {
             return evidence
         }
         let history = self.report.history
@@ -90,8 +91,8 @@ struct SummaryMarkdown {
         let rows = finding.witness.filter { history.operations.indices.contains($0) }.map { id in
             let operation = history.operations[id]
             return [
-                "\(id)", text.route(operation), self.report.clock.moment(operation.call),
-                operation.ret == .max ? "never" : self.report.clock.moment(operation.ret),
+                "\(id)", text.route(operation), self.report.clock.preciseMoment(operation.call),
+                operation.ret == .max ? "never" : self.report.clock.preciseMoment(operation.ret),
                 text.request(operation), text.answer(operation),
             ]
         }
@@ -103,15 +104,15 @@ struct SummaryMarkdown {
     }
 
     private func furtherViolations() -> String {
-        let rows = self.report.outcome.findings.dropFirst().map {
-            [$0.kind, self.report.clock.rebased($0.explanation)]
+        let rows = self.report.outcome.violations.dropFirst().map {
+            [$0.name, $0.explanation]
         }
         if rows.isEmpty { return "" }
         return "### Other violations\n\n" + Self.table(["kind", "evidence"], rows)
     }
 
     private func doubts() -> String {
-        let doubts = self.report.doubts.map(self.report.clock.rebased)
+        let doubts = self.report.doubts
         if doubts.isEmpty { return "" }
         return "### Inconclusive results\n\n"
             + doubts.map { "- \(Self.paragraph($0))" }.joined(separator: "\n")

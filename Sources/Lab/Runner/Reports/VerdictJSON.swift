@@ -23,8 +23,8 @@ enum VerdictJSON {
             ("operations", Self.operations(report.counts)),
             ("latency", Self.latency(report.latency)),
             ("expectations", .array(report.expectations.map(Self.expectation))),
-            ("violations", .array(report.outcome.findings.map { Self.finding($0, report) })),
-            ("undecided", .strings(report.outcome.undecided)),
+            ("violations", .array(report.outcome.violations.map { Self.finding($0, report) })),
+            ("undecided", .strings(report.outcome.undecided.map(\.sentence))),
             ("faults", .array(report.outages.map { Self.fault($0, report) })),
             (
                 "restores",
@@ -125,9 +125,9 @@ enum VerdictJSON {
         ])
     }
 
-    private static func finding(_ finding: Finding, _ report: RunReport) -> JSONText {
+    private static func finding(_ finding: Violation, _ report: RunReport) -> JSONText {
         .object([
-            ("kind", .string(finding.kind)),
+            ("kind", .string(finding.name)),
             ("sentence", .string(finding.sentence)),
             ("detail", .string(finding.detail)),
             (

@@ -41,18 +41,14 @@ extension SimulationResult {
     /// run recorded its world (`SwarmOptions.recordsWorld`).
     package func record(arguments: [String] = []) -> History {
         var history = self.history
-        history.header = [
-            .init("run", "seed \(self.options.seed)"),
-            .init("experiment", "simulation"),
-            .init("seed", "\(self.options.seed)"),
-            .init("cluster", "\(self.options.voters) members, simulated"),
-            .init("store", "ternd, simulated"),
-            .init("workload", self.options.workload.kind.rawValue),
-            .init("command", SimulationText.command(self.options.seed, arguments)),
-            .init("lab", Release.text),
-            Compactions.field(retentions: []),
-            self.expectations.field,
-        ]
+        history.header =
+            HeaderKey.fields([
+                .run: "seed \(self.options.seed)", .experiment: "simulation",
+                .seed: "\(self.options.seed)",
+                .cluster: "\(self.options.voters) members, simulated", .store: "ternd, simulated",
+                .workload: self.options.workload.kind.rawValue,
+                .command: SimulationText.command(self.options.seed, arguments), .lab: Release.text,
+            ]) + [Compactions.field(retentions: []), self.expectations.field]
         return history
     }
 }

@@ -1,3 +1,4 @@
+import Checkers
 package import Histories
 import MVCC
 import Raft

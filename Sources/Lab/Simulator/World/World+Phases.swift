@@ -323,9 +323,11 @@ extension World {
             effort: self.options.recordsWorld ? .full : .brief
         )
         self.judgement = judgement
-        for finding in judgement.outcome.findings {
-            let property = Violation.Kind(rawValue: finding.kind)?.property ?? .linearizability
-            self.fail(property, "\(finding.kind): \(finding.sentence) \(finding.detail)")
+        for finding in judgement.outcome.violations {
+            self.fail(
+                finding.kind.property,
+                "\(finding.name): \(finding.sentence) \(finding.detail)"
+            )
         }
     }
 
@@ -350,18 +352,13 @@ extension World {
 
 extension Violation.Kind {
     fileprivate var property: Property {
-        switch self {
-        case .lostWrite: .acknowledgedWrites
-        case .watchDiffers, .watchFilter, .watchOrdered, .watchUnique, .watchAtomic, .watchReliable,
-            .watchResumable, .watchBookmarkable, .watchPrevious, .watchRevision:
-            .watches
-        case .leaseEarly, .leaseOutlived, .leaseSplit, .leaseRevived, .leaseDiffers: .leases
-        case .answeredWithoutRight, .refusedDespiteRight: .rights
-        case .duplicateRevision, .staleRead, .writeInThePast, .wrongAnswer, .wrongError,
-            .unexplainedRevision,
-            .neverWritten, .failedTookEffect, .duplicateExecution, .lockOverlap, .lockFencing,
-            .lockDiffers:
-            .linearizability
+        switch self.subject {
+        case .watches: .watches
+        case .leases: .leases
+        case .permissions: .rights
+        case .data where self == .lostWrite: .acknowledgedWrites
+        case .data where self == .watchDiffers: .watches
+        case .data, .locks, .members: .linearizability
         }
     }
 }

@@ -217,8 +217,8 @@ package final class World {
         // No operation shows what was seen inside the members: whoever judges the history has to be told.
         guard self.judgement == nil else { return }
         self.history.events.append(
-            Finding(
-                kind: property.rawValue,
+            Violation(
+                name: property.rawValue,
                 sentence: property.breach,
                 detail: sentence,
                 witness: []

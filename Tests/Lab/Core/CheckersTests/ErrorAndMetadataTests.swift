@@ -71,9 +71,9 @@ private struct Script {
         let history = try HistoryReader.read(
             Array((self.lines.joined(separator: "\n") + "\n").utf8)
         )
-        let all = Guarantees.all(of: history, sweep: .init(), lease: .init(), isPatient: true)
+        let all = CheckerResults(of: history)
         if case .invalid(let violation) = all.sweep.verdict { return [violation.kind] }
-        return all.guarantees.reports.flatMap(\.report.violations).map(\.kind)
+        return all.reports.flatMap(\.outcome.violations).map(\.kind)
     }
 }
 

@@ -23,8 +23,8 @@ import Testing
 
     private func check(_ text: String) throws -> (sweep: SweepReport, watch: Verdict?) {
         let history = try HistoryReader.read(Array(text.utf8))
-        let result = Guarantees.all(of: history, sweep: .init(), lease: .init(), isPatient: true)
-        return (result.sweep, result.guarantees.watch?.verdict)
+        let result = CheckerResults(of: history)
+        return (result.sweep, result.outcomes[.watch]?.verdict)
     }
 
     @Test func `foreign revisions and compactions are accepted in format 4 only`() throws {

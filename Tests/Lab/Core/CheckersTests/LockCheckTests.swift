@@ -12,7 +12,7 @@ private struct Election {
         for lease: Int64 in 1...3 { self.lease(.grant, lease, at: 0) }
     }
 
-    var report: GuaranteeReport { LockCheck.check(self.history) }
+    var report: CheckOutcome { LockCheck.check(self.history) }
     var sentences: [String] { self.report.violations.map(\.sentence) }
 
     mutating func lease(_ action: LeaseAction, _ lease: Int64, at time: Int64) {
@@ -192,12 +192,7 @@ private struct Election {
         var election = Self.led()
         election.call(.campaign, 2, fence: 6, from: 30, to: time)
         election.write(2, fence: 6, revision: 9, from: 2_200, to: 2_210)
-        let all = Guarantees.all(
-            of: election.history,
-            sweep: .init(),
-            lease: .init(),
-            isPatient: true
-        )
+        let all = CheckerResults(of: election.history)
         #expect((all.sweep.verdict == .valid) == (time > 2_000))
     }
 }

@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 import Testing
@@ -91,6 +92,6 @@ import Verdicts
         history.events.append(LabEvent(time: fault.start, name: "fault", fields: fields))
         var expectations = Expectations.unspoken
         expectations.lease = true
-        return Judgement(of: history, held: expectations).outcome.findings.map(\.kind)
+        return Judgement(of: history, held: expectations).outcome.violations.map(\.name)
     }
 }

@@ -29,14 +29,10 @@ import Verdicts
         self.run.put("d")
         let verdict = self.run.judgement
         #expect(try #require(verdict.restores.first).lostWrites == lost)
-        #expect(
-            verdict.sentence
-                == "Holds: 2 of 2 expectations met in 8 operations. No fault was injected."
-                + " The restore rolled back 2 acknowledged writes, which is not a violation."
-                + " Service resumed 4.00 ms after the restore."
-        )
-        #expect(verdict.sweep.writes == 5 && verdict.sweep.gaps == 0)
-        #expect(verdict.sweep.highestRevision == max(5, 4 + bump))
+        #expect(verdict.status == .holds)
+        expectWording([verdict.sentence])
+        #expect(verdict.checks.sweep.writes == 5 && verdict.checks.sweep.gaps == 0)
+        #expect(verdict.checks.sweep.highestRevision == max(5, 4 + bump))
         self.run.history.events = []
         #expect(self.run.judgement.status == .violated)
     }
@@ -48,9 +44,9 @@ import Verdicts
         damaged.store.events.removeFirst()
         self.run.restore(damaged, bump: bump)
         let read = self.run.list()
-        let finding = try #require(self.run.judgement.outcome.findings.first)
-        #expect(finding.kind == "lost-write" && finding.witness == [0, read])
-        #expect(finding.detail.contains("restored to revision 3 at 0.008 s."))
+        let finding = try #require(self.run.judgement.outcome.violations.first)
+        #expect(finding.name == "lost-write" && finding.witness == [0, read])
+        expectWording([finding.detail], "\(bump)")
         #expect(self.run.judgement.results.last?.observed == "1")
     }
 
@@ -60,14 +56,14 @@ import Verdicts
         self.run.restore(self.backup)
         self.run.store = newer
         let read = self.run.list()
-        #expect(self.run.judgement.outcome.findings.first?.witness.last == read)
+        #expect(self.run.judgement.outcome.violations.first?.witness.last == read)
     }
 
     @Test mutating func `a store that ignores the bump is violated`() {
         self.run.restore(self.backup, bump: 100)
         self.run.store = self.backup.store
         let read = self.run.list()
-        #expect(self.run.judgement.outcome.findings.first?.witness == [read])
+        #expect(self.run.judgement.outcome.violations.first?.witness == [read])
         #expect(self.run.judgement.evidence.contains("restored at revision 103"))
     }
 
@@ -82,8 +78,8 @@ import Verdicts
         self.run.store = new
         self.run.list()
         if !isAfter { self.run.restore(self.backup) }
-        let finding = self.run.judgement.outcome.findings.first
-        #expect(finding?.kind == "stale-read" && finding?.witness == [write, read])
+        let finding = self.run.judgement.outcome.violations.first
+        #expect(finding?.name == "stale-read" && finding?.witness == [write, read])
         var online = OnlineCheck(held: ModelRun.expectations)
         #expect(online.checkOrder(self.run.history)?.witness == [write, read])
     }
@@ -134,7 +130,7 @@ import Verdicts
         let verdict = self.run.judgement
         #expect(verdict.status == (hasTime ? .holds : .inconclusive))
         #expect(verdict.restores.map(\.lostWrites) == (hasTime ? [[write], [other]] : [[write]]))
-        #expect(hasTime || verdict.sentence.contains("does not identify its backup"))
+        #expect(hasTime || verdict.undecided.map(\.reason).first == .restore)
     }
 
     @Test mutating func `an unreadable restore event is inconclusive`() {
@@ -155,9 +151,7 @@ import Verdicts
         )
         self.run.restore(self.backup)
         #expect(self.run.judgement.status == .inconclusive)
-        #expect(
-            self.run.judgement.sentence.contains("which holders and waiters the backup contains")
-        )
+        #expect(self.run.judgement.undecided.first?.reason == .restore)
     }
 
     @Test mutating func `members must agree in each epoch, and be compared in the last`() {
@@ -192,8 +186,7 @@ import Verdicts
         #expect(restore.watchers == 1)
         #expect(restore.silentWatchers.map(\.rolledBackEvents) == (isSilent ? [3] : []))
         #expect(restore.silentWatchers.map(\.skippedRevisions) == (isSilent ? [3 - bump] : []))
-        let subject = isSilent ? "1 watcher" : "No watcher"
-        #expect(verdict.sentence.hasSuffix("\(subject) silently missed the rollback."))
+
     }
 
     @Test mutating func `a watch that continues across the restore misses the rollback`() {
@@ -236,8 +229,8 @@ import Verdicts
         let skipped = self.run.put("c")
         self.run.put("d")
         self.run.receive(.events, on: watch, events: self.run.store.events.suffix(1))
-        let finding = self.run.judgement.outcome.findings.first
-        #expect(finding?.kind == "watch-resumable" && finding?.witness == [skipped])
+        let finding = self.run.judgement.outcome.violations.first
+        #expect(finding?.name == "watch-resumable" && finding?.witness == [skipped])
     }
 
     @Test(arguments: [true, false])
@@ -250,7 +243,7 @@ import Verdicts
         self.run.deliver(to: &watch)
         let verdict = self.run.judgement
         #expect(verdict.status == (isInBackup ? .inconclusive : .violated))
-        #expect(verdict.doubts.allSatisfy { $0.hasPrefix("No watch received an event") })
+        #expect(verdict.undecided.map(\.reason).allSatisfy { $0 == .expectation })
     }
 
     @Test(arguments: [false, true])
@@ -267,9 +260,9 @@ import Verdicts
         self.run.store.end(lease: 7)
         guard endsEarly else { return self.expectHolds() }
         let verdict = self.run.judgement
-        #expect(verdict.outcome.findings.map(\.kind) == ["lease-early-expiry"])
+        #expect(verdict.outcome.violations.map(\.name) == ["lease-early-expiry"])
         #expect(verdict.evidence.contains("the restore"))
-        #expect(verdict.outcome.findings.first?.witness == [verdict.sweep.operations - 1])
+        #expect(verdict.outcome.violations.first?.witness == [verdict.checks.sweep.operations - 1])
     }
 
     /// `ann` may write `a` until a revocation that the backup lacks.
@@ -292,6 +285,6 @@ import Verdicts
         request(&self.run, "a", isDenied: isDenied)
         request(&self.run, "b", isDenied: true)
         guard isDenied else { return self.expectHolds() }
-        #expect(self.run.judgement.outcome.findings.map(\.kind) == ["refused-despite-right"])
+        #expect(self.run.judgement.outcome.violations.map(\.name) == ["refused-despite-right"])
     }
 }

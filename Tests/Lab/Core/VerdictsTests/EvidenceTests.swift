@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 import Testing
@@ -38,16 +39,16 @@ import Verdicts
     }
 
     @Test(arguments: [
-        ("delay n1 1ms", "", "Inconclusive: The fault delay n1 1ms --at @wal was not seen"),
+        ("delay n1 1ms", "", RunStatus.inconclusive),
         (
             "pause n1", #","probe":"during passed process n1""#,
-            "The fault took effect and was healed. The run missed 1 crash point."
+            .holds
         ),
     ])
     func `a delay that misses its point has not taken effect`(
         fault: String,
         probe: String,
-        words: String
+        status: RunStatus
     ) throws {
         let event = """
             {"type":"event","time":9,"event":"fault","id":1,"fault":"\(fault) --at @wal","phase":"healed","resolved":"n1",\
@@ -55,8 +56,9 @@ import Verdicts
             "probe":"during passed point n1: not probed: @wal was not reached","mark":"missedPoint"\(probe)}
 
             """
-        let sentence = try self.judge(Self.sample + event).sentence
-        #expect(sentence.contains(words), "\(sentence)")
+        let verdict = try self.judge(Self.sample + event)
+        #expect(verdict.status == status)
+        expectWording([verdict.sentence], fault)
     }
 
     private static let seen = #""probe":"during passed link n1>n2: no answer""#
@@ -78,22 +80,23 @@ import Verdicts
 
     @Test(arguments: [
         (
-            [prevented], RunStatus.inconclusive, "The fault isolate n1 was not seen to take effect",
-            1
+            [prevented], RunStatus.inconclusive, 0
         ),
-        ([formerlyPrevented, prevented], .inconclusive, "None of the 2 faults was seen", 2),
-        ([seen, prevented], .holds, "Only 1 of 2 faults was seen to take effect", 1),
-        (["\(seen),\(prevented)", seen], .holds, "Both faults took effect", 0),
+        ([formerlyPrevented, prevented], .inconclusive, 0),
+        ([seen, prevented], .holds, 1),
+        (["\(seen),\(prevented)", seen], .holds, 2),
     ])
     func `a fault whose probes were all prevented has not taken effect`(
         _ probes: [String],
         _ status: RunStatus,
-        _ words: String,
-        _ named: Int
+        _ effective: Int
     ) throws {
         let verdict = try self.judge(Self.sample + Self.faults(probes))
-        #expect(verdict.status == status && verdict.sentence.contains(words), "\(verdict.sentence)")
-        #expect(verdict.remarks.count { $0.contains("n3 is down") } == named)
+        #expect(
+            verdict.status == status
+                && verdict.course.faults.count(where: \.tookEffect) == effective
+        )
+        expectWording([verdict.sentence] + verdict.remarks, "\(effective) of \(probes.count)")
     }
 
     @Test func `a fault that missed its condition has not taken effect`() throws {
@@ -103,11 +106,7 @@ import Verdicts
             Self.sample + Self.faults([Self.seen, Self.seen]) + note + "\n"
         )
         #expect(verdict.course.faults.map(\.tookEffect) == [true, false])
-        #expect(
-            verdict.sentence.hasSuffix(
-                "1 of 2 faults was seen to take effect as planned. The run missed 1 condition."
-            )
-        )
+        expectWording([verdict.sentence])
         #expect(verdict.remarks == ["It was late."])
     }
 
@@ -115,7 +114,7 @@ import Verdicts
         let verdict = try self.judge(
             Self.sample + Self.faults([Self.seen + #","mark":"notPreemptible""#])
         )
-        #expect(verdict.remarks.contains { $0.contains("may have stalled the whole member") })
+        expectWording(verdict.remarks)
     }
 
     @Test(arguments: [
@@ -132,35 +131,40 @@ import Verdicts
     {
         let verdict = try self.judge(Self.sample.replacing(old, with: new))
         #expect(verdict.status == .inconclusive)
-        #expect(verdict.doubts.contains("No final read succeeded through \(names)."))
+        #expect(
+            verdict.undecided.first { $0.reason == .noFinalRead }?.sentence.contains(names) == true
+        )
     }
 
     @Test func `each met expectation has counts, and one that does not apply is not met`() throws {
         let verdict = try self.judge(Self.sample)
-        #expect(verdict.sentence.hasPrefix("Holds: 5 of 5 expectations met"))
-        #expect(verdict.results[1].evidence == "1 watch, 2 events")
-        #expect(verdict.results[3].line == "  --   users: not applicable, no user")
-        #expect(verdict.results.last?.evidence == "1 voter, 1 watch, 1 expired lease")
+        #expect(
+            verdict.status == .holds
+                && verdict.results.filter { !$0.isApplicable }.map(\.name) == ["users"]
+        )
+
+        expectWording([verdict.sentence] + verdict.results.map(\.line))
     }
 
     @Test(arguments: [
-        (#""event":"progress""#, #""event":"note""#, "ended before it could prove progress"),
-        (#""members":"n1""#, #""members":"n1,n2""#, "no write committed through n2"),
-        (lastEvent, #""revision":2,"progress":true"#, "1 open watch through n1 did not deliver"),
-        (lastEvent, #""broken":true"#, "no watch stayed open"),
+        (#""event":"progress""#, #""event":"note""#, "no proof"),
+        (#""members":"n1""#, #""members":"n1,n2""#, "no write"),
+        (lastEvent, #""revision":2,"progress":true"#, "silent watch"),
+        (lastEvent, #""broken":true"#, "broken watch"),
         (
             lastRead, #""revision":3,"term":2,"results":[{"kvs":[\#(leased),\#(last)],"count":2}]"#,
-            "1 abandoned lease did not expire"
+            "immortal lease"
         ),
     ])
     func `missing progress is inconclusive and named`(
         _ old: String,
         _ new: String,
-        _ reason: String
+        _ variant: String
     ) throws {
         let verdict = try self.judge(Self.sample.replacing(old, with: new))
         #expect(verdict.status == .inconclusive)
-        #expect(verdict.sentence.contains(reason), "\(verdict.sentence)")
+        #expect(verdict.results.filter { $0.status != .holds }.map(\.name) == ["progress"])
+        expectWording([verdict.sentence], variant)
     }
 
     @Test func `one serving endpoint suffices`() throws {
@@ -175,7 +179,7 @@ import Verdicts
         let event =
             #"{"type":"event","time":7,"event":"earlyAgreement","revision":"2","n1":"aa","n2":"ab","n3":"ac above 1"}"#
         #expect(
-            try self.judge(Self.sample + event + "\n").outcome.findings.map(\.kind) == [
+            try self.judge(Self.sample + event + "\n").outcome.violations.map(\.name) == [
                 "members-differ"
             ]
         )
@@ -195,13 +199,12 @@ import Verdicts
 
             """
         )
-        #expect(verdict.sentence == "Inconclusive: Every put was refused: database space exceeded.")
-        let causes = ["NOSPACE", "n1 reported an expired certificate", "n2 installed 9 snapshots"]
-        #expect(verdict.remarks.map { remark in causes.first { remark.contains($0) } } == causes)
+        #expect(verdict.status == .inconclusive)
+        expectWording([verdict.sentence] + verdict.remarks)
     }
 
-    @Test(arguments: [(5, ["raised"]), (15, []), (21, ["raised"]), (25, ["returned"])])
-    func `an incident's own errors are no cause`(_ time: Int, _ causes: [String]) throws {
+    @Test(arguments: [5, 15, 21, 25])
+    func `an incident's own errors are no cause`(_ time: Int) throws {
         let verdict = try self.judge(
             """
             {"type":"header","version":5}
@@ -216,10 +219,7 @@ import Verdicts
             """
         )
         #expect(verdict.status == .inconclusive)
-        let named = verdict.remarks.filter { $0.contains(/[Cc]ause:/) }
-        #expect(
-            named.map { remark in ["raised", "returned"].first { remark.contains($0) } } == causes
-        )
+        expectWording(verdict.remarks, "\(time)")
     }
 
     @Test(arguments: [4, 5])
@@ -237,7 +237,9 @@ import Verdicts
             """
         let verdict = try self.judge(text)
         let (history, isOlder) = (verdict.course.history, version == 4)
-        #expect(verdict.remarks.contains { $0.hasPrefix("n1 died of SIGSEGV") } == isOlder)
+        #expect(
+            history.events(of: MemberStateEvent.self).first?.event.signal == (isOlder ? 11 : nil)
+        )
         #expect(
             history.events(of: NoteEvent.self).compactMap(\.event.skipped)
                 == (isOlder ? ["at 1s kill n1", "at 2s kill n2"] : [])

@@ -1,3 +1,5 @@
+import Checkers
+import Histories
 import Faults
 import Testing
 import Verdicts
@@ -27,7 +29,7 @@ import Verdicts
                 requestedEnd: Int64($0.upperBound * 1e9)
             )
         }
-        return ExclusivityCheck(events, faults: fault.map { [$0] } ?? [])
+        return ExclusivityCheck(events, faults: fault.map { [$0] } ?? [], clock: History().clock)
     }
 
     @Test(arguments: [
@@ -78,11 +80,7 @@ import Verdicts
 
     @Test func `a violation is told in order, with the pause`() throws {
         let check = try self.check("1 claim x, 2 claim x, 2 act x 8, 1 act x 9", pausing: 0.5..<2.9)
-        #expect(
-            check.finding?.detail
-                == "app1 claimed it at 0.000 s. app1 was paused from 0.500 s to 2.900 s. app2 claimed it at 1.000 s."
-                + " app2 acted at 2.000 s (sequence number 8), and then app1 acted at 3.000 s (sequence number 9)."
-        )
+        expectWording([try #require(check.violation).detail])
     }
 
     @Test func `the witness has both actions`() throws {

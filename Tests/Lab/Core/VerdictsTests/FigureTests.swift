@@ -1,3 +1,4 @@
+import Checkers
 import Basics
 import Faults
 import Histories
@@ -317,7 +318,8 @@ private struct Run {
         run.event("caughtUp", [("member", "n3")], at: 14_500)
         #expect(try run.result("writeOutage=4s").status == .holds)
         let judgement = Judgement(course: run.course, outcome: CheckOutcome())
-        #expect(judgement.sentence.contains("n2 exited without a signal from the lab (SIGKILL)."))
+        #expect(run.course.exits.map(\.process) == ["n2"])
+        expectWording([judgement.sentence])
         #expect(Assessment(of: judgement).events[0].redundancy == .notObserved)
     }
 

@@ -118,14 +118,8 @@ private struct Sketch {
         let verdict = Sketch.healthy.verdict()
         #expect(verdict.status == .holds)
         #expect(verdict.results.map(\.name) == ["linearizable", "lostAcks", "agreement"])
-        #expect(
-            verdict.sentence
-                == "Holds: 3 of 3 expectations met in 2 operations. No fault was injected."
-        )
-        #expect(
-            verdict.results[0].line
-                == "  ok   linearizable: expected yes, observed yes (1 read, 1 write)"
-        )
+        expectWording([verdict.sentence, verdict.results[0].line])
+
     }
 
     @Test func `a stale read violates, unless nothing was promised`() {
@@ -151,12 +145,8 @@ private struct Sketch {
         sketch.agree()
         let verdict = sketch.verdict(expectations)
         #expect(verdict.status == .violated)
-        #expect(
-            verdict.sentence == "Violated: Acknowledged writes are missing from the final reads."
-        )
-        #expect(
-            verdict.evidence == "The first lost write is operation 0, acknowledged at revision 2."
-        )
+        #expect(verdict.checks.lostWrites == [0])
+        expectWording([verdict.sentence, verdict.evidence])
         expectations.lostAcks = 1
         #expect(sketch.verdict(expectations).status == .holds)
     }
@@ -216,8 +206,8 @@ private struct Sketch {
         sketch.agree(["aa", "ab", "aa"])
         let verdict = sketch.verdict()
         #expect(verdict.status == .violated)
-        #expect(verdict.sentence == "Violated: The members hold different data.")
-        #expect(verdict.evidence == "Hashes at revision 2: n1 has aa, n2 has ab, n3 has aa.")
+        #expect(verdict.outcome.violations.map(\.kind) == [.membersDiffer])
+        expectWording([verdict.sentence, verdict.evidence])
     }
 
     @Test func `hashes are compared only where all members were compacted to one revision`() {
@@ -281,8 +271,8 @@ private struct Sketch {
         expectations.operationsMin = 3
         #expect(Sketch.healthy.verdict(expectations).status == .inconclusive)
         var doubted = Sketch.healthy
-        doubted.history.events.append(DoubtEvent(text: "It rained.").event(at: 1))
-        #expect(doubted.verdict().sentence == "Inconclusive: It rained.")
+        doubted.history.events.append(Undecided(.environment, "It rained.").event(at: 1))
+        #expect(doubted.verdict().undecided == [Undecided(.environment, "It rained.")])
     }
 
     @Test(
@@ -298,10 +288,8 @@ private struct Sketch {
         let verdict = sketch.verdict()
         #expect(verdict.status == status)
         guard status != .holds else { return }
-        #expect(
-            verdict.sentence
-                == "Inconclusive: The test harness delayed link n1>n2 by 712 ms at 3.000 s."
-        )
+        #expect(verdict.undecided.map(\.reason) == [.harnessDelay])
+        expectWording([verdict.sentence])
     }
 
     @Test func `what a late lab cannot have done stays a violation`() {
@@ -446,8 +434,8 @@ private struct Sketch {
         late.history.events.append(delay.event)
         let verdict = late.verdict(expectations)
         #expect(verdict.status == .inconclusive)
-        #expect(verdict.doubts.first?.hasPrefix("The test harness delayed ") == true)
-        #expect(verdict.doubts.last?.hasPrefix("An election exceeded") == true)
+        #expect(verdict.undecided.map(\.reason) == [.harnessDelay, .expectation])
+
     }
 
     /// The successor is seen 650 ms after the kill.
@@ -475,14 +463,10 @@ private struct Sketch {
         let verdict = sketch.verdict(expectations)
         #expect(verdict.status == status)
         guard status == .inconclusive else { return }
-        #expect(
-            verdict.sentence
-                == "Inconclusive: The test harness delayed link n1>n2 by 450 ms at 1.500 s."
-        )
-        #expect(
-            verdict.results.first { $0.name == "newLeaderWithin" }?.detail
-                == "The election at 1.000 s lasted 650ms. The limit is 200ms. The fault was kill @leader → n1."
-                + " Harness delays account for 450 ms of it."
+        #expect(verdict.undecided.map(\.reason) == [.expectation])
+        expectWording(
+            verdict.results.filter { $0.status != .holds }.map(\.explanation),
+            "\(delay?.end ?? 0)"
         )
     }
 

@@ -135,11 +135,8 @@ private struct Kills {
             let isExact = result.sentence.contains { $0.isNumber }
             #expect(!isExact, "\(result.sentence)")
         }
-        #expect(
-            judgement.sentence
-                == "Violated: No new leader was observed after the leader was lost."
-        )
-        #expect(judgement.evidence.hasSuffix("The fault was kill @leader → n2."))
+        expectWording([judgement.sentence, judgement.evidence])
+
     }
 
     /// Each of the first two kills costs 200 ms without a write.
@@ -197,8 +194,7 @@ private struct Kills {
             let answer = TransactionAnswer(revision: revision, term: 2, results: [result])
             history.complete(read, with: answer, at: 40)
         }
-        let words = "answered a serializable read with data older than an acknowledged write."
-        #expect(Self.sentence(history) == "Violated: n1 \(words)")
+        expectWording([Self.sentence(history)], "connected")
         let record = FaultRecord(
             id: 1,
             fault: .isolate(.member("n1")),
@@ -207,11 +203,11 @@ private struct Kills {
         )
         let fields = record.fields(phase: .bit).map { LabEvent.Field($0.name, $0.value) }
         history.events.append(LabEvent(time: 1, name: "fault", fields: fields))
-        #expect(Self.sentence(history) == "Violated: n1, while partitioned, \(words)")
+        expectWording([Self.sentence(history)], "partitioned")
         var expectations = Expectations.unspoken
         expectations.operationsMin = 100
         let judgement = Judgement(of: history, held: expectations)
-        #expect(judgement.evidence.contains(". etcd allows stale serializable reads, but "))
+        expectWording([judgement.evidence], "evidence")
         #expect(judgement.doubts == [], "a violation needs no minimum of operations")
     }
 

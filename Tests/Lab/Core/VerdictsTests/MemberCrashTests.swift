@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 import Testing
@@ -67,7 +68,7 @@ import Verdicts
         _ isViolation: Bool
     ) throws {
         let verdict = try self.judge(exit, life, under: fault)
-        #expect(verdict.outcome.findings.map(\.kind) == (isViolation ? ["member-crash"] : []))
+        #expect(verdict.outcome.violations.map(\.name) == (isViolation ? ["member-crash"] : []))
         let text = ([verdict.sentence, verdict.evidence] + verdict.remarks).joined()
         #expect(text.contains("panic: planted") == (exit == .panic))
         #expect(text.contains(/SIGSEGV|signal 11/) == (exit == .segfault))
@@ -114,7 +115,9 @@ import Verdicts
 
     @Test func `a cause in the machine is inconclusive`() throws {
         let verdict = try self.judge(.panic, 0...1) { $0.machineError = "out of memory" }
-        #expect(verdict.sentence.hasPrefix("Inconclusive: n1 exited with \"out of memory\"."))
+        #expect(
+            verdict.status == .inconclusive && verdict.undecided.map(\.reason).first == .environment
+        )
     }
 
     @Test func `damage explains exits until the member is replaced`() throws {

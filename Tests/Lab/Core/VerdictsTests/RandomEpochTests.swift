@@ -157,7 +157,8 @@ private struct RandomRun {
             let hasIdleWatches = !history.watches.isEmpty && history.watchEvents.isEmpty
             #expect(
                 hasIdleWatches
-                    ? verdict.sentence == "Inconclusive: No watch received an event."
+                    ? verdict.status == .inconclusive
+                        && verdict.results.filter { $0.status != .holds }.map(\.name) == ["watch"]
                     : verdict.status == .holds,
                 "seed \(seed): \(verdict.sentence) \(verdict.evidence)"
             )
@@ -191,8 +192,8 @@ private struct RandomRun {
             run.history.keyValues[position].value = run.history.symbols.intern("wrong")
             let verdict = run.judgement
             #expect(verdict.status == .violated, "seed \(seed): \(verdict.sentence)")
-            let witness = verdict.outcome.findings.flatMap(\.witness)
-            #expect(witness.allSatisfy { $0 < verdict.sweep.operations }, "seed \(seed)")
+            let witness = verdict.outcome.violations.flatMap(\.witness)
+            #expect(witness.allSatisfy { $0 < verdict.checks.sweep.operations }, "seed \(seed)")
             checked += 1
         }
         #expect(checked > 80)

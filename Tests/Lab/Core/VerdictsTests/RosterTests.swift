@@ -300,7 +300,7 @@ extension Range<Int64> {
             ]
         )
         #expect(verdict.status == .holds)
-        #expect(verdict.sentence.contains("n2 exited without a signal from the lab.") == !isStopped)
+        #expect(verdict.course.exits.map(\.process) == (isStopped ? [] : ["n2"]))
     }
 
     @Test mutating func `a rolling upgrade has its longest election and catch-up`() {

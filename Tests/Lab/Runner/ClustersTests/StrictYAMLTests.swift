@@ -1,3 +1,4 @@
+import Faults
 import Basics
 import Clusters
 import Testing
@@ -210,7 +211,7 @@ import Testing
     func `durations need a unit and mean what they say`(_ text: String, _ expected: Duration?) {
         #expect(Quantity.duration(parsing: text) == expected)
         if let expected {
-            #expect(Quantity.duration(parsing: Quantity.text(of: expected)) == expected)
+            #expect(Quantity.duration(parsing: SpanText.whole(expected)) == expected)
         }
     }
 

@@ -1,3 +1,4 @@
+import Checkers
 import Board
 import Faults
 import Histories
@@ -78,9 +79,9 @@ import Verdicts
             [(0, 10), (20, 30), (40, 60), (70, 80)],
             revisions: [2: 2, 3: 3]
         )
-        func findings(until time: Int64) -> [Finding] {
+        func findings(until time: Int64) -> [Violation] {
             let known = history.asKnown(at: time * Self.millisecond)
-            return Judgement(of: known, held: .unspoken, effort: .brief).outcome.findings
+            return Judgement(of: known, held: .unspoken, effort: .brief).outcome.violations
         }
         #expect(findings(until: 50).isEmpty)
         #expect(!findings(until: 60).isEmpty)
@@ -98,9 +99,9 @@ import Verdicts
     @Test func `a run admits commands only during its load, and knows those in progress`() {
         let run = RunBoard()
         #expect(!run.beginCommand())
-        run.enter("load")
+        run.enter(.load)
         #expect(run.beginCommand())
-        run.enter("recovery")
+        run.enter(.recovery)
         #expect(!run.beginCommand() && run.snapshot.commands == 1)
         run.endCommand()
         #expect(run.snapshot.commands == 0)

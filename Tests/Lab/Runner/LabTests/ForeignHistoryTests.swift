@@ -1,3 +1,4 @@
+import Checkers
 import TestSupport
 import CheckerSupport
 import Histories
@@ -53,8 +54,8 @@ import Workloads
         let revision = history.watchEvents[history.watchBatches[message].events.lowerBound].keyValue
             .modRevision
         history.watchBatches.remove(at: message)
-        let finding = Judgement(of: history, held: .unspoken).outcome.findings.first
-        #expect(finding?.kind.hasPrefix("watch-") == true)
+        let finding = Judgement(of: history, held: .unspoken).outcome.violations.first
+        #expect(finding?.name.hasPrefix("watch-") == true)
         #expect(
             finding?.detail.contains("at revision \(revision)") == true,
             "\(finding?.detail ?? "")"

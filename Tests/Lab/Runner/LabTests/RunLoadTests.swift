@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Foundation
 import Histories
@@ -28,7 +29,7 @@ import Workloads
 @Suite struct RunProgressTests {
     private static func progress(_ change: (inout RunBoard.Snapshot) -> Void) -> RunProgress {
         var board = RunBoard.Snapshot()
-        board.phase = "load"
+        board.phase = .load
         change(&board)
         var counts = RunRecorder.Counts()
         (counts.ok, counts.fail, counts.info) = (900, 5, 7)
@@ -70,7 +71,7 @@ import Workloads
         healed.effectiveEnd = 3
         let progress = Self.progress {
             $0.faults = [healed]
-            $0.finding = Finding(kind: "stale-read", sentence: "A stale read.", witness: [])
+            $0.finding = Violation(name: "stale-read", sentence: "A stale read.", witness: [])
         }
         #expect(progress.line().contains("| no leader term 0 | no fault |"))
         #expect(progress.line(width: 32) == "12s/45s load | VIOLATION FOUND…")

@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 import Platform
@@ -68,7 +69,7 @@ import Workloads
         try Files.writeAtomically(Self.file(of: history), to: path)
         var sweeper = RunSweeper(path: path, held: .unspoken)
         let finding = try await sweeper.run()
-        #expect(finding?.kind == (kind == .watch ? "watch-unique" : "lease-early-expiry"))
+        #expect(finding?.name == (kind == .watch ? "watch-unique" : "lease-early-expiry"))
         withExtendedLifetime(temporary) {}
     }
 
@@ -127,9 +128,9 @@ import Workloads
         Self.prolongLeases(in: &history)
         let judgement = Judgement(of: history, held: .unspoken)
         let text = judgement.lines.joined(separator: "\n")
-        #expect(judgement.outcome.findings.count >= 2)
-        for finding in judgement.outcome.findings {
-            #expect(text.contains(finding.kind) && text.contains(finding.detail), "\(text)")
+        #expect(judgement.outcome.violations.count >= 2)
+        for finding in judgement.outcome.violations {
+            #expect(text.contains(finding.name) && text.contains(finding.detail), "\(text)")
         }
     }
 }

@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Foundation
 import Histories
@@ -67,7 +68,7 @@ import Verdicts
         let result = Simulation.run(Self.options(Self.breakReads))
         #expect(result.status == .violated)
         let text = SimulationText.report(result)
-        let finding = try #require(result.judgement?.outcome.findings.first)
+        let finding = try #require(result.judgement?.outcome.violations.first)
         let (sentence, detail) = ("Violated: \(finding.sentence)", "  \(finding.detail)")
         #expect(sentence.split(separator: " ").count <= 26)
         // Both wrap at 80 columns, and each starts a line of its own.
@@ -88,7 +89,7 @@ import Verdicts
     @Test func `a run that does not tell ends as its directory is judged`() throws {
         var result = Simulation.run(Self.options { _ in })
         #expect(result.status == .holds)
-        result.history.events.append(DoubtEvent(text: "It rained.").event(at: result.time))
+        result.history.events.append(Undecided(.environment, "It rained.").event(at: result.time))
         result.judgement = Judgement(of: result.history, held: result.expectations)
         #expect(result.status == .inconclusive)
         #expect(SimulationText.report(result).hasSuffix("\n  It rained."))
@@ -100,8 +101,8 @@ import Verdicts
     @Test func `a broken property is the first violation`() throws {
         let report = try self.report(Self.breakReads)
         #expect(report.status == .violated)
-        #expect(report.outcome.findings.first?.kind == "stale-read")
-        #expect(report.outcome.findings.first?.witness.isEmpty == false)
+        #expect(report.outcome.violations.first?.name == "stale-read")
+        #expect(report.outcome.violations.first?.witness.isEmpty == false)
         #expect(report.text(as: .html).contains("before the first violation."))
     }
 }

@@ -1,3 +1,4 @@
+import Checkers
 import Basics
 import Faults
 import Histories
@@ -315,14 +316,14 @@ struct DemoRun {
     private func outcome() -> CheckOutcome {
         guard self.variant == .violated, self.stale.count == 2 else { return CheckOutcome() }
         let (early, late) = (self.stale[0], self.stale[1])
-        let finding = Finding(
-            kind: "stale-read",
+        let finding = Violation(
+            name: "stale-read",
             sentence: "n2 answered a read with data older than an acknowledged write.",
             detail: "Operation \(early) had returned before operation \(late) was called, which"
                 + " shows the store as it was before that.",
             witness: [early, late]
         )
-        return CheckOutcome(findings: [finding])
+        return CheckOutcome(violations: [finding])
     }
 
     private func faults() -> [FaultRecord] {

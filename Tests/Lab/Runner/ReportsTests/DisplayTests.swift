@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 import Reports
@@ -32,10 +33,13 @@ import Verdicts
         #expect(text.contains("700 ms at 5.000 s") && !text.contains("7.600 s"))
     }
 
-    @Test func `durations, versions and quoted keys in a sentence are not converted`() {
-        let clock = LoadClock(self.report.judgement.course)
-        let kept = #"After 2.60 s, 1.716s and 3.100 seconds, "a 3.000 s b" is 3.141 in 3.6.140 s"#
-        #expect(clock.rebased("\(kept) (at 2.600001 s).") == "\(kept) (at 0.000001 s).")
+    @Test func `a time in a crash log is not moved to the load's clock`() {
+        var history = StaleReadRun.history(isStale: false)
+        var crash = MemberCrash(member: "n1")
+        crash.signal = 11
+        crash.log = ["panic: it took 3.500 s"]
+        history.events.append(crash.event(at: 7_600_000_000))
+        #expect(StaleReadRun.report(history).text(as: .markdown).contains("it took 3.500 s"))
     }
 
     @Test func `the timeline's axis has its zero at the start of the load`() throws {

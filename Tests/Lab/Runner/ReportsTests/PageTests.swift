@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Foundation
 import Histories
@@ -34,7 +35,11 @@ import Verdicts
         details.rerunCommand = "tern run 'a\r\n# b\r<b>'"
         let text = RunReport(
             history: SmallRun.history(),
-            outcome: CheckOutcome(undecided: ["# one", "  - two", "3. three", "4 four"]),
+            outcome: CheckOutcome(
+                undecided: ["# one", "  - two", "3. three", "4 four"].map {
+                    Undecided(.unspecified, $0)
+                }
+            ),
             faults: [],
             expectations: [promise],
             details: details
@@ -104,10 +109,10 @@ import Verdicts
             let answer = LeaseAnswer(revision: revision, term: 2, id: 7)
             history.complete(id, with: answer, at: time + 10)
         }
-        let finding = Finding(kind: "lease-early-expiry", sentence: "It ended.", witness: [0, 1])
+        let finding = Violation(name: "lease-early-expiry", sentence: "It ended.", witness: [0, 1])
         let report = RunReport(
             history: history,
-            outcome: CheckOutcome(findings: [finding]),
+            outcome: CheckOutcome(violations: [finding]),
             faults: [],
             details: RunDetails()
         )

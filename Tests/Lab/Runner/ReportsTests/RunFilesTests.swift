@@ -1,3 +1,4 @@
+import Checkers
 import Foundation
 import Histories
 import Reports
@@ -22,7 +23,7 @@ import Verdicts
         try self.lay(out: SmallRun.report(.violated), held: Self.promises)
         let changed = try RunFiles(path: self.directory.path).report()
         #expect(changed.status == .violated)
-        #expect(changed.outcome.findings.first?.kind == "lost-write")
+        #expect(changed.outcome.violations.first?.name == "lost-write")
     }
 
     @Test func `a history without promises says in every form why it is broken`() {

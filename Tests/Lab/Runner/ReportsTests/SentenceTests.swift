@@ -1,3 +1,4 @@
+import Checkers
 import Reports
 import Testing
 import Verdicts
@@ -32,7 +33,9 @@ import Verdicts
         let holds = SmallRun.report(.holds)
         let report = RunReport(
             history: holds.history,
-            outcome: CheckOutcome(undecided: ["Forty writes cannot be told apart."]),
+            outcome: CheckOutcome(undecided: [
+                Undecided(.unknownOutcomes, "Forty writes cannot be told apart.")
+            ]),
             faults: holds.faults,
             details: holds.details
         )

@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 import Reports
@@ -173,9 +174,9 @@ enum SmallRun {
         let key = history.symbols.intern(Self.key)
         let stale = Self.answer(key, 55, in: &history)
         history.complete(late, with: stale, at: history.operations[late].ret)
-        return CheckOutcome(findings: [
-            Finding(
-                kind: "stale-read",
+        return CheckOutcome(violations: [
+            Violation(
+                name: "stale-read",
                 sentence: "n1 answered a read with data older than an acknowledged write.",
                 detail: "The read of \(Self.key) at 5.950 s saw revision 42, although the write "
                     + "before it had returned with revision 46.",

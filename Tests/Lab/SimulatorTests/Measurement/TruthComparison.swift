@@ -36,7 +36,7 @@ struct TruthComparison {
         self.compareVacancies(&tally)
         self.compareOutages(of: .write, &tally)
         self.compareOutages(of: .read, &tally)
-        if case .unknown = self.result.judgement?.sweep.verdict { tally.undecided += 1 }
+        if case .unknown = self.result.judgement?.checks.sweep.verdict { tally.undecided += 1 }
     }
 
     /// The events of processes and faults are exact, so the quorum has no tolerance.

@@ -15,9 +15,8 @@ public enum RightsCheck {
     ///     otherwise only to a right that their user has had at some time.
     /// - Returns: `judged` counts the requests for which the opposite answer would have been a violation,
     ///   `evidence` all that were answered or denied.
-    public static func check(_ history: History, judgesSerializable: Bool = true) -> GuaranteeReport
-    {
-        var report = GuaranteeReport()
+    public static func check(_ history: History, judgesSerializable: Bool = true) -> CheckOutcome {
+        var report = CheckOutcome()
         do {
             try Self.check(history, judgesSerializable, into: &report)
         } catch {
@@ -29,7 +28,7 @@ public enum RightsCheck {
     private static func check(
         _ history: History,
         _ judgesSerializable: Bool,
-        into report: inout GuaranteeReport
+        into report: inout CheckOutcome
     ) throws(RightsCourse.Doubt) {
         var course = try RightsCourse(of: history)
         var (lacks, grants) = (0, 0)

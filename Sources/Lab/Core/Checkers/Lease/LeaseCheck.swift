@@ -18,11 +18,11 @@ public enum LeaseCheck {
         _ history: History,
         options: LeaseOptions = LeaseOptions()
     )
-        -> GuaranteeReport
+        -> CheckOutcome
     {
         let courses = LeaseCourse.all(of: history)
         return courses.isEmpty
-            ? GuaranteeReport()
+            ? CheckOutcome()
             : Self.check(courses, of: history, SweptHistory(of: history), options: options)
     }
 
@@ -32,8 +32,8 @@ public enum LeaseCheck {
         of history: History,
         _ swept: SweptHistory,
         options: LeaseOptions = LeaseOptions()
-    ) -> GuaranteeReport {
-        var report = GuaranteeReport()
+    ) -> CheckOutcome {
+        var report = CheckOutcome()
         if let split = swept.split, !options.omitted.contains(.together) { report.add(split) }
         switch swept.report.verdict {
         case .valid: break

@@ -7,7 +7,7 @@ struct LeaseTrial {
     let ending: LeaseEndings.Ending?
     let lag: MemberLag
     let options: LeaseOptions
-    var report = GuaranteeReport()
+    var report = CheckOutcome()
 
     private var wording: Wording { Wording(history: self.history) }
 
@@ -65,10 +65,10 @@ struct LeaseTrial {
         else { return }
         let shower =
             ending.operation.map { self.wording.name($0) }
-            ?? "a watch event at \(Wording.seconds(ending.shown))"
+            ?? "a watch event at \(self.wording.moment(ending.shown))"
         self.violated(
             .leaseEarly,
-            "was valid until \(Wording.seconds(bound.end)) according to "
+            "was valid until \(self.wording.moment(bound.end)) according to "
                 + "\(self.wording.name(bound.renewal.operation)) and was not revoked, but "
                 + "its keys were deleted at revision \(ending.revision), as \(shower) shows",
             witness: [bound.renewal.operation] + (ending.operation.map { [$0] } ?? []),
@@ -85,7 +85,7 @@ struct LeaseTrial {
             else { continue }
             self.violated(
                 .leaseEarly,
-                "was valid until \(Wording.seconds(bound.end)) according to "
+                "was valid until \(self.wording.moment(bound.end)) according to "
                     + "\(self.wording.name(bound.renewal.operation)) and was not revoked, "
                     + "but \(self.wording.name(id)) did not find the lease",
                 witness: [bound.renewal.operation, id]
@@ -106,7 +106,7 @@ struct LeaseTrial {
             witness = ending.operation.map { [$0] } ?? []
             how =
                 ending.operation.map { self.wording.name($0) }
-                ?? "a watch event at \(Wording.seconds(ending.shown))"
+                ?? "a watch event at \(self.wording.moment(ending.shown))"
         }
         if gone == .max { return }
         self.judgeReads(after: gone, witness, how)

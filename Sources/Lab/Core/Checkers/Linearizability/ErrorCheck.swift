@@ -90,16 +90,15 @@ struct ErrorCheck {
                 guard let compaction = known.highest(before: operation.call),
                     range.revision < compaction.value
                 else { continue }
-                var violation = Violation(
+                return Violation(
                     .wrongAnswer,
                     "Operation \(id) read at revision \(range.revision), although operation "
                         + "\(compaction.operation) had shown a compaction to revision "
                         + "\(compaction.value).",
+                    predicate: "served a read at a compacted revision",
                     witness: [compaction.operation, id],
                     in: self.history
                 )
-                violation.charge.deed = "served a read at a compacted revision"
-                return violation
             }
         }
         return nil

@@ -14,7 +14,7 @@ public enum LockCheck {
     public static func check(
         _ history: History,
         options: LeaseOptions = LeaseOptions()
-    ) -> GuaranteeReport {
+    ) -> CheckOutcome {
         let courses = LeaseCourse.all(of: history)
         let found = LockHolds(of: history, courses, options: options)
         let byName = Dictionary(grouping: found.holds, by: \.name)
@@ -48,7 +48,7 @@ public enum LockCheck {
 
 private struct LockRules {
     let history: History
-    var report = GuaranteeReport()
+    var report = CheckOutcome()
     /// Overlaps that an expired lease explains.
     var excused: [(earlier: LockHold, later: LockHold)] = []
 
@@ -63,9 +63,9 @@ private struct LockRules {
         return "Holders overlapped \(count == 1 ? "once" : "\(count) times") after the TTL of a "
             + "holder's lease had elapsed. Locks with leases allow this, so writes need fencing. "
             + "First case: operation \(later.operation) acquired \(self.wording.text(later.name)) "
-            + "at \(Wording.seconds(later.ret)), before the holder from operation "
+            + "at \(self.wording.moment(later.ret)), before the holder from operation "
             + "\(earlier.operation) released it; lease \(expired.lease) was valid only until "
-            + "\(Wording.seconds(expired.leaseEnd))."
+            + "\(self.wording.moment(expired.leaseEnd))."
     }
 
     /// Checks the acquisitions of one name, given in order of their responses.
@@ -87,7 +87,7 @@ private struct LockRules {
                 self.overlap(
                     "granted a lock or leadership that another client still held",
                     "Operation \(hold.operation) acquired \(self.wording.text(hold.name)) at "
-                        + Wording.seconds(hold.ret),
+                        + self.wording.moment(hold.ret),
                     holder: longest,
                     witness: hold.operation
                 )
@@ -114,7 +114,7 @@ private struct LockRules {
             self.overlap(
                 "named a leader while another client held the leadership",
                 "Operation \(id) returned the leader \(self.wording.text(key)) at "
-                    + Wording.seconds(operation.ret),
+                    + self.wording.moment(operation.ret),
                 holder: holder,
                 witness: id
             )
@@ -177,7 +177,7 @@ private struct LockRules {
             : "its lease was valid and no release had been called"
         let detail =
             "\(event), but the holder from operation \(holder.operation) held it until at least "
-            + "\(Wording.seconds(holder.heldUntil)): \(reason)."
+            + "\(self.wording.moment(holder.heldUntil)): \(reason)."
         self.add(.lockOverlap, deed, detail, witness: [holder.operation, witness])
     }
 
@@ -191,8 +191,8 @@ private struct LockRules {
         _ detail: String,
         witness: [OperationID]
     ) {
-        var violation = Violation(kind, detail, witness: witness, in: self.history)
-        violation.charge.deed = deed
-        self.report.add(violation)
+        self.report.add(
+            Violation(kind, detail, predicate: deed, witness: witness, in: self.history)
+        )
     }
 }

@@ -202,7 +202,7 @@ struct ServiceKeys {
         guard !operation.isSerializable, let time = self.releases[key], time < operation.call else {
             return nil
         }
-        return "found \(self.wording.text(key)), which was released at \(Wording.seconds(time))"
+        return "found \(self.wording.text(key)), which was released at \(self.wording.moment(time))"
     }
 
     private func missed(_ key: Symbol, by operation: Operation) -> String? {
@@ -210,6 +210,6 @@ struct ServiceKeys {
             operation.ret < hold.heldUntil
         else { return nil }
         return "did not find \(self.wording.text(key)), which operation \(hold.operation) acquired "
-            + "and held until at least \(Wording.seconds(hold.heldUntil))"
+            + "and held until at least \(self.wording.moment(hold.heldUntil))"
     }
 }

@@ -24,10 +24,10 @@ public enum WatchCheck {
         _ history: History,
         options: WatchOptions = WatchOptions()
     )
-        -> GuaranteeReport
+        -> CheckOutcome
     {
         history.watches.isEmpty
-            ? GuaranteeReport() : Self.check(history, SweptHistory(of: history), options: options)
+            ? CheckOutcome() : Self.check(history, SweptHistory(of: history), options: options)
     }
 
     /// The same of a history that was swept before.
@@ -35,8 +35,8 @@ public enum WatchCheck {
         _ history: History,
         _ swept: SweptHistory,
         options: WatchOptions = WatchOptions()
-    ) -> GuaranteeReport {
-        var report = GuaranteeReport()
+    ) -> CheckOutcome {
+        var report = CheckOutcome()
         if let doubt = Self.doubt(swept) { report.add(doubt) }
         for trial in WatchTrial.all(of: history, swept.order, options) {
             var trial = trial

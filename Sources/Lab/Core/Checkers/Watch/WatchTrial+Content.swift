@@ -179,7 +179,9 @@ extension WatchTrial {
     ) {
         if change.isCertain {
             let writer = self.order?.writers[Int(revision)] ?? -1
-            self.violated(kind, message, what, writer: writer, after: after)
+            let feature: Violation.Feature? =
+                change.isDelete ? .missedDeletion(revision: revision) : nil
+            self.violated(kind, message, what, writer: writer, after: after, feature: feature)
         } else {
             self.undecided(what)
         }
@@ -190,19 +192,20 @@ extension WatchTrial {
         _ message: Int,
         _ what: String,
         writer: Int32 = -1,
-        after: Int? = nil
+        after: Int? = nil,
+        feature: Violation.Feature? = nil
     ) {
         let made = writer >= 0 ? ", written by \(self.wording.name(Int(writer)))" : ""
-        let time = Wording.seconds(self.history.watchBatches[message].time)
-        self.report.add(
-            Violation(
-                kind,
-                "\(self.name) \(what)\(made), at \(time).",
-                witness: writer >= 0 ? [Int(writer)] : [],
-                messages: after.map { $0 == message ? [message] : [$0, message] } ?? [message],
-                in: self.history
-            )
+        let time = self.wording.moment(self.history.watchBatches[message].time)
+        var violation = Violation(
+            kind,
+            "\(self.name) \(what)\(made), at \(time).",
+            witness: writer >= 0 ? [Int(writer)] : [],
+            messages: after.map { $0 == message ? [message] : [$0, message] } ?? [message],
+            in: self.history
         )
+        violation.feature = feature
+        self.report.add(violation)
     }
 
     mutating func undecided(_ what: String) {

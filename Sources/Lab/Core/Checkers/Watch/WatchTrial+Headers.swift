@@ -41,7 +41,8 @@ extension WatchTrial {
                 message,
                 "reported progress to revision \(revision) after it had reached revision "
                     + "\(earlier.revision)",
-                after: earlier.message
+                after: earlier.message,
+                feature: .staleProgress
             )
         }
     }

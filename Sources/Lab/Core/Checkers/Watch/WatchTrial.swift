@@ -17,7 +17,7 @@ struct WatchTrial {
     let bounds: RevisionBounds?
     let applied: [Int16: RunningMaximum]
 
-    var report = GuaranteeReport()
+    var report = CheckOutcome()
     let ranks: Range<Int>
     /// The first revision it is to tell of; nil while that is not known.
     var start: Int64?
@@ -183,7 +183,8 @@ extension WatchTrial {
             self.violated(
                 .watchResumable,
                 message,
-                "delivered \(self.text(event)), before its start revision \(start)"
+                "delivered \(self.text(event)), before its start revision \(start)",
+                feature: .earlyEvent
             )
         }
         let isNew = self.told.insert(Told(revision: revision, rank: rank)).inserted
@@ -311,7 +312,8 @@ extension WatchTrial {
                 .watchResumable,
                 message,
                 "was cancelled for a compaction to revision \(compacted), which kept "
-                    + "all of its pending events, from revision \(next) on"
+                    + "all of its pending events, from revision \(next) on",
+                feature: .needlessCancellation
             )
         }
     }

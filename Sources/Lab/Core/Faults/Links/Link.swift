@@ -63,3 +63,24 @@ extension [Link] {
         return pairs
     }
 }
+
+extension Link {
+    /// Reads a link's `description` from a record; nil for the name of a process.
+    init?(recorded text: String, members: [String] = []) {
+        let ends = text.split(separator: ">").map(String.init).map { name in
+            members.contains(name) ? .member(name) : LinkEnd(client: name) ?? .member(name)
+        }
+        guard ends.count == 2 else { return nil }
+        self.init(from: ends[0], to: ends[1])
+    }
+
+    package var names: [String] { [self.source.description, self.target.description] }
+}
+
+extension FaultRecord {
+    /// Its links, one for each direction; empty unless it is a link fault.
+    package var links: [Link] { self.resolved.compactMap { Link(recorded: $0) } }
+
+    /// Its processes, or the ends of its links.
+    package var ends: [String] { self.resolved.flatMap { Link(recorded: $0)?.names ?? [$0] } }
+}

@@ -81,12 +81,9 @@ public struct LinkFault: FaultClass, Hashable {
 
     func impair(_ cluster: inout Reachability, resolved: [String]) {
         guard self.effect.blocks else { return }
-        for text in resolved {
-            let ends = text.split(separator: ">").map(String.init).compactMap { name in
-                cluster.members.contains(name) ? .member(name) : LinkEnd(client: name)
-            }
-            if ends.count == 2 { cluster.silent.insert(Link(from: ends[0], to: ends[1])) }
-        }
+        cluster.silent.formUnion(
+            resolved.compactMap { Link(recorded: $0, members: cluster.members) }
+        )
     }
 
     /// Only faults between two different pairs are known not to share a link.

@@ -28,6 +28,9 @@ extension FaultRecord {
         for (name, time) in times {
             if let time { fields.append((name, "\(time - origin)")) }
         }
+        if case .compact(let revision) = self.fault.operation {
+            fields.append(("compacts", revision.map { "\($0)" } ?? "current"))
+        }
         fields.append(("outcome", self.outcome.rawValue))
         for probe in self.probes {
             let passed = probe.passed ? "passed" : "failed"

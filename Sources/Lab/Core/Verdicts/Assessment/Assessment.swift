@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 
@@ -50,7 +51,9 @@ package struct Assessment: Sendable {
 extension Judgement {
     /// The number of acknowledged writes that the final reads miss; nil if it was not checked.
     var missingWrites: Int? {
-        self.results.first { $0.name == "lostAcks" }.flatMap { Int($0.observed) }
+        let result = self.results.first { $0.name == "lostAcks" && $0.isApplicable }
+        return result == nil || result?.status == .inconclusive
+            ? nil : self.checks.lostWrites?.count
     }
 
     /// A history does not show which fault lost a write, so any loss makes the figure unknown.

@@ -1,3 +1,4 @@
+import Histories
 import Faults
 
 /// A statement that follows from the measurements or counts of a run, and is no violation.
@@ -28,8 +29,12 @@ package struct MeasuredFinding: Sendable, Hashable {
                 )
             )
         }
-        all += Self.externalPauses(course) + Self.zones(course) + Self.alarms(assessment.samples)
-        all += assessment.components.flatMap(Self.component) + Self.apiFailures(course)
+        all +=
+            Self.externalPauses(course) + Self.zones(course)
+            + Self.alarms(assessment.samples, course.clock)
+        all +=
+            assessment.components.flatMap { Self.component($0, course.clock) }
+            + Self.apiFailures(course)
         // The faults of a cluster that the lab only observes are unknown.
         if course.availability == nil { all += Self.elections(course) + Self.outages(course) }
         return all + assessment.roundTrips.compactMap(Self.deviation)
@@ -45,13 +50,13 @@ package struct MeasuredFinding: Sendable, Hashable {
             let count = own.count > 1 ? "\(Figures.count(own.count)) times, first " : ""
             return Self(
                 .externalPause,
-                "A signal from outside the lab froze \(member) \(count)at \(Figures.moment(own[0].time))."
+                "A signal from outside the lab froze \(member) \(count)at \(course.clock.moment(own[0].time))."
             )
         }
     }
 
     private static func zones(_ course: RunCourse) -> [Self] {
-        let voters = course.timeline.voters(at: course.timeline.loadStart ?? 0)
+        let voters = course.timeline.voters(at: course.timeline.start(of: .load) ?? 0)
         let zones = course.setup.zones.map {
             (name: $0.name, voters: voters.count(where: $0.members.contains))
         }
@@ -74,24 +79,27 @@ package struct MeasuredFinding: Sendable, Hashable {
         }
     }
 
-    private static func alarms(_ samples: [(time: Int64, event: SampleEvent)]) -> [Self] {
+    private static func alarms(
+        _ samples: [(time: Int64, event: SampleEvent)],
+        _ clock: LoadClock
+    ) -> [Self] {
         Set(samples.flatMap(\.event.alarms)).sorted().map { alarm in
             let own = samples.filter { $0.event.alarms.contains(alarm) }
             let members = Set(own.map(\.event.member)).sorted().joined(separator: ", ")
             return Self(
                 .alarm,
-                "\(members) reported the alarm \(alarm) in periodic samples, first at \(Figures.moment(own[0].time))"
-                    + " and last at \(Figures.moment(own[own.count - 1].time))."
+                "\(members) reported the alarm \(alarm) in periodic samples, first at \(clock.moment(own[0].time))"
+                    + " and last at \(clock.moment(own[own.count - 1].time))."
             )
         }
     }
 
-    private static func component(_ component: ComponentCourse) -> [Self] {
+    private static func component(_ component: ComponentCourse, _ clock: LoadClock) -> [Self] {
         func times(_ change: ComponentEvent.Change) -> String? {
             let count = component.count(change)
             return component.changes.first { $0.change == change }.map {
                 (count > 1 ? "\(Figures.count(count)) times, first " : "")
-                    + "at \(Figures.moment($0.time))"
+                    + "at \(clock.moment($0.time))"
             }
         }
         let name = component.name
@@ -103,7 +111,7 @@ package struct MeasuredFinding: Sendable, Hashable {
         let expiry = component.expiries.max { $0.count < $1.count }.map {
             Self(
                 .expiredLease,
-                "The lease of \(name) expired while it was frozen for \(Figures.duration(Int64($0.count)))."
+                "The lease of \(name) expired while it was frozen for \(SpanText.rounded(Int64($0.count)))."
                     + " A second instance would have taken over."
             )
         }
@@ -168,7 +176,7 @@ package struct MeasuredFinding: Sendable, Hashable {
 
     private static func outages(_ course: RunCourse) -> [Self] {
         func length(_ outage: Outage) -> String {
-            (outage.isClosed ? "" : "over ") + Figures.duration(outage.gap)
+            (outage.isClosed ? "" : "over ") + SpanText.rounded(outage.gap)
         }
         var all: [Self] = []
         let unexplained = course.writes.outages.filter { $0.fault == nil }
@@ -191,7 +199,7 @@ package struct MeasuredFinding: Sendable, Hashable {
             let fault = longest.fault
         {
             let scope = outages.contains { $0.withoutQuorum > 0 } ? " with an intact quorum" : ""
-            let length = (longest.isClosed ? "" : "over ") + Figures.duration(longest.length)
+            let length = (longest.isClosed ? "" : "over ") + SpanText.rounded(longest.length)
             all.append(
                 Self(
                     .longestOutage,
@@ -211,7 +219,7 @@ package struct MeasuredFinding: Sendable, Hashable {
         return Self(
             .roundTrip,
             "A round trip between zones \(trip.zones.joined(separator: " and ")) took"
-                + " \(Figures.duration(trip.measured)) instead of the configured \(Figures.duration(trip.configured))."
+                + " \(SpanText.rounded(trip.measured)) instead of the configured \(SpanText.rounded(trip.configured))."
         )
     }
 }

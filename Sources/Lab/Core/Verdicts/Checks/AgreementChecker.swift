@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 
@@ -15,11 +16,11 @@ struct AgreementChecker: Checker {
     }
 
     /// A difference is a violation even in a run that does not require a comparison.
-    static func difference(in course: RunCourse) -> Finding? {
+    static func difference(in course: RunCourse) -> Violation? {
         Self.comparisons(in: course).first { $0.agrees == false }?.difference
     }
 
-    func check(_ course: RunCourse) -> CheckResult {
+    func check(_ course: RunCourse) -> ExpectationResult {
         if let difference = Self.difference(in: course) {
             return .violated(difference.sentence, witness: difference.detail)
         }

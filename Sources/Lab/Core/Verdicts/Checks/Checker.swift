@@ -1,4 +1,3 @@
-import Checkers
 import Faults
 import Histories
 
@@ -10,46 +9,7 @@ protocol Checker {
     var expected: String { get }
     /// The feature of the store without which it does not apply.
     var feature: StoreFeature? { get }
-    func check(_ course: RunCourse) -> CheckResult
-}
-
-enum CheckResult {
-    /// Nothing is wrong. The expectation is met only if no count that it needs is zero.
-    case met([Evidence], observed: String = "yes", note: String = "")
-    case violated(String, witness: String, observed: String = "no", evidence: [Evidence] = [])
-    case undecided(
-        String,
-        detail: String = "",
-        observed: String = "undecided",
-        evidence: [Evidence] = []
-    )
-    /// The run has nothing to check, for this reason.
-    case notApplicable(String)
-
-    var isViolation: Bool { if case .violated = self { true } else { false } }
-
-    /// Turns a violation into an undecided result if there is a reason to doubt it.
-    func doubted(_ reason: String?) -> CheckResult {
-        guard let reason,
-            case .violated(let sentence, let witness, let observed, let evidence) = self
-        else { return self }
-        return .undecided(
-            "\(sentence) \(reason)",
-            detail: witness,
-            observed: observed,
-            evidence: evidence
-        )
-    }
-
-    /// The result of a verdict that is not valid.
-    init?(_ verdict: Verdict) {
-        switch verdict {
-        case .valid: return nil
-        case .invalid(let violation):
-            self = .violated(violation.sentence, witness: violation.detail)
-        case .unknown(let undecided): self = .undecided(undecided.sentence)
-        }
-    }
+    func check(_ course: RunCourse) -> ExpectationResult
 }
 
 /// The number of things of one kind that a check has examined.
@@ -67,7 +27,7 @@ struct Evidence {
 }
 
 extension [Evidence] {
-    fileprivate var text: String { self.map(\.text).joined(separator: ", ") }
+    var text: String { self.map(\.text).joined(separator: ", ") }
 }
 
 extension Checker {
@@ -75,39 +35,6 @@ extension Checker {
     var feature: StoreFeature? { nil }
 
     func result(of course: RunCourse) -> ExpectationResult {
-        self.check(course).result(named: self.name, expected: self.expected)
-    }
-}
-
-extension CheckResult {
-    /// The only way to a met expectation.
-    func result(named name: String, expected: String) -> ExpectationResult {
-        var result = ExpectationResult(
-            name: name,
-            expected: expected,
-            observed: "",
-            status: .inconclusive
-        )
-        switch self {
-        case .met(let evidence, let observed, let note):
-            result.evidence = evidence.text
-            let lack = evidence.first { $0.count == 0 && $0.ifNone != nil }?.ifNone
-            if lack == nil, evidence.contains(where: { $0.count > 0 }) {
-                (result.status, result.observed, result.sentence) = (.holds, observed, note)
-            } else {
-                result.observed = "undecided"
-                result.sentence = lack ?? "The run has no evidence for \(name)."
-            }
-        case .violated(let sentence, let witness, let observed, let evidence):
-            result.evidence = evidence.text
-            result.status = .violated
-            (result.observed, result.sentence, result.detail) = (observed, sentence, witness)
-        case .undecided(let sentence, let detail, let observed, let evidence):
-            result.evidence = evidence.text
-            (result.observed, result.sentence, result.detail) = (observed, sentence, detail)
-        case .notApplicable(let reason):
-            (result.status, result.isApplicable, result.observed) = (.holds, false, reason)
-        }
-        return result
+        self.check(course).named(self.name, expected: self.expected)
     }
 }

@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 
@@ -19,7 +20,7 @@ struct CrashReview {
 
     init(of course: RunCourse) {
         let history = course.history
-        let load = history.events(of: RunPhase.self).first { $0.event == .load }?.time ?? .min
+        let load = course.timeline.start(of: .load) ?? .min
         let crashes = history.events(of: MemberCrash.self)
         for (time, crash) in crashes {
             if let excuse = time < load
@@ -27,25 +28,33 @@ struct CrashReview {
                 : Self.excuse(crash, at: time, course.faults, history)
                     ?? Self.lostDependency(crash, at: time, course)
             {
-                self.name(crash, at: time, excuse: excuse)
+                self.name(crash, at: course.clock.moment(time), excuse: excuse)
             } else if let error = crash.machineError {
-                self.outcome.doubt("\(crash.member) exited with \"\(error)\".")
-                self.name(crash, at: time, excuse: "the cause is in the machine")
+                self.outcome.doubt(.environment, "\(crash.member) exited with \"\(error)\".")
+                self.name(
+                    crash,
+                    at: course.clock.moment(time),
+                    excuse: "the cause is in the machine"
+                )
             } else {
-                self.outcome.findings.append(Self.finding(crash, at: time, course.faults))
+                self.outcome.violations.append(Self.finding(crash, at: time, course.faults))
             }
         }
         // Older and interrupted runs have no crash events.
-        let judged = Set(crashes.map(\.time) + history.events(of: Finding.self).map(\.time))
+        let judged = Set(crashes.map(\.time) + history.events(of: Violation.self).map(\.time))
         for (time, event) in history.events(of: MemberStateEvent.self)
         where event.state == .exited && !judged.contains(time) {
             var crash = MemberCrash(member: event.member)
             crash.signal = event.signal
-            self.name(crash, at: time, excuse: "the history lacks its circumstances")
+            self.name(
+                crash,
+                at: course.clock.moment(time),
+                excuse: "the history lacks its circumstances"
+            )
         }
     }
 
-    private mutating func name(_ crash: MemberCrash, at time: Int64, excuse: String) {
+    private mutating func name(_ crash: MemberCrash, at moment: String, excuse: String) {
         // A member in a crash loop says the same each time.
         if let line = crash.firstLine,
             self.remarks.contains(where: { $0.hasPrefix("\(crash.member) ") && $0.hasSuffix(line) })
@@ -54,9 +63,9 @@ struct CrashReview {
         }
         guard let verb = crash.isPanic ? "panicked" : crash.fatalSignal.map({ "died of \($0)" })
         else { return }
-        let moment = crash.exitStatus ?? crash.signal == nil ? "" : " at \(Figures.moment(time))"
+        let time = crash.hasExit ? " at \(moment)" : ""
         self.remarks.append(
-            "\(crash.member) \(verb)\(moment). This is not counted as a violation, because \(excuse)."
+            "\(crash.member) \(verb)\(time). This is not counted as a violation, because \(excuse)."
                 + (crash.firstLine.map { " Its log says: \($0)" } ?? "")
         )
     }
@@ -65,19 +74,20 @@ struct CrashReview {
         _ crash: MemberCrash,
         at time: Int64,
         _ faults: [FaultRecord]
-    ) -> Finding {
+    ) -> Violation {
         let last = faults.last { $0.resolved.contains(crash.member) && $0.start <= time }
         let cause =
             last?.fault.kind == .powerLoss
             ? " after a power loss, which a store must survive" : ", and no fault explains it"
         let exit = crash.signal.map { "signal \($0)" } ?? "exit status \(crash.exitStatus ?? 0)"
-        return Finding(
-            kind: "member-crash",
+        var violation = Violation(
+            .memberCrash,
             sentence: "\(crash.member) crashed with \(crash.hasFailed ? exit : "a panic")\(cause).",
             detail: crash.log.isEmpty
-                ? "" : (["Its log says:"] + crash.log).joined(separator: "\n    "),
-            witness: []
+                ? "" : (["Its log says:"] + crash.log).joined(separator: "\n    ")
         )
+        violation.feature = .crash(exit: crash.hasFailed ? exit : "no message", log: crash.log)
+        return violation
     }
 
     /// Completes the sentence "This is no violation, because"; nil if nothing excuses the crash.
@@ -87,7 +97,7 @@ struct CrashReview {
         _ faults: [FaultRecord],
         _ history: History
     ) -> String? {
-        if crash.exitStatus ?? crash.signal == nil {
+        if !crash.hasExit {
             return "the run saw no exit that belongs to it"
         }
         if let sent = crash.sent, sent.time >= time - Self.signalGrace,
@@ -174,4 +184,8 @@ struct CrashReview {
         }
         return first...(replacement?.time ?? first)
     }
+}
+
+extension MemberCrash {
+    fileprivate var hasExit: Bool { self.exitStatus != nil || self.signal != nil }
 }

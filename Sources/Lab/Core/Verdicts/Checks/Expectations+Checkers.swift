@@ -6,13 +6,12 @@ extension Expectations {
     /// One result for each expectation, in the order of the reports.
     func results(of checks: CheckerResults, course: RunCourse) -> [ExpectationResult] {
         let load = LoadTally(of: course.history)
-        let reports = checks.reports
         var checkers: [(any Checker)?] = [
             self.linearizable ? OrderChecker(checks: checks, load: load) : nil,
-            self.watch ? WatchChecker(report: reports["watch"]) : nil,
-            self.lease ? LeaseChecker(report: reports["lease"], load: load) : nil,
-            self.users ? PermissionChecker(report: reports["users"]) : nil,
-            self.lostAcks.map { LostWriteChecker(limit: $0, lost: checks.lost, load: load) },
+            self.watch ? WatchChecker(report: checks.outcomes[.watch]) : nil,
+            self.lease ? LeaseChecker(report: checks.outcomes[.lease], load: load) : nil,
+            self.users ? PermissionChecker(report: checks.outcomes[.users]) : nil,
+            self.lostAcks.map { LostWriteChecker(limit: $0, lost: checks.lostWrites, load: load) },
             self.exitStatus.map { ExitChecker(status: $0) },
             self.exclusive ? course.program.exclusivity : nil,
             self.newLeaderWithin.map { TimeLimit(subject: .newLeaderWithin, limit: $0) },
@@ -26,13 +25,13 @@ extension Expectations {
             guard let feature = checker.feature, course.history.storeLacks(feature.rawValue) else {
                 return checker.result(of: course)
             }
-            return CheckResult.notApplicable("the store lacks \(feature.rawValue)").result(
-                named: checker.name,
+            return ExpectationResult.notApplicable("the store lacks \(feature.rawValue)").named(
+                checker.name,
                 expected: checker.expected
             )
         }
-        let versions = CheckResult.notApplicable("the store lacks version").result(
-            named: "keyVersions",
+        let versions = ExpectationResult.notApplicable("the store lacks version").named(
+            "keyVersions",
             expected: "yes"
         )
         return results + (course.history.lacksVersions ? [versions] : [])

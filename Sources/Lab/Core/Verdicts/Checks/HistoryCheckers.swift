@@ -6,17 +6,17 @@ struct OrderChecker: Checker {
     let checks: CheckerResults
     let load: LoadTally
 
-    var name: String { self.checks.reports["lock"] == nil ? "linearizable" : "lock" }
+    var name: String { self.checks.outcomes[.lock] == nil ? "linearizable" : "lock" }
 
-    func check(_ course: RunCourse) -> CheckResult {
-        if let failure = CheckResult(self.checks.order) { return failure }
+    func check(_ course: RunCourse) -> ExpectationResult {
+        if let failure = ExpectationResult(self.checks.order) { return failure }
         let (history, load) = (course.history, self.load)
         let unread = load.reads.failure("read", in: history)
         let unwritten = load.puts.failure("put", in: history)
         if unread ?? unwritten == nil, let failure = load.failedAction(in: history) {
             return .undecided(failure)
         }
-        let lock = self.checks.reports["lock"]
+        let lock = self.checks.outcomes[.lock]
         return .met(
             (lock.map { [Evidence($0.judged, "acquisition")] } ?? [])
                 + [
@@ -30,16 +30,16 @@ struct OrderChecker: Checker {
 
 struct WatchChecker: Checker {
     let name = "watch"
-    let report: GuaranteeReport?
+    let report: CheckOutcome?
 
-    func check(_ course: RunCourse) -> CheckResult {
+    func check(_ course: RunCourse) -> ExpectationResult {
         guard let report = self.report else { return .notApplicable("no watch") }
         let history = course.history
         let batches = history.watchBatches.filter { $0.process < History.firstFinalReadProcess }
         let reason = batches.last { $0.reason != 0 }.map {
             "; the last error was \"\(history.labels[Int($0.reason)])\""
         }
-        return CheckResult(report.verdict)
+        return ExpectationResult(report.verdict)
             ?? .met([
                 Evidence(batches.count { $0.kind == .created }, "watch", plural: "watches"),
                 Evidence(
@@ -53,13 +53,13 @@ struct WatchChecker: Checker {
 
 struct LeaseChecker: Checker {
     let name = "lease"
-    let report: GuaranteeReport?
+    let report: CheckOutcome?
     let load: LoadTally
 
-    func check(_ course: RunCourse) -> CheckResult {
+    func check(_ course: RunCourse) -> ExpectationResult {
         guard let report = self.report else { return .notApplicable("no lease") }
         let grants = self.load.grants
-        return CheckResult(report.verdict)
+        return ExpectationResult(report.verdict)
             ?? .met([
                 Evidence(
                     grants.served,
@@ -73,24 +73,24 @@ struct LeaseChecker: Checker {
 
 struct PermissionChecker: Checker {
     let name = "users"
-    let report: GuaranteeReport?
+    let report: CheckOutcome?
 
-    func check(_ course: RunCourse) -> CheckResult {
+    func check(_ course: RunCourse) -> ExpectationResult {
         guard let report = self.report else { return .notApplicable("no user") }
-        return CheckResult(report.verdict) ?? .met([Evidence(report.judged, "request")])
+        return ExpectationResult(report.verdict) ?? .met([Evidence(report.judged, "request")])
     }
 }
 
 struct LostWriteChecker: Checker {
     let name = "lostAcks"
     let limit: Int
-    let lost: LostWrites?
+    let lost: [OperationID]?
     let load: LoadTally
 
     var expected: String { "\(self.limit)" }
 
-    func check(_ course: RunCourse) -> CheckResult {
-        guard let lost = self.lost?.operations else {
+    func check(_ course: RunCourse) -> ExpectationResult {
+        guard let lost = self.lost else {
             return .undecided(
                 "The run has no final read, so lost writes cannot be detected.",
                 observed: "unknown"

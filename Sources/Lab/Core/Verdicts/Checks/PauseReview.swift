@@ -4,14 +4,14 @@ import Histories
 
 /// Finds members that served requests while they were to be paused, between the probes of that fault.
 struct PauseReview {
-    private(set) var doubts: [String] = []
+    private(set) var undecided: [Undecided] = []
     /// The pauses that another fault or a restart interrupted.
     private(set) var remarks: [String] = []
 
     init(of course: RunCourse) {
         let history = course.history
         // Elsewhere, a member may be resumed on purpose.
-        guard history.events(of: RunPhase.self).contains(where: { $0.event == .setup }) else {
+        guard course.timeline.start(of: .setup) != nil else {
             return
         }
         let starts = history.events(of: MemberStateEvent.self).filter { $0.event.state == .started }
@@ -27,7 +27,7 @@ struct PauseReview {
                     })?.ret
                 else { continue }
                 let sentence =
-                    "\(member) served a request at \(Figures.moment(time)), during \"\(pause.rowTitle)\"."
+                    "\(member) served a request at \(course.clock.moment(time)), during \"\(pause.rowTitle)\"."
                 let isExplained =
                     starts.contains {
                         $0.event.member == member && (start...time).contains($0.time)
@@ -41,7 +41,9 @@ struct PauseReview {
                         "\(sentence) The figures of that fault include the time in which it ran."
                     )
                 } else {
-                    self.doubts.append("\(sentence) It was resumed outside the lab.")
+                    self.undecided.append(
+                        Undecided(.environment, "\(sentence) It was resumed outside the lab.")
+                    )
                 }
             }
         }

@@ -6,7 +6,7 @@ import Histories
 struct ProgressChecker: Checker {
     let name = "progress"
 
-    func check(_ course: RunCourse) -> CheckResult {
+    func check(_ course: RunCourse) -> ExpectationResult {
         let history = course.history
         guard let progress = FinalProgress(of: history) else {
             return .undecided("The run ended before it could prove progress.")

@@ -23,28 +23,33 @@ extension CheckerResults {
             return (check(likely.with(placement.relaxed)), likely)
         }
         let first = check(likely)
-        guard first.isViolated, placement.hasAlternatives else { return (first, likely) }
+        guard first.violates(expectations), placement.hasAlternatives else {
+            return (first, likely)
+        }
         var relaxed = check(likely.with(placement.relaxed))
-        if relaxed.isViolated { return (relaxed, likely) }
+        if relaxed.violates(expectations) { return (relaxed, likely) }
         if let others = placement.alternatives(limit: effort == .full ? Self.alternativesMax : 0) {
             for other in others {
                 let placed = likely.with(other)
                 let results = check(placed)
-                if !results.isViolated { return (results, placed) }
+                if !results.violates(expectations) { return (results, placed) }
             }
             if placement.areAlternativesComplete { return (first, likely) }
         }
-        relaxed.doubts.append(
-            "Responses that arrived during a restore could not be assigned to the cluster before"
-                + " or after it without a contradiction."
+        relaxed.undecided.append(
+            Undecided(
+                .restore,
+                "Responses that arrived during a restore could not be assigned to the cluster before"
+                    + " or after it without a contradiction."
+            )
         )
         return (relaxed, likely)
     }
 
     /// Checks each epoch whose initial state is known, and combines the results.
     init(epochsOf run: PlacedHistory, held expectations: Expectations, effort: Judgement.Effort) {
-        self.init(expectations, sweep: Self.counts(of: run.history))
-        self.doubts = run.epochs.doubts
+        self.init(sweep: Self.counts(of: run.history))
+        self.undecided = run.epochs.doubts.map { Undecided(.restore, $0) }
         for index in run.epochs.all.indices where run.epochs.isKnown(index) {
             let leases = LeaseOptions(expectations, of: run.history)
             let epoch = EpochHistory(index, of: run, leases: leases)
@@ -55,18 +60,18 @@ extension CheckerResults {
                 effort: effort
             )
             self.add(results, of: epoch)
-            if index == run.epochs.all.count - 1 { self.lost = results.lost }
+            if index == run.epochs.all.count - 1 { self.lostWrites = results.lostWrites }
         }
         // An inherited lease is checked in several epochs.
         let leases = Set(run.history.leaseCalls.map(\.request.id)).subtracting([0])
-        self.reports["lease"]?.judged = leases.count
-        if let unknown = run.epochs.doubts.first {
-            let undecided = Undecided(sentence: unknown, operations: [])
-            for name in ["watch", "lease"] where self.reports[name]?.undecided.isEmpty != false {
-                let isUsed = name == "watch" ? !run.history.watches.isEmpty : !leases.isEmpty
-                if isUsed { self.reports[name, default: GuaranteeReport()].undecided = [undecided] }
+        self.outcomes[.lease]?.judged = leases.count
+        if let undecided = self.undecided.first {
+            for name in [Subject.watch, .lease]
+            where self.outcomes[name]?.undecided.isEmpty != false {
+                let isUsed = name == .watch ? !run.history.watches.isEmpty : !leases.isEmpty
+                if isUsed { self.outcomes[name, default: CheckOutcome()].undecided = [undecided] }
             }
-            self.reports["users"]?.undecided.append(undecided)
+            self.outcomes[.users]?.undecided.append(undecided)
             let verdict = Verdict.unknown(undecided)
             self.order = self.order.combined(with: verdict)
             self.sweep.verdict = self.sweep.verdict.combined(with: verdict)
@@ -86,12 +91,12 @@ extension CheckerResults {
         self.sweep.comparedKeyValues += results.sweep.comparedKeyValues
         for (name, report) in results.reports {
             // An epoch without requests of users has no permissions to check.
-            if name == "users", !own.contains(where: { $0.user != 0 }),
+            if name == .users, !own.contains(where: { $0.user != 0 }),
                 epoch.run.history.operations.contains(where: { $0.user != 0 })
             {
                 continue
             }
-            self.reports[name, default: GuaranteeReport()].merge(epoch.explained(report))
+            self.outcomes[name, default: CheckOutcome()].merge(epoch.explained(report))
         }
     }
 
@@ -117,12 +122,11 @@ extension Verdict {
     }
 }
 
-extension GuaranteeReport {
+extension CheckOutcome {
     /// Adds the report of a later epoch, keeping the first violation of each kind.
-    fileprivate mutating func merge(_ other: GuaranteeReport) {
-        let kinds = self.violations.map(\.kind)
-        self.violations += other.violations.filter { !kinds.contains($0.kind) }
-        if self.undecided.isEmpty { self.undecided = other.undecided }
+    fileprivate mutating func merge(_ other: CheckOutcome) {
+        for violation in other.violations { self.add(violation) }
+        for undecided in other.undecided { self.add(undecided) }
         self.note = self.note ?? other.note
         self.judged += other.judged
         self.evidence += other.evidence

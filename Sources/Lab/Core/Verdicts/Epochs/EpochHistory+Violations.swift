@@ -24,7 +24,8 @@ extension EpochHistory {
             let events = history.watchEvents[batch.events]
             guard let problem = events.lazy.compactMap({ self.problem($0.keyValue) }).first
             else { continue }
-            let detail = "The watch message at \(Figures.moment(batch.time)) \(problem)."
+            let detail =
+                "The watch message at \(self.run.history.clock.moment(batch.time)) \(problem)."
             return Violation(.watchDiffers, detail, messages: [message], in: history)
         }
         return nil
@@ -44,7 +45,7 @@ extension EpochHistory {
         }
     }
 
-    func explained(_ report: GuaranteeReport) -> GuaranteeReport {
+    func explained(_ report: CheckOutcome) -> CheckOutcome {
         var report = report
         report.violations = report.violations.map(self.explained)
         report.undecided = report.undecided.map(self.explained)
@@ -52,10 +53,10 @@ extension EpochHistory {
     }
 
     private func explained(_ undecided: Undecided) -> Undecided {
-        Undecided(
-            sentence: self.explained(undecided.sentence),
-            operations: undecided.operations.filter(self.run.history.operations.indices.contains)
-        )
+        var undecided = undecided
+        undecided.sentence = self.explained(undecided.sentence)
+        undecided.operations.removeAll { !self.run.history.operations.indices.contains($0) }
+        return undecided
     }
 
     private func explained(_ violation: Violation) -> Violation {
@@ -67,8 +68,7 @@ extension EpochHistory {
             operations[write].outcome != .fail, operations[write].call <= self.start
         {
             let reader = violation.witness.dropFirst().first.map { "Operation \($0)" } ?? "A watch"
-            violation.charge.accused = "A write that the backup lacks"
-            violation.charge.deed = "appeared after the restore"
+            violation.sentence = "A write that the backup lacks appeared after the restore."
             violation.detail = "\(reader) returned the value that operation \(write) wrote."
         }
         violation.detail = self.explained(violation.detail)
@@ -87,7 +87,7 @@ extension EpochHistory {
             text.replace("Operation \(id)", with: name.prefix(1).uppercased() + name.dropFirst())
         }
         text += " The store was restored to revision \(restore.revision) at"
-        text += " \(Figures.moment(self.start))."
+        text += " \(self.run.history.clock.moment(self.start))."
         guard self.map.bump > 0 else { return text }
         return text + " The other revisions in this text exclude the bump of \(self.map.bump)."
     }

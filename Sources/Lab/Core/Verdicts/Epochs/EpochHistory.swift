@@ -28,7 +28,9 @@ struct EpochHistory: Sendable {
         self.run = run
         self.map = RevisionMap(lineage.map(\.origin.restore))
         self.backups = run.backups(leadingTo: index)
-        self.history.events.removeAll { $0.name != "leader" }
+        self.history.events.removeAll {
+            ![LeaderEvent.eventName, RunPhase.eventName].contains($0.name)
+        }
         if Compactions(of: run.history).hasUnrecorded {
             self.history.header.insert(Compactions.automatic, at: 0)
         }

@@ -109,7 +109,9 @@ struct EpochPlacement: Sendable {
     /// For each epoch, when its first member started, or its own start if that is not recorded.
     private static func firstMemberStarts(in history: History, _ epochs: Epochs) -> [Int64] {
         var starts = [Int64?](repeating: nil, count: epochs.all.count)
-        for event in history.events where event.name == "member" && event["state"] == "started" {
+        for event in history.events
+        where event.name == MemberStateEvent.eventName && MemberStateEvent(event)?.state == .started
+        {
             let epoch = epochs.index(at: event.time)
             starts[epoch] = min(starts[epoch] ?? .max, event.time)
         }

@@ -53,7 +53,7 @@ struct Epochs: Sendable {
             self.all.append(Epoch(start: time, origin: origin))
             guard origin == nil, self.isDivisible else { continue }
             self.doubts.append(
-                "The operations after the restore at \(Figures.moment(time)) cannot be checked:"
+                "The operations after the restore at \(history.clock.moment(time)) cannot be checked:"
                     + " the history does not identify its backup."
             )
         }

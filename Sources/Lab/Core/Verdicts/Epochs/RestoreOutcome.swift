@@ -81,7 +81,7 @@ extension [RestoreOutcome] {
             let bound = self.count == 1 ? "" : "at most "
             let start = self.allSatisfy { $0.requestTime != nil } ? "request" : "restore"
             sentences.append(
-                "Service resumed \(bound)\(Figures.duration(longest)) after the \(start)."
+                "Service resumed \(bound)\(SpanText.rounded(longest)) after the \(start)."
             )
         } else {
             let which = self.count == 1 ? "it" : "\(self.count - times.count) of them"

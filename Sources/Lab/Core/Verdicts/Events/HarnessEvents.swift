@@ -1,3 +1,4 @@
+package import Checkers
 package import Histories
 
 /// The part of a run that begins at the time of the event.
@@ -45,32 +46,31 @@ package struct NoteEvent: RunEvent {
 }
 
 /// A reason for an Inconclusive verdict that no operation shows.
-package struct DoubtEvent: RunEvent {
+extension Undecided: RunEvent {
     package static let eventName = "doubt"
 
-    package var text: String
+    package init(_ event: LabEvent) {
+        self.init(event["reason"].flatMap(Reason.init) ?? .unspecified, event["text"] ?? "")
+    }
 
-    package init(text: String) { self.text = text }
-
-    package init(_ event: LabEvent) { self.text = event["text"] ?? "" }
-
-    package var fields: [LabEvent.Field] { [.init("text", self.text)] }
+    package var fields: [LabEvent.Field] {
+        .present(["reason": self.reason.rawValue, "text": self.sentence])
+    }
 }
 
 /// A violation that no operation shows.
-extension Finding: RunEvent {
+extension Violation: RunEvent {
     package static let eventName = "finding"
 
     package init(_ event: LabEvent) {
         self.init(
-            kind: event["kind"] ?? "",
+            name: event["kind"] ?? "",
             sentence: event["text"] ?? "",
-            detail: event["detail"] ?? "",
-            witness: []
+            detail: event["detail"] ?? ""
         )
     }
 
     package var fields: [LabEvent.Field] {
-        .present(["kind": self.kind, "text": self.sentence, "detail": self.detail])
+        .present(["kind": self.name, "text": self.sentence, "detail": self.detail])
     }
 }

@@ -21,13 +21,10 @@ extension LabDelay: RunEvent {
 
     var start: Int64 { self.time - self.length }
 
-    /// Says how late the lab was, for whom and when.
-    var sentence: String {
-        let length = Figures.duration(self.length)
-        let time = Figures.moment(self.time)
-        return "The test harness delayed \(self.place) by \(length) at \(time)."
-    }
+    /// Whether it makes a run inconclusive by itself.
+    var isLong: Bool { self.length > Self.lengthMax }
 
-    /// Why a run with such a delay shows little; nil when it is too short to matter by itself.
-    var complaint: String? { self.length > Self.lengthMax ? self.sentence : nil }
+    func sentence(on clock: LoadClock) -> String {
+        "The test harness delayed \(self.place) by \(SpanText.rounded(self.length)) at \(clock.moment(self.time))."
+    }
 }

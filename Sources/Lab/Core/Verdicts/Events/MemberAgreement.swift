@@ -1,3 +1,4 @@
+package import Checkers
 package import Histories
 
 /// What every member's data hashes to at one revision, as the event `agreement` tells it.
@@ -66,12 +67,11 @@ package struct MemberAgreement: RunEvent, Hashable {
     }
 
     /// The violation if the members do not agree.
-    package var difference: Finding {
-        Finding(
-            kind: "members-differ",
+    package var difference: Violation {
+        Violation(
+            .membersDiffer,
             sentence: "The members hold different data.",
-            detail: "Hashes at revision \(self.revision): \(self.hashes).",
-            witness: []
+            detail: "Hashes at revision \(self.revision): \(self.hashes)."
         )
     }
 

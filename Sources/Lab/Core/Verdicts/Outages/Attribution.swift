@@ -70,7 +70,7 @@ struct Attribution {
             election.fault = cause?.position
             if cause?.ground != .stopsLeader, majority.touchesRestore(loss..<loss) { return nil }
             let isSetup =
-                cause == nil && election.time.upperBound <= self.timeline.loadStart ?? .min
+                cause == nil && election.time.upperBound <= self.timeline.start(of: .load) ?? .min
             return isSetup || loss >= self.timeline.loadEnd ? nil : election
         }
     }
@@ -156,17 +156,9 @@ struct Attribution {
 }
 
 extension FaultRecord {
-    /// Its processes, or the ends of its links.
-    var ends: [String] { self.resolved.flatMap { $0.split(separator: ">").map(String.init) } }
-
     func touches(_ names: [String]) -> Bool { self.ends.contains(where: names.contains) }
 
     func touchesOnly(_ names: [String]) -> Bool {
         !self.resolved.isEmpty && self.resolved.allSatisfy(names.contains)
     }
-}
-
-extension RunTimeline {
-    /// Nil if the history records no load phase.
-    var loadStart: Int64? { self.phases.first { $0.name == "load" }?.time }
 }

@@ -15,7 +15,7 @@ package struct FailureLimit: Checker, Sendable, Hashable, CustomStringConvertibl
     var name: String { "failedRequests" }
     var expected: String { "at most \(self)" }
 
-    func check(_ course: RunCourse) -> CheckResult {
+    func check(_ course: RunCourse) -> ExpectationResult {
         let total = course.failedRequests.total
         let evidence = [
             Evidence(

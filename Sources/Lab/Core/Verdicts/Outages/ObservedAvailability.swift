@@ -1,3 +1,5 @@
+import Faults
+
 /// The availability of a cluster that the lab neither runs nor injects faults into.
 package struct ObservedAvailability: Sendable, Hashable {
     /// Nil if no leader was ever observed.
@@ -17,7 +19,7 @@ package struct ObservedAvailability: Sendable, Hashable {
             }
         guard let outage = self.writeOutage else { return leader }
         if outage.gap == 0 { return "\(leader) There was no write outage." }
-        let length = (outage.isClosed ? "" : "over ") + Figures.duration(outage.length)
+        let length = (outage.isClosed ? "" : "over ") + SpanText.rounded(outage.length)
         return "\(leader) The longest time without an acknowledged write was \(length)."
     }
 }

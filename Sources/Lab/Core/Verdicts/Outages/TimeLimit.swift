@@ -11,7 +11,7 @@ struct TimeLimit: Checker {
     var expected: String { "at most \(SpanText.print(self.limit))" }
     private var isElection: Bool { self.subject == .newLeaderWithin }
 
-    func check(_ course: RunCourse) -> CheckResult {
+    func check(_ course: RunCourse) -> ExpectationResult {
         if self.isElection, course.quorumDoubt != nil {
             return .notApplicable("the faults are unknown")
         }
@@ -20,10 +20,10 @@ struct TimeLimit: Checker {
             let waits = all.map { (event: $0, wait: course.wait(of: $0)) }
                 .filter { $0.wait.counts(against: self.limit) }
                 .sorted { $0.wait.length > $1.wait.length }
-            var undecided: CheckResult?
+            var undecided: ExpectationResult?
             for (event, wait) in waits where wait.length > self.limit {
                 let result = self.excess(event, wait, evidence, course)
-                if result.isViolation { return result }
+                if result.status == .violated { return result }
                 undecided = undecided ?? result
             }
             if let undecided { return undecided }
@@ -42,8 +42,8 @@ struct TimeLimit: Checker {
                 return .met(evidence, observed: observed)
             }
             let note =
-                "Clients saw a gap of \(Figures.duration(widest.gap)), including"
-                + " \(Figures.duration(widest.withoutQuorum)) without a quorum."
+                "Clients saw a gap of \(SpanText.rounded(widest.gap)), including"
+                + " \(SpanText.rounded(widest.withoutQuorum)) without a quorum."
             return .met(evidence, observed: observed, note: note)
         }
     }
@@ -54,7 +54,7 @@ struct TimeLimit: Checker {
         _ wait: PercentileLimit.Wait,
         _ evidence: [Evidence],
         _ course: RunCourse
-    ) -> CheckResult {
+    ) -> ExpectationResult {
         let sentence =
             switch event as? Election {
             case nil: "A write outage exceeded its time limit."
@@ -66,7 +66,7 @@ struct TimeLimit: Checker {
             }
         let detail = self.detail(of: event, course)
         let observed = self.isElection && !event.isClosed ? "never" : Self.observed(wait)
-        let violation = CheckResult.violated(
+        let violation = ExpectationResult.violated(
             sentence,
             witness: detail,
             observed: observed,
@@ -87,8 +87,8 @@ struct TimeLimit: Checker {
         }
         // A delay that makes the whole run doubtful is reported separately.
         return .undecided(
-            delay.longest.complaint == nil ? delay.longest.sentence : sentence,
-            detail: "\(detail) Harness delays account for \(Figures.duration(delay.length)) of it.",
+            delay.longest.isLong ? sentence : delay.longest.sentence(on: course.clock),
+            detail: "\(detail) Harness delays account for \(SpanText.rounded(delay.length)) of it.",
             observed: observed,
             evidence: evidence
         )
@@ -107,7 +107,7 @@ struct TimeLimit: Checker {
         let noun = (event as? Election).map { $0.isSameTerm ? "time without a leader" : "election" }
         let cause = event.fault.map { "The fault was \(course.faults[$0].title)." }
         return
-            "The \(noun ?? "outage") at \(Figures.moment(event.time.lowerBound)) lasted \(event.isClosed ? "" : "over ")"
+            "The \(noun ?? "outage") at \(course.clock.moment(event.time.lowerBound)) lasted \(event.isClosed ? "" : "over ")"
             + "\(Self.rounded(whole))\(excluded). The limit is \(SpanText.print(self.limit)). \(cause ?? "No fault explains it.")"
     }
 

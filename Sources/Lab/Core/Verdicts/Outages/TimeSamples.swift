@@ -1,3 +1,5 @@
+import Faults
+
 /// The elections and write outages of one or more runs, each as one sample.
 package struct TimeSamples: Sendable, Codable {
     package var elections: [PercentileLimit.Wait]
@@ -47,23 +49,26 @@ package struct TimeSamples: Sendable, Codable {
     func check(
         _ subject: PercentileLimit.Subject,
         limit: Int64,
-        compare: ([PercentileLimit.Wait], [Evidence]) -> CheckResult
-    ) -> CheckResult {
+        compare: ([PercentileLimit.Wait], [Evidence]) -> ExpectationResult
+    ) -> ExpectationResult {
         let result = self.compare(subject, limit: limit, compare)
         let resolution =
             subject == .writeOutage ? self.writeResolution ?? 0 : Leaderships.resolution
-        guard limit < resolution, case .met(let evidence, _, _) = result else { return result }
-        return .undecided(
-            "The limit on \(subject.rawValue) is below this run's resolution of \(Figures.duration(resolution)).",
-            evidence: evidence
+        guard limit < resolution, result.status == .holds, result.isApplicable else {
+            return result
+        }
+        var undecided = ExpectationResult.undecided(
+            "The limit on \(subject.rawValue) is below this run's resolution of \(SpanText.rounded(resolution))."
         )
+        undecided.evidence = result.evidence
+        return undecided
     }
 
     private func compare(
         _ subject: PercentileLimit.Subject,
         limit: Int64,
-        _ compare: ([PercentileLimit.Wait], [Evidence]) -> CheckResult
-    ) -> CheckResult {
+        _ compare: ([PercentileLimit.Wait], [Evidence]) -> ExpectationResult
+    ) -> ExpectationResult {
         switch subject {
         case .writeOutage:
             let waits = self.writeOutages
@@ -72,7 +77,7 @@ package struct TimeSamples: Sendable, Codable {
                     Evidence(waits.count, "outage")
                 ]
             let result = waits.isEmpty ? .met(evidence, observed: "none") : compare(waits, evidence)
-            if evidence[0].count > 0 || result.isViolation { return result }
+            if evidence[0].count > 0 || result.status == .violated { return result }
             return .undecided(
                 "No write of the workload was acknowledged, so the limit on write outages has no evidence.",
                 observed: "unknown"

@@ -1,4 +1,5 @@
-import Checkers
+package import Histories
+package import Checkers
 package import Faults
 
 /// Checks that no holder of a resource acts after a later holder has acted.
@@ -22,9 +23,11 @@ package struct ExclusivityCheck: Checker, Sendable {
     package private(set) var witness: [Action] = []
     private var doubts: [String] = []
     private let faults: [FaultRecord]
+    private let clock: LoadClock
     private var counts = (claims: 0, actions: 0)
 
-    package init(_ events: [ProgramEvent], faults: [FaultRecord]) {
+    package init(_ events: [ProgramEvent], faults: [FaultRecord], clock: LoadClock) {
+        self.clock = clock
         self.faults = faults
         if let line = events.first(where: { $0.kind == .malformed }) {
             self.doubts.append(
@@ -45,15 +48,14 @@ package struct ExclusivityCheck: Checker, Sendable {
         }
     }
 
-    package var finding: Finding? {
+    package var violation: Violation? {
         guard let later = self.witness.first, let earlier = self.witness.last else { return nil }
-        return Finding(
-            kind: "exclusive",
+        return Violation(
+            .exclusive,
             sentence:
                 "\(earlier.act.instance) acted on \"\(earlier.act.text)\" after the later holder"
                 + " \(later.act.instance) had acted.",
-            detail: self.account(earlier, later),
-            witness: []
+            detail: self.account(earlier, later)
         )
     }
 
@@ -63,7 +65,7 @@ package struct ExclusivityCheck: Checker, Sendable {
             let token = claim.number.map { " (token \($0))" } ?? ""
             return (
                 time: claim.time,
-                text: "\(claim.instance) claimed it at \(Figures.moment(claim.time))\(token)."
+                text: "\(claim.instance) claimed it at \(self.clock.moment(claim.time))\(token)."
             )
         }
         let holder = earlier.act.instance
@@ -75,13 +77,16 @@ package struct ExclusivityCheck: Checker, Sendable {
             let state =
                 fault.fault.kind == .pause
                 ? "paused" : "under the fault \(fault.fault.kind.rawValue)"
-            let end = fault.requestedEnd.map { " to \(Figures.moment($0))" } ?? ""
+            let end = fault.requestedEnd.map { " to \(self.clock.moment($0))" } ?? ""
             steps.append(
-                (fault.start, "\(holder) was \(state) from \(Figures.moment(fault.start))\(end).")
+                (
+                    fault.start,
+                    "\(holder) was \(state) from \(self.clock.moment(fault.start))\(end)."
+                )
             )
         }
         let acts = [later.act, earlier.act].map { act in
-            "\(act.instance) acted at \(Figures.moment(act.time))"
+            "\(act.instance) acted at \(self.clock.moment(act.time))"
                 + (act.number.map { " (sequence number \($0))" } ?? "")
         }
         return steps.sorted { $0.time < $1.time }.map { "\($0.text) " }.joined()
@@ -91,16 +96,16 @@ package struct ExclusivityCheck: Checker, Sendable {
     var name: String { "exclusive" }
 
     package var result: ExpectationResult {
-        self.outcome.result(named: self.name, expected: self.expected)
+        self.outcome.named(self.name, expected: self.expected)
     }
 
-    func check(_: RunCourse) -> CheckResult { self.outcome }
+    func check(_: RunCourse) -> ExpectationResult { self.outcome }
 
-    private var outcome: CheckResult {
+    private var outcome: ExpectationResult {
         let evidence = [
             Evidence(self.counts.actions, "action"), Evidence(self.counts.claims, "claim"),
         ]
-        if let finding = self.finding {
+        if let finding = self.violation {
             return .violated(finding.sentence, witness: finding.detail, evidence: evidence)
         }
         return self.doubts.first.map { .undecided($0, evidence: evidence) } ?? .met(evidence)
@@ -126,7 +131,7 @@ package struct ExclusivityCheck: Checker, Sendable {
             if witness[1].act.time < self.witness.last?.act.time ?? .max { self.witness = witness }
         } else if let late = Self.violation(among: Self.place(lines, []))?.last?.act {
             self.doubts.append(
-                "\(late.instance) reported an action on \"\(name)\" at \(Figures.moment(late.time)), after"
+                "\(late.instance) reported an action on \"\(name)\" at \(self.clock.moment(late.time)), after"
                     + " another holder, but a fault may have delayed a line. Add numbers to the lines to decide it."
             )
         }

@@ -1,3 +1,4 @@
+import Histories
 import Faults
 
 /// Whether each instance of the user's program exited with the expected status.
@@ -7,7 +8,7 @@ struct ExitChecker: Checker {
 
     var expected: String { "\(self.status)" }
 
-    func check(_ course: RunCourse) -> CheckResult {
+    func check(_ course: RunCourse) -> ExpectationResult {
         let events = course.program.events
         let ends = events.filter(\.endsProcess)
         let evidence = [
@@ -19,7 +20,7 @@ struct ExitChecker: Checker {
             return .violated(
                 failure.kind == .overdue
                     ? "\(failure.instance) did not exit within \(failure.text) after the cluster's recovery."
-                    : "\(failure.instance) ended with \(failure.text) at \(Figures.moment(failure.time))"
+                    : "\(failure.instance) ended with \(failure.text) at \(course.clock.moment(failure.time))"
                         + (failure.kind == .stopped ? ", after the lab's SIGTERM." : "."),
                 witness: failure.output.isEmpty
                     ? "Its output is in logs/\(failure.instance).log of the run's directory."
@@ -57,7 +58,7 @@ struct ExitChecker: Checker {
             evidence,
             observed: self.expected,
             note: isEarly
-                ? "\(course.program.instances.count == 1 ? "The program" : last.instance) exited at \(Figures.moment(last.time)), before the last fault."
+                ? "\(course.program.instances.count == 1 ? "The program" : last.instance) exited at \(course.clock.moment(last.time)), before the last fault."
                 : ""
         )
     }

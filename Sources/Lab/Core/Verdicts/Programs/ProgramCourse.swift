@@ -17,15 +17,18 @@ package struct ProgramCourse: Sendable {
         var seen: Set<String> = []
         self.events = events
         self.instances = events.map(\.instance).filter { seen.insert($0).inserted }
-        self.exclusivity = ExclusivityCheck(events, faults: faults)
-        let end = timeline.phases.first { $0.name == "recovery" }?.time ?? lastRequest
+        self.exclusivity = ExclusivityCheck(events, faults: faults, clock: history.clock)
+        let end = timeline.start(of: .recovery) ?? lastRequest
         // An instance has the name of its program and a number.
         let programs = Dictionary(grouping: events.filter { $0.kind == .act }) {
             String($0.instance.reversed().drop(while: \.isNumber))
         }
         for (_, actions) in programs.sorted(by: { $0.key < $1.key }) {
             let times = actions.map(\.time).sorted()
-            let closed = zip(times, [timeline.loadStart ?? times[0]] + times).map(-).reduce(0, max)
+            let closed = zip(times, [timeline.start(of: .load) ?? times[0]] + times).map(-).reduce(
+                0,
+                max
+            )
             let open = end - times[times.count - 1]
             if max(closed, open) > self.longestGap?.length ?? .min {
                 self.longestGap = (max(closed, open), open > closed)

@@ -98,18 +98,14 @@ package struct ProgramEvent: RunEvent, Hashable {
 
 extension History {
     /// The command of the user's program; nil if the run had none.
-    package var program: String? { self.header.first { $0.name == "program" }?.value }
+    package var program: String? { self[.program] }
 
     /// The names of the services that the store needs.
-    var dependencies: [String] {
-        self.header.first { $0.name == "dependencies" }?.value.split(separator: " ").map(
-            String.init
-        ) ?? []
-    }
+    var dependencies: [String] { self.words(of: .dependencies) }
 
     /// Whether the cluster was running before the lab came.
     package var isOfExistingCluster: Bool {
         self.hasForeignWrites && self.program == nil && !self.storeLacks("emptyStart")
-            && !self.header.contains { $0.name == "otherKeys" }
+            && self[.otherKeys] == nil
     }
 }

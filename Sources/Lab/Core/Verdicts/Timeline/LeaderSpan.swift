@@ -28,7 +28,7 @@ extension LeaderSpan {
     ///   - end: The end of the run.
     /// - Returns: The spans, ascending.
     static func all(
-        in events: [LabEvent],
+        in events: [(time: Int64, event: LeaderEvent)],
         deaths: [String: [Int64]],
         restores: [Int64],
         end: Int64
@@ -95,15 +95,15 @@ extension LeaderSpan {
     }
 
     /// One span for each event, as it was reported.
-    private static func reported(in events: [LabEvent], end: Int64) -> [LeaderSpan] {
+    private static func reported(
+        in events: [(time: Int64, event: LeaderEvent)],
+        end: Int64
+    ) -> [LeaderSpan] {
         var spans: [LeaderSpan] = []
         // Older versions could record two changes in the wrong order.
-        let changes = events.filter { $0.name == "leader" && $0.time <= end }
-        for event in changes.sorted(by: { $0.time < $1.time }) {
-            let time = event.time
+        for (time, event) in events.filter({ $0.time <= end }).sorted(by: { $0.time < $1.time }) {
             if let last = spans.last { spans[spans.count - 1].time = last.time.lowerBound..<time }
-            let term = event["term"].flatMap { Int64($0) } ?? 0
-            spans.append(LeaderSpan(time: time..<end, member: event["member"] ?? "", term: term))
+            spans.append(LeaderSpan(time: time..<end, member: event.member, term: event.term))
         }
         return spans
     }

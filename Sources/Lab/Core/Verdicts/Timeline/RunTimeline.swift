@@ -28,7 +28,7 @@ package struct RunTimeline: Sendable {
     ///
     /// A member has no span while it is absent from the roster.
     package var members: [(name: String, spans: [MemberSpan])] = []
-    package var phases: [(name: String, time: Int64)] = []
+    package var phases: [(time: Int64, event: RunPhase)] = []
     /// Who had a vote from when on, ascending; the first also before.
     package var voters: [(time: Int64, members: [String])] = []
     /// For each member, the times at which its process ended, ascending.
@@ -45,9 +45,7 @@ package struct RunTimeline: Sendable {
     /// Reads the events of a history that ends at `end`.
     package init(of history: History, until end: Int64) {
         self.roster = RoleSpan.all(in: history, until: end)
-        self.phases = history.events(of: RunPhase.self).filter { $0.time <= end }.map {
-            ($0.event.rawValue, $0.time)
-        }
+        self.phases = history.events(of: RunPhase.self).filter { $0.time <= end }
         var voters = history.events(of: VotersEvent.self).map { ($0.time, $0.event.members) }
         if voters.isEmpty {
             voters = history.events(of: RosterEvent.self).map { ($0.time, $0.event.voters) }
@@ -72,7 +70,7 @@ package struct RunTimeline: Sendable {
             self.stops[name] = Self.stops(in: states[name] ?? [])
         }
         self.leaders = LeaderSpan.all(
-            in: history.events,
+            in: history.events(of: LeaderEvent.self),
             deaths: self.deaths,
             restores: self.restores,
             end: end
@@ -81,8 +79,12 @@ package struct RunTimeline: Sendable {
         if self.voters.isEmpty { self.voters = [(0, self.members.map(\.name))] }
     }
 
+    package func start(of phase: RunPhase) -> Int64? {
+        self.phases.first { $0.event == phase }?.time
+    }
+
     /// When the final reads began; `Int64.max` if there were none.
-    var loadEnd: Int64 { self.phases.first { $0.name == "final" }?.time ?? .max }
+    var loadEnd: Int64 { self.start(of: .final) ?? .max }
 
     func voters(at time: Int64) -> [String] {
         (self.voters[..<self.voters.countInFront { $0.time <= time }].last ?? self.voters.first)?

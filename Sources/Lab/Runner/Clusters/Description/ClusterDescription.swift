@@ -215,7 +215,7 @@ package enum ClusterDescription {
             .duration,
             "The time that is added to every sync of a member's disk. Default: none.",
             read: { $0.syncTime = $1.duration == .zero ? nil : $1.duration },
-            write: { $0.syncTime.map { .string(Quantity.text(of: $0)) } }
+            write: { $0.syncTime.map { .string(SpanText.whole($0)) } }
         )
         keys.add(
             "kubernetes",

@@ -1,3 +1,4 @@
+import Faults
 import Basics
 package import ClusterModel
 
@@ -80,7 +81,7 @@ package enum ServiceDescription {
             .duration,
             "The longest wait. Default: 1m.",
             read: { $0.timeout = $1.duration ?? $0.timeout },
-            write: { .string(Quantity.text(of: $0.timeout)) }
+            write: { .string(SpanText.whole($0.timeout)) }
         )
     }
 }

@@ -54,7 +54,7 @@ enum ZonesDescription {
                         problems.append(value.problem("a round trip can take at most 500ms"))
                     }
                 },
-                write: { $0.roundTrip.map { .string(Quantity.text(of: $0)) } }
+                write: { $0.roundTrip.map { .string(SpanText.whole($0)) } }
             )
             keys.add(
                 "bandwidth",

@@ -74,14 +74,14 @@ extension ResolvedCluster {
     package var conditionsText: String? {
         var parts = self.zonePairs.map { _, _, path in
             let values = [
-                path.roundTrip.map { "round trip \(Quantity.text(of: $0))" },
+                path.roundTrip.map { "round trip \(SpanText.whole($0))" },
                 path.bytesPerSecond.map(Rate.print),
             ]
             return
                 "\(path.between.joined(separator: " to ")): \(values.compactMap(\.self).joined(separator: ", "))"
         }
         if let time = self.syncTime {
-            parts.append("every sync takes \(Quantity.text(of: time)) longer")
+            parts.append("every sync takes \(SpanText.whole(time)) longer")
         }
         return parts.isEmpty ? nil : parts.joined(separator: "; ")
     }

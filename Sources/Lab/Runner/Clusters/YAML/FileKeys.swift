@@ -1,3 +1,4 @@
+import Faults
 package import Basics
 
 /// The keys of a mapping in a file: its schema, how to read it into `Input`, and how to write it from `Output`.
@@ -103,6 +104,6 @@ extension JSONText {
     }
 
     static func milliseconds(_ count: Int) -> JSONText {
-        .string(Quantity.text(of: .milliseconds(count)))
+        .string(SpanText.whole(.milliseconds(count)))
     }
 }

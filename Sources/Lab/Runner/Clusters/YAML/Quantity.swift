@@ -27,17 +27,6 @@ package enum Quantity {
         return Int(total)
     }
 
-    /// The shortest spelling of a duration in one unit: `500ms`, `90s`, `2m`.
-    package static func text(of duration: Duration) -> String {
-        let (seconds, attoseconds) = duration.components
-        let nanoseconds = seconds * 1_000_000_000 + attoseconds / 1_000_000_000
-        guard nanoseconds != 0 else { return "0s" }
-        for (unit, count) in Measure.spans.units.reversed() where nanoseconds % count == 0 {
-            return "\(nanoseconds / count)\(unit)"
-        }
-        return "\(nanoseconds)ns"
-    }
-
     /// A size for people, in the decimal units of etcdctl: `504 MB`, `2.1 GB`.
     package static func text(ofBytes bytes: Int) -> String {
         for (unit, size) in [("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1_000)]

@@ -1,3 +1,4 @@
+import Faults
 import Verdicts
 
 /// The space-time picture of messages: a lane for each member, time to the right, a line from where
@@ -114,7 +115,7 @@ struct MessageDrawing {
         let names = self.scene.members
         var title = "\(names[passage.from]) → \(names[passage.to]): \(passage.kind)"
         if !passage.detail.isEmpty { title += ", \(passage.detail)" }
-        title += "; \(end) after \(Figures.duration(passage.ended - passage.sent))"
+        title += "; \(end) after \(SpanText.rounded(passage.ended - passage.sent))"
         let line = [fromX, fromY, toX, toY].map { Figures.coordinate($0) }
         self.shapes += "<g class=\"sent \(sort)\(passage.isLost ? " lost" : "")\">"
         self.shapes += "<title>\(Markup.escape(title))</title>"

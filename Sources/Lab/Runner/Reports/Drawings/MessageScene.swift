@@ -1,3 +1,4 @@
+import Checkers
 import Histories
 import Verdicts
 
@@ -77,7 +78,7 @@ struct MessageScene {
 
     /// When it happened, why that is worth a look, and how much of the picture lies before it.
     private static func moment(_ report: RunReport) -> (Int64, String, share: Double) {
-        if let finding = report.outcome.findings.first {
+        if let finding = report.outcome.violations.first {
             let operations = report.history.operations
             let last = finding.witness.filter { operations.indices.contains($0) }
                 .map { WitnessScene.shownSpan(operations[$0]).upperBound }.max()

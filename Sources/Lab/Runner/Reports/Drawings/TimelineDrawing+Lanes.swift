@@ -20,7 +20,7 @@ extension TimelineDrawing {
                 style: "fault"
             )
             self.canvas.text(
-                phase.name,
+                phase.event.rawValue,
                 over: span,
                 y: self.canvas.y + 12,
                 style: "halo",
@@ -37,7 +37,7 @@ extension TimelineDrawing {
         let leaders = self.shownLeaders
         for leader in leaders.prefix(Self.spanLimit) {
             let span = self.span(leader.time)
-            let length = Figures.duration(leader.time.upperBound - leader.time.lowerBound)
+            let length = SpanText.rounded(leader.time.upperBound - leader.time.lowerBound)
             guard !leader.member.isEmpty else {
                 self.canvas.box(
                     span,
@@ -118,7 +118,7 @@ extension TimelineDrawing {
             case .starting, .running, .unobserved: "starting"
             }
         let length =
-            Figures.duration(span.time.upperBound - span.time.lowerBound)
+            SpanText.rounded(span.time.upperBound - span.time.lowerBound)
             + (span.note.map { ", \($0)" } ?? "")
         self.canvas.box(
             self.span(span.time),
@@ -282,10 +282,10 @@ extension TimelineDrawing {
         var labels: [(time: Range<Int64>, style: String)] = []
         for outage in lane.outages.prefix(Self.spanLimit) {
             let isRestore = self.report.timeline.restores.contains(where: outage.time.contains)
-            var title = "no \(name) for \(Figures.duration(outage.gap))"
+            var title = "no \(name) for \(SpanText.rounded(outage.gap))"
             if outage.withoutQuorum > 0 {
                 title +=
-                    ", \(Figures.duration(outage.withoutQuorum)) of it \(isRestore ? "in a restore" : "without a quorum")"
+                    ", \(SpanText.rounded(outage.withoutQuorum)) of it \(isRestore ? "in a restore" : "without a quorum")"
                 self.canvas.box(
                     self.span(outage.time),
                     y: top + 4,
@@ -314,7 +314,7 @@ extension TimelineDrawing {
     private mutating func lengths(_ gaps: [(time: Range<Int64>, style: String)], y: Double) {
         var taken: [Range<Double>] = []
         for (time, style) in gaps.sorted(by: { $0.time.count > $1.time.count }) {
-            let (span, text) = (self.span(time), Figures.duration(Int64(time.count)))
+            let (span, text) = (self.span(time), SpanText.rounded(Int64(time.count)))
             let (middle, half) = ((span.from + span.to) / 2, SVGCanvas.need(text) / 2)
             let extent = middle - half..<middle + half
             guard !taken.contains(where: { $0.overlaps(extent) }) else { continue }
@@ -335,12 +335,7 @@ extension TimelineDrawing {
 extension FaultRecord {
     /// The members whose links with clients this fault touches.
     var membersCutFromClients: [String] {
-        var members: [String] = []
-        for link in self.resolved {
-            let ends = link.split(separator: ">").map(String.init)
-            guard ends.count == 2, ends.contains("clients") else { continue }
-            for end in ends where end != "clients" && !members.contains(end) { members.append(end) }
-        }
-        return members
+        let links = self.links.filter { $0.source == .clients || $0.target == .clients }
+        return links.map { ($0.source == .clients ? $0.target : $0.source).description }.distinct
     }
 }

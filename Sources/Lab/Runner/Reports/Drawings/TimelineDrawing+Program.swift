@@ -1,3 +1,4 @@
+import Checkers
 import Verdicts
 
 extension TimelineDrawing {
@@ -93,6 +94,6 @@ extension RunReport {
     /// The two actions that violate the expectation `exclusive`; empty if it is not violated.
     var exclusivityWitness: [ExclusivityCheck.Action] {
         let check = self.judgement.course.program.exclusivity
-        return self.outcome.findings.contains { $0 == check.finding } ? check.witness : []
+        return self.outcome.violations.contains { $0 == check.violation } ? check.witness : []
     }
 }

@@ -1,3 +1,4 @@
+import Faults
 import Verdicts
 
 extension TimelineDrawing {
@@ -8,7 +9,7 @@ extension TimelineDrawing {
         self.resource("memory", \.memory, text: Figures.decimalBytes)
         self.resource("CPU", \.cpu) { "\(Figures.fixed(Double($0) / 1e3, 2)) cores" }
         self.resource("database", \.database, text: Figures.decimalBytes)
-        self.resource("WAL sync", \.sync, text: Figures.duration)
+        self.resource("WAL sync", \.sync, text: SpanText.rounded)
     }
 
     /// A lane for each alarm, marked from a sample that has it to the member's next one that does.

@@ -1,3 +1,4 @@
+import Faults
 import TerminalText
 import Verdicts
 
@@ -58,7 +59,7 @@ extension TimelineDrawing {
     ) {
         guard start < end else { return }
         let span = self.span(start..<end)
-        let title = "\(member) was not a member for \(Figures.duration(end - start))"
+        let title = "\(member) was not a member for \(SpanText.rounded(end - start))"
         self.canvas.box(span, y: top + 1, height: 27, style: "absent", title: title)
         self.canvas.text(
             "not a member",

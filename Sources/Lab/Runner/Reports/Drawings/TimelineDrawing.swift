@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 import Verdicts
@@ -116,7 +117,7 @@ struct TimelineDrawing {
 
     private var description: String {
         let leaders = self.report.timeline.leaders.filter { !$0.member.isEmpty }.count
-        return "\(Figures.duration(self.report.duration - self.report.clock.origin)) with "
+        return "\(SpanText.rounded(self.report.duration - self.report.clock.origin)) with "
             + "\(Figures.quantity(leaders, "leadership period")) and "
             + "\(Figures.quantity(self.report.faults.count, "fault")). "
             + "The outage table gives the figures."
@@ -155,7 +156,7 @@ struct TimelineDrawing {
     }
 
     private var violationTime: Int64? {
-        guard let id = self.report.outcome.findings.first?.witness.last,
+        guard let id = self.report.outcome.violations.first?.witness.last,
             self.report.history.operations.indices.contains(id)
         else { return self.report.exclusivityWitness.last?.act.time }
         return self.report.history.operations[id].call

@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 import TerminalText
@@ -52,7 +53,7 @@ struct WitnessDrawing {
         let size = "\(Figures.coordinate(drawing.width)) \(Figures.coordinate(drawing.y + 6))"
         return """
             <svg viewBox="0 0 \(size)" role="img" aria-label="First violation">
-            <desc>\(Markup.escape(report.clock.rebased(scene.finding.sentence)))</desc>
+            <desc>\(Markup.escape(scene.finding.sentence))</desc>
             \(background)\(drawing.body)</svg>
             """
     }
@@ -166,7 +167,7 @@ struct WitnessDrawing {
     /// Labels the time that is omitted between two stretches.
     private mutating func breaks() {
         let gaps = zip(self.panes, self.panes.dropFirst()).map { before, after in
-            let length = Figures.duration(after.time.lowerBound - before.time.upperBound)
+            let length = SpanText.rounded(after.time.lowerBound - before.time.upperBound)
             return (x: (before.to + after.from) / 2, text: "\(length) omitted")
         }
         guard !gaps.isEmpty else { return }

@@ -1,9 +1,10 @@
+import Checkers
 import Histories
 import Verdicts
 
 /// The operations around a violation: its witness, and what ran beside it on the same keys.
 struct WitnessScene {
-    let finding: Finding
+    let finding: Violation
     /// The operations that prove it, as named by the finding, as far as they exist.
     let witness: [Int]
     /// Operations on the same keys that ran beside one of them, in order of their calls.
@@ -15,7 +16,7 @@ struct WitnessScene {
     private static let neighbourLimit = 14
 
     /// The scene of a finding; nil when it names no operation of the history.
-    init?(_ finding: Finding, in history: History) {
+    init?(_ finding: Violation, in history: History) {
         let witness = finding.witness.filter { history.operations.indices.contains($0) }
         guard !witness.isEmpty else { return nil }
         self.finding = finding

@@ -1,3 +1,4 @@
+import Checkers
 import Verdicts
 
 /// The top of the page, which shares the first printed sheet with the timeline.
@@ -16,7 +17,7 @@ extension HTMLReport {
             detail = parts.dropFirst().joined()
         }
         let witness =
-            report.outcome.findings.isEmpty ? "" : " <a href=\"#violation\">See the witness.</a>"
+            report.outcome.violations.isEmpty ? "" : " <a href=\"#violation\">See the witness.</a>"
         // Without an outage table, its notes have no other place.
         let remarks =
             report.remarks.prefix(Self.rowLimit).map {
@@ -24,12 +25,12 @@ extension HTMLReport {
             }
             + (report.clusterOutages.isEmpty ? report.outageNotes : [])
         let paragraphs =
-            [self.sentence(detail) + witness]
+            [Self.text(detail) + witness]
             + (remarks + [report.details.description]).map { Self.text($0) }
         return Self.header(
             report.status,
             name: "tern run · \(self.name)",
-            headline: self.sentence(headline),
+            headline: Self.text(headline),
             paragraphs.filter { !$0.isEmpty }.map { "<p>\($0)</p>" }.joined()
                 + Self.facts(ReportFacts.figures(of: report))
                 + Self.settings(ReportFacts.configuration(of: report))

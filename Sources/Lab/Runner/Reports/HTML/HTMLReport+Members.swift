@@ -1,3 +1,4 @@
+import Faults
 import Verdicts
 
 extension HTMLReport {
@@ -50,15 +51,15 @@ extension HTMLReport {
         }
         let led = self.report.timeline.leaders.filter { $0.member == page.name }
             .map { $0.time.upperBound - $0.time.lowerBound }.reduce(0, +)
-        var parts = [led > 0 ? "leader for \(Figures.duration(led))" : "never leader"]
-        if total(.down) > 0 { parts.append("down for \(Figures.duration(total(.down)))") }
-        if total(.paused) > 0 { parts.append("paused for \(Figures.duration(total(.paused)))") }
+        var parts = [led > 0 ? "leader for \(SpanText.rounded(led))" : "never leader"]
+        if total(.down) > 0 { parts.append("down for \(SpanText.rounded(total(.down)))") }
+        if total(.paused) > 0 { parts.append("paused for \(SpanText.rounded(total(.paused)))") }
         let roles = self.report.timeline.roles(of: page.name)
         let learning = roles.filter(\.entry.isLearner).reduce(0) { $0 + Int64($1.time.count) }
         let absent = roles.reduce(self.report.duration) { $0 - Int64($1.time.count) }
-        if learning > 0 { parts.append("learner for \(Figures.duration(learning))") }
+        if learning > 0 { parts.append("learner for \(SpanText.rounded(learning))") }
         if !roles.isEmpty, absent > 0 {
-            parts.append("not a member for \(Figures.duration(absent))")
+            parts.append("not a member for \(SpanText.rounded(absent))")
         }
         return parts.joined(separator: ", ")
     }

@@ -60,12 +60,12 @@ extension HTMLReport {
 
     /// The sentence of the violation is the headline of a report, so only the board shows it here.
     func violation(isLive: Bool = false) -> String {
-        let findings = self.report.outcome.findings
+        let findings = self.report.outcome.violations
         guard let first = findings.first else { return "" }
         var content =
-            "<div class=\"panel\"><div class=\"story\"><p>\(self.sentence(isLive ? first.sentence : first.kind))</p>"
+            "<div class=\"panel\"><div class=\"story\"><p>\(Self.text(isLive ? first.sentence : first.name))</p>"
         if !first.detail.isEmpty {
-            content += "<p class=\"soft\">\(self.sentence(first.detail))</p>"
+            content += "<p class=\"soft\">\(Self.text(first.detail))</p>"
         }
         let scene = WitnessScene(first, in: self.report.history)
         if let scene { content += self.explanation(scene) }
@@ -73,10 +73,10 @@ extension HTMLReport {
         if let scene { content += self.picture(scene) }
         content += "</div>"
         if let scene { content += self.witnessTable(scene) }
-        if first.kind == "exclusive" { content += self.exclusivityWitness() }
+        if first.kind == .exclusive { content += self.exclusivityWitness() }
         if findings.count > 1 {
             let others = findings.dropFirst().prefix(20)
-                .map { "<p>\(Self.text($0.kind)): \(self.sentence($0.explanation))</p>" }.joined()
+                .map { "<p>\(Self.text($0.name)): \(Self.text($0.explanation))</p>" }.joined()
             let omitted = findings.count - 1 - min(20, findings.count - 1)
             let more =
                 omitted > 0 ? "<p>… and \(Figures.count(omitted)) more in verdict.json.</p>" : ""
@@ -121,7 +121,7 @@ extension HTMLReport {
         guard isForward || isBackward else { return "" }
         let (early, late) = isForward ? (one, other) : (other, one)
         let (first, second) = isForward ? ("A", "B") : ("B", "A")
-        let distance = Figures.duration(late.call - early.ret)
+        let distance = SpanText.rounded(late.call - early.ret)
         var text = "\(first) returned \(distance) before \(second) was called"
         text += ", so \(first) must be ordered before \(second)."
         if early.isEvidence, late.isEvidence, late.revision < early.revision {
@@ -164,7 +164,7 @@ extension HTMLReport {
             let end = last.effectiveEnd
         else { return nil }
         return "The previous fault, #\(self.report.number(of: last)) \(last.title), ended "
-            + "\(Figures.duration(time - end)) earlier."
+            + "\(SpanText.rounded(time - end)) earlier."
     }
 
     private func witnessTable(_ scene: WitnessScene) -> String {
@@ -172,11 +172,12 @@ extension HTMLReport {
         let text = OperationText(history: history)
         let rows = scene.witness.enumerated().map { position, id in
             let operation = history.operations[id]
-            let end = operation.ret == .max ? "never" : self.report.clock.moment(operation.ret)
+            let end =
+                operation.ret == .max ? "never" : self.report.clock.preciseMoment(operation.ret)
             return """
                 <tr><th scope="row" class="letter">\(WitnessDrawing.letter(position))</th>\
                 <td class="num">\(id)</td><td class="nw">\(Self.text(text.route(operation)))</td>\
-                <td class="nw">\(self.report.clock.moment(operation.call))\
+                <td class="nw">\(self.report.clock.preciseMoment(operation.call))\
                 <small>returned \(end)</small></td><td class="mid">\(Self.text(text.request(operation)))</td>\
                 <td class="mid">\(Self.text(text.answer(operation)))</td>\
                 <td class="num">\(operation.term)</td></tr>

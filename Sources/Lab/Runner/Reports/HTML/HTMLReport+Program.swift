@@ -1,3 +1,4 @@
+import Histories
 import Verdicts
 
 extension HTMLReport {
@@ -32,7 +33,7 @@ extension HTMLReport {
         let rows = events.prefix(Self.rowLimit).map { event in
             let number = event.endsProcess ? nil : event.number.map { " \($0)" }
             return
-                "<tr><td class=\"nw\">\(self.report.clock.moment(event.time))</td><td>\(Self.text(event.instance))</td>"
+                "<tr><td class=\"nw\">\(self.report.clock.preciseMoment(event.time))</td><td>\(Self.text(event.instance))</td>"
                 + "<td class=\"wide\">\(event.kind.rawValue) <code>\(Self.text(event.text))\(number ?? "")</code></td></tr>"
         }
         return Self.table(

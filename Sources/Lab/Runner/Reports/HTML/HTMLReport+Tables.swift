@@ -19,7 +19,7 @@ extension HTMLReport {
                 <td class="nw">\(Self.text(expectation.expected))</td>\
                 <td>\(Self.text(expectation.observed))</td>\
                 <td>\(Self.text(expectation.evidence))</td>\
-                <td class="long soft">\(self.sentence(sentence))</td></tr>
+                <td class="long soft">\(Self.text(sentence))</td></tr>
                 """
         }
         if rows.isEmpty { return "" }
@@ -38,7 +38,7 @@ extension HTMLReport {
     func remarks() -> String {
         // Without faults, there is no outage table for its notes.
         let remarks =
-            self.report.judgement.remarks.map(self.report.clock.rebased)
+            self.report.judgement.remarks
             + (self.report.faults.isEmpty ? self.report.outageNotes : [])
         if remarks.isEmpty { return "" }
         return Self.section("remarks", "Remarks", lead: "", Self.paragraphs(remarks))
@@ -60,7 +60,7 @@ extension HTMLReport {
             "doubts",
             "Inconclusive results",
             lead: "These problems limit the conclusions that this run supports.",
-            Self.paragraphs(doubts.map(self.report.clock.rebased))
+            Self.paragraphs(doubts)
         )
     }
 
@@ -152,7 +152,7 @@ extension HTMLReport {
         else {
             return "<span class=\"soft\">\(Self.text(self.words.newLeader(outage)))</span>"
         }
-        return "\(Figures.duration(after))<small>\(Self.text(member)), term \(term)</small>"
+        return "\(SpanText.rounded(after))<small>\(Self.text(member)), term \(term)</small>"
     }
 
     /// A length with a bar that compares it with the longest one of the table.

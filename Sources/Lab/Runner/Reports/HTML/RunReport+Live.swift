@@ -1,19 +1,20 @@
+package import Checkers
 import Basics
 import Faults
 package import Histories
-package import Verdicts
+import Verdicts
 
 extension RunReport {
 
     /// A report on a history that is still growing, up to the time `now`; it runs no checker.
     ///
     /// `finding` is the violation that the online check has found in this history.
-    package init(growing history: History, now: Int64, finding: Finding?) {
+    package init(growing history: History, now: Int64, finding: Violation?) {
         var history = history
         history.events.append(LabEvent(time: now, name: "now"))
         // A request in flight would be drawn as a timeout. A witness names operations by position.
         if finding == nil { history.operations.removeAll { $0.ret == .max && $0.error == 0 } }
-        let outcome = CheckOutcome(findings: finding.map { [$0] } ?? [])
+        let outcome = CheckOutcome(violations: finding.map { [$0] } ?? [])
         self.init(
             Judgement(course: RunCourse(of: history), outcome: outcome),
             details: RunDetails()
@@ -28,7 +29,7 @@ extension RunReport {
         var live = self
         live.faultNumbers = [:]
         let page = HTMLReport(live)
-        let isLoading = self.timeline.phases.last?.name == "load"
+        let isLoading = self.timeline.phases.last?.event == .load
         let faults = self.clusterOutages.suffix(HTMLReport.rowLimit).map { outage -> JSONText in
             let fault = self.faults[outage.fault]
             // The history lacks the start of an older fault, and so its figures.

@@ -77,18 +77,20 @@ struct FormerVerdict: Decodable {
     ///
     /// What the checkers find is found again, if it is still there.
     var known: CheckOutcome {
-        let found = Checkers.Violation.Kind.allCases.map(\.rawValue) + Self.foundAgain
+        let violations = self.violations.map {
+            Checkers.Violation(name: $0.kind, sentence: $0.sentence)
+        }
         return CheckOutcome(
-            findings: self.violations.filter { !found.contains($0.kind) }.map {
-                Finding(kind: $0.kind, sentence: $0.sentence, witness: [])
+            violations: violations.filter {
+                $0.kind == .other && !Self.foundAgain.contains($0.name)
             },
-            undecided: self.undecided
+            undecided: self.undecided.map { Undecided(.unspecified, $0) }
         )
     }
 
     /// Names that former versions gave to what the checkers found.
     private static let foundAgain = [
-        "members-differ", "linearizability", "acknowledged-writes", "watch-guarantees",
+        "linearizability", "acknowledged-writes", "watch-guarantees",
         "lease-guarantees",
     ]
 

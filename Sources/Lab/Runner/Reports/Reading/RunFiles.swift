@@ -172,7 +172,7 @@ package struct RunFiles: Sendable {
     /// the directory has none, because names are what a history says.
     private func log(of member: String, in history: History) -> (lines: [String], omitted: Int) {
         // A log may quote the keys of the snapshot.
-        guard !history.header.contains(where: { $0.name == "privateData" }) else { return ([], 0) }
+        guard history[.privateData] == nil else { return ([], 0) }
         guard !member.contains("/"),
             let file = FileHandle(forReadingAtPath: "\(self.path)/logs/\(member).log")
         else { return ([], 0) }

@@ -1,3 +1,4 @@
+import Checkers
 package import Histories
 package import Verdicts
 
@@ -21,8 +22,11 @@ package struct RunRecord: Sendable {
         self.isHeld = recorded != nil
         if let unknown = recorded?.unknown, !unknown.isEmpty {
             self.known.undecided.append(
-                "This version does not support some of the run's expectations: "
-                    + "\(unknown.joined(separator: ", "))."
+                Undecided(
+                    .incompleteHistory,
+                    "This version does not support some of the run's expectations: "
+                        + "\(unknown.joined(separator: ", "))."
+                )
             )
         }
     }
@@ -39,7 +43,10 @@ package struct RunRecord: Sendable {
             self.known = former.known
         } else if !self.details.id.isEmpty {
             self.known.undecided.append(
-                "The run ended without a verdict. Only its recorded history was checked."
+                Undecided(
+                    .incompleteHistory,
+                    "The run ended without a verdict. Only its recorded history was checked."
+                )
             )
         }
     }
@@ -52,32 +59,30 @@ package struct RunRecord: Sendable {
 extension RunDetails {
     /// What the header of a history says of its run.
     init(_ history: History) {
-        func value(_ name: String) -> String {
-            history.header.first { $0.name == name }?.value ?? ""
-        }
+        func value(_ key: HeaderKey) -> String { history[key] ?? "" }
         self.init()
-        self.id = value("run")
-        self.experiment = value("experiment")
-        self.rerunCommand = value("command")
-        self.seed = UInt64(value("seed")) ?? 0
-        self.cluster = value("cluster")
-        self.store = value("store")
-        self.security = value("security")
-        self.links = value("links")
-        self.lab = value("lab")
-        self.workload = value("workload")
-        self.startedAt = value("startedAt")
-        self.title = value("title")
-        self.description = value("description")
-        self.conditions = value("conditions")
-        self.data = value("data")
-        self.kubernetes = value("kubernetes")
-        for field in history.header where field.name.hasPrefix(Self.flagPrefix) {
-            self.flags[String(field.name.dropFirst(Self.flagPrefix.count))] = field.value
+        self.id = value(.run)
+        self.experiment = value(.experiment)
+        self.rerunCommand = value(.command)
+        self.seed = UInt64(value(.seed)) ?? 0
+        self.cluster = value(.cluster)
+        self.store = value(.store)
+        self.security = value(.security)
+        self.links = value(.links)
+        self.lab = value(.lab)
+        self.workload = value(.workload)
+        self.startedAt = value(.startedAt)
+        self.title = value(.title)
+        self.description = value(.description)
+        self.conditions = value(.conditions)
+        self.data = value(.data)
+        self.kubernetes = value(.kubernetes)
+        for field in history.header where field.name.hasPrefix(HeaderKey.flagPrefix) {
+            self.flags[String(field.name.dropFirst(HeaderKey.flagPrefix.count))] = field.value
         }
         self.electionBound = ElectionBound(
-            heartbeat: Int64(value("heartbeat-interval")) ?? 0,
-            timeout: Int64(value("election-timeout")) ?? 0
+            heartbeat: Int64(value(.heartbeatInterval)) ?? 0,
+            timeout: Int64(value(.electionTimeout)) ?? 0
         )
     }
 }

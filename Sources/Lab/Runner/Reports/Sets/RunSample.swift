@@ -64,6 +64,10 @@ package struct RunSample: Sendable, Codable {
     package var variant: [String] = []
     package var verdict: RunStatus
     package var sentence: String
+    /// The reason why it ended without a verdict.
+    package var failure: String?
+    /// Whether it was stopped at its time limit.
+    package var isOverdue: Bool?
     package var reproduce = ""
     package var experiment = ""
     package var cluster = ""
@@ -114,6 +118,11 @@ package struct RunSample: Sendable, Codable {
     package init(verdict: RunStatus, sentence: String) {
         self.verdict = verdict
         self.sentence = sentence
+    }
+
+    package init(failure: String) {
+        self.init(verdict: .inconclusive, sentence: "Inconclusive: The run failed: \(failure)")
+        self.failure = failure
     }
 
     /// Reads `verdict.json`, or checks the history again if that file is missing or from an older version.
@@ -191,7 +200,7 @@ private struct VerdictFile: Decodable {
                 "links": self.links,
                 "zones": zones?.joined(separator: ", "), "conditions": self.conditions,
                 "data": self.data,
-                "Kubernetes": self.kubernetes, "client timeout": Figures.duration(timeout),
+                "Kubernetes": self.kubernetes, "client timeout": SpanText.rounded(timeout),
             ]
             return all.compactMapValues { $0 == "" ? nil : $0 }
         }

@@ -1,3 +1,4 @@
+import Faults
 import Foundation
 import Verdicts
 
@@ -109,7 +110,7 @@ struct SetPage {
 
     private static func time(_ measure: FaultMeasure, of row: SetReport.Row) -> String {
         guard let times = row.measures[measure.rawValue] else { return "<td>-</td>" }
-        func text(_ time: Int64) -> String { "\(Figures.seconds(time)) s" }
+        func text(_ time: Int64) -> String { "\(SpanText.seconds(time)) s" }
         return "<td>\(text(times.median))\(times.count == row.count ? "" : " (\(times.count))")"
             + "<small>p90 \(text(times.p90))<br>max \(text(times.max))</small></td>"
     }

@@ -1,3 +1,4 @@
+import Faults
 import Verdicts
 
 /// The words with which a set opens.
@@ -115,7 +116,7 @@ extension SetReport {
     private func figure(_ measure: SetOverview.Measure, of variant: Int) -> String {
         guard let values = self.overview.measures[variant][measure] else { return "-" }
         switch measure {
-        case .failover, .latencyP50, .latencyP99: return Figures.duration(values.median)
+        case .failover, .latencyP50, .latencyP99: return SpanText.rounded(values.median)
         case .failedRequests: return "\(Figures.fixed(Double(values.median) / 1e4, 1))%"
         case .needlessElections:
             let total = values.samples.reduce(0) { $0 + Int($1 / 1_000_000) }

@@ -1,3 +1,4 @@
+import Faults
 import Foundation
 import TerminalText
 import Verdicts
@@ -143,7 +144,7 @@ extension SetReport {
             let own = found.filter { [$0.slower, $0.faster] == pair }
             let lines = own.map(\.fault).distinct.map { fault in
                 let parts = own.filter { $0.fault == fault }.map {
-                    "\($0.measure.title) +\(Figures.seconds($0.difference)) s"
+                    "\($0.measure.title) +\(SpanText.seconds($0.difference)) s"
                 }
                 return "\(fault): \(parts.joined(separator: ", "))"
             }
@@ -252,7 +253,7 @@ extension SetReport.Row {
     fileprivate var cells: [String] {
         FaultMeasure.tabulated.map { measure in
             guard let times = self.measures[measure.rawValue] else { return "-" }
-            return [times.median, times.p90, times.max].map(Figures.seconds).joined(separator: "/")
+            return [times.median, times.p90, times.max].map(SpanText.seconds).joined(separator: "/")
                 + (times.count == self.count ? "" : " (\(times.count))")
         }
     }

@@ -1,3 +1,4 @@
+import Checkers
 import Basics
 import Clusters
 import EtcdAPI
@@ -71,7 +72,7 @@ final class SpaceGuard: Sendable {
             stop.cancel()
             for poll in polls { poll.cancel() }
             if let (reason, advice) = self.problem {
-                session.recorder.doubt("The load stopped early, because \(reason).")
+                session.recorder.doubt(.environment, "The load stopped early, because \(reason).")
                 for line in "load stopped: \(reason); \(advice)".split(separator: "\n") {
                     session.printer.say(String(line))
                 }

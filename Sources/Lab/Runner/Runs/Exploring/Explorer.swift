@@ -142,9 +142,7 @@ package struct Explorer: Sendable {
         var sample =
             finished
             ?? RunSample(
-                verdict: .inconclusive,
-                sentence:
-                    "\(ChildRun.failurePrefix)it took more than \(SpanText.print(Self.runLimit))"
+                failure: "it took more than \(SpanText.print(Self.runLimit))"
             )
         if sample.directory == nil { sample.sentence += " (seed \(seed))" }
         try FindingFolder.deleteData(ofRun: child.path)

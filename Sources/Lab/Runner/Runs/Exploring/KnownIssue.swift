@@ -1,3 +1,4 @@
+import Checkers
 import Histories
 
 /// An issue of etcd whose symptom a violation resembles.
@@ -24,8 +25,7 @@ struct KnownIssue: Sendable {
 
     init?(resembling context: ViolationContext) {
         guard
-            let store = context.history.header.first(where: { $0.name == "store" })?.value
-                .wholeMatch(of: /etcd 3\.(\d+)\.(\d+)/),
+            let store = context.history[.store]?.wholeMatch(of: /etcd 3\.(\d+)\.(\d+)/),
             let minor = Int(store.1), let patch = Int(store.2),
             let issue = Self.all.first(where: {
                 ($0.fixes.isEmpty || patch < $0.fixes.dropFirst(max(0, minor - 4)).first ?? 0)
@@ -58,21 +58,21 @@ struct KnownIssue: Sendable {
             $0.isInData && $0.hasCrash && !$0.history.hasUsers
         },
         Self(20418, "a linearizable read is stale after a pause", fixes: [42, 28, 9]) {
-            $0.isKind("stale-read") && $0.hasStall && !$0.hasCrash && !$0.history.hasUsers
+            $0.isKind(.staleRead) && $0.hasStall && !$0.hasCrash && !$0.history.hasUsers
         },
         Self(15247, "a stalled leader revokes renewed leases", fixes: [31, 13]) {
-            $0.isKind("lease-early-expiry") && $0.hasStall
+            $0.isKind(.leaseEarly) && $0.hasStall
         },
         Self(15220, "a progress notification is out of order with events", fixes: [25, 8]) {
-            $0.isKind("watch-bookmarkable", "watch-revision") && $0.mentions("progress")
+            ($0.isKind(.watchBookmarkable) || $0.finding.feature == .staleProgress)
                 && !$0.missesDeletion
         },
         Self(15271, "a watch repeats events after a snapshot", fixes: [25, 8]) {
-            ($0.isKind("watch-unique", "watch-ordered")
-                || $0.mentions("kept all of its pending events")) && $0.hasSnapshot
+            ($0.isKind(.watchUnique, .watchOrdered) || $0.finding.feature == .needlessCancellation)
+                && $0.hasSnapshot
         },
         Self(20221, "a watch on a future revision gets earlier events", fixes: [38, 22, 2]) {
-            $0.isKind("watch-resumable") && $0.mentions("before its start") && $0.hasSnapshot
+            $0.finding.feature == .earlyEvent && $0.hasSnapshot
         },
         Self(18089, "a watch misses a deletion at the compaction revision", fixes: [34, 16]) {
             $0.missesDeletion

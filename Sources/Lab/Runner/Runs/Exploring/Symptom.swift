@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 import Reports
@@ -23,43 +24,35 @@ package struct Symptom: Sendable {
     /// Later violations may follow from those, as may those of watches, leases and locks from wrong data.
     /// A cluster that hangs violates nothing, but has a symptom too.
     package static func all(ofRun path: String) throws -> [Symptom] {
-        let judgement = try RunFiles(path: path).report().judgement
-        let clock = LoadClock(judgement.course)
-        return Self.all(in: judgement).map {
-            var symptom = $0
-            (symptom.sentence, symptom.detail) = (
-                clock.rebased($0.sentence), clock.rebased($0.detail)
-            )
-            return symptom
-        }
+        Self.all(in: try RunFiles(path: path).report().judgement)
     }
 
     private static func all(in judgement: Judgement) -> [Symptom] {
-        let findings = judgement.outcome.findings
-        var symptoms = findings.filter { $0.kind == "member-crash" }.prefix(1).map {
+        let findings = judgement.outcome.violations
+        var symptoms = findings.filter { $0.kind == .memberCrash }.prefix(1).map {
             Symptom(
-                kind: $0.kind,
+                kind: $0.name,
                 sentence: $0.sentence,
                 detail: $0.detail,
                 signature: "crash: \(Self.signature(of: $0))"
             )
         }
-        let others = findings.filter { $0.kind != "member-crash" }
-        let independent = others.filter { [.members, .permissions].contains($0.subject) }
-        var subjects: Set<Finding.Subject> = []
-        for other in others.first(where: { $0.subject == .data }).map({ [$0] + independent })
+        let others = findings.filter { $0.kind != .memberCrash }
+        let independent = others.filter { [.members, .permissions].contains($0.kind.subject) }
+        var subjects: Set<Violation.Kind.Subject> = []
+        for other in others.first(where: { $0.kind.subject == .data }).map({ [$0] + independent })
             ?? others
         {
             let context = ViolationContext(of: other, in: judgement.course)
             let symptom = Symptom(
-                kind: other.kind,
+                kind: other.name,
                 sentence: other.sentence,
                 detail: other.detail,
                 signature: context.isDivergence && context.history.hasUsers
                     ? "inconsistent data under the workload users" : nil,
                 issue: KnownIssue(resembling: context)
             )
-            if symptom.issue != nil || subjects.insert(other.subject).inserted,
+            if symptom.issue != nil || subjects.insert(other.kind.subject).inserted,
                 !symptoms.contains(where: { $0.name == symptom.name })
             {
                 symptoms.append(symptom)
@@ -77,7 +70,7 @@ package struct Symptom: Sendable {
 
     static func all(ofRun path: String, _ sample: RunSample) throws -> [Symptom] {
         guard sample.verdict != .holds, sample.directory != nil else { return [] }
-        guard sample.sentence != ChildRun.overdueSentence else {
+        guard sample.isOverdue != true else {
             let sentence =
                 "The run was stopped after \(SpanText.print(Explorer.runLimit)). The store or the lab may have hung."
             return [Symptom(kind: "unfinished-run", sentence: sentence)]
@@ -85,16 +78,11 @@ package struct Symptom: Sendable {
         return try Self.all(ofRun: path)
     }
 
-    private static func signature(of crash: Finding) -> String {
-        let lines = crash.detail.split(separator: "\n").dropFirst().map {
-            $0.drop(while: \.isWhitespace)
-        }
+    private static func signature(of crash: Violation) -> String {
+        guard case .crash(let exit, let log) = crash.feature else { return "no message" }
+        let lines = log.map { $0.drop(while: \.isWhitespace) }
         guard let line = lines.first, line.contains(/(?i)panic|fatal|precondition|SIG[A-Z]+:/)
-        else {
-            return String(
-                crash.sentence.firstMatch(of: /(signal|exit status) \d+/)?.0 ?? "no message"
-            )
-        }
+        else { return exit }
         let message = (line.firstMatch(of: /"msg":"([^"]*)"/)?.1 ?? line).replacing(
             /[0-9a-fx]*[0-9][0-9a-fx]*/,
             with: "N"
@@ -104,20 +92,5 @@ package struct Symptom: Sendable {
             .first
         return String(message)
             + (line.contains("runtime error") ? frame.map { " in \($0)" } ?? "" : "")
-    }
-}
-
-extension Finding {
-    /// The part of the store's guarantees that it violates.
-    enum Subject { case data, watches, leases, locks, members, permissions }
-
-    var subject: Subject {
-        switch self.kind.prefix(while: { $0 != "-" }) {
-        case "watch" where self.kind != "watch-differs": .watches
-        case "lease": .leases
-        case "lock": .locks
-        case "member": .members
-        default: self.kind.hasSuffix("-right") ? .permissions : .data
-        }
     }
 }

@@ -1,17 +1,18 @@
+import Checkers
 import Faults
 import Histories
 import Verdicts
 
 /// The features of a violation and its run by which known issues are told apart.
 struct ViolationContext {
-    let finding: Finding
+    let finding: Violation
     let history: History
     /// The faults before the end of the witness, and the time of each member's last crash among them.
     private let faults: [Fault]
     private let crashes: [Int64]
     private let end: Int64
 
-    init(of finding: Finding, in course: RunCourse) {
+    init(of finding: Violation, in course: RunCourse) {
         let end = finding.witness.map { course.history.operations[$0].ret }.max() ?? .max
         let records = course.faults.filter { $0.requestedStart <= end && !$0.didNothing }
         self.end = end
@@ -23,33 +24,20 @@ struct ViolationContext {
         }
     }
 
-    func isKind(_ kinds: String...) -> Bool { kinds.contains(self.finding.kind) }
-    func mentions(_ words: String) -> Bool { self.finding.detail.contains(words) }
+    func isKind(_ kinds: Violation.Kind...) -> Bool { kinds.contains(self.finding.kind) }
 
-    var isInData: Bool { self.finding.subject == .data }
-    var isBehind: Bool {
-        self.isKind("stale-read", "write-in-the-past", "duplicate-revision", "lost-write")
-    }
+    var isInData: Bool { self.finding.kind.subject == .data }
+    var isBehind: Bool { self.isKind(.staleRead, .writeInThePast, .duplicateRevision, .lostWrite) }
     /// Members with different data give any of these, depending on the next request.
     var isDivergence: Bool {
         self.isBehind
-            || self.isKind(
-                "failed-took-effect",
-                "unexplained-revision",
-                "members-differ",
-                "wrong-answer"
-            )
-    }
-    var isGap: Bool {
-        self.isKind("watch-bookmarkable", "watch-resumable", "watch-atomic", "watch-reliable")
+            || self.isKind(.failedTookEffect, .unexplainedRevision, .membersDiffer, .wrongAnswer)
     }
     /// Whether a watch skipped a deletion at the revision of a compaction.
     var missesDeletion: Bool {
-        guard self.isGap,
-            let match = self.finding.detail.firstMatch(of: /the deletion of .*? at revision (\d+)/)
-        else { return false }
+        guard case .missedDeletion(let revision) = self.finding.feature else { return false }
         return self.history.operations.contains {
-            $0.kind == .compaction && $0.outcome != .fail && $0.argument == Int64(match.1)
+            $0.kind == .compaction && $0.outcome != .fail && $0.argument == revision
         }
     }
 
@@ -64,7 +52,7 @@ struct ViolationContext {
 
     /// Whether one of the last compactions before a crash, in small batches, was at a revision that only deleted keys.
     var hasCompactedDeletion: Bool {
-        guard self.history.header.contains(where: { $0.name.hasSuffix("compaction-batch-limit") })
+        guard !self.history.values(ofFlag: "compaction-batch-limit").isEmpty
         else { return false }
         // The last one may not have reached the member.
         let revisions = self.crashes.flatMap { time in

@@ -1,3 +1,4 @@
+import Checkers
 import LabPlatform
 import Workloads
 import ClusterModel
@@ -49,12 +50,18 @@ struct MembershipClient {
                 within: .seconds(10),
                 { await client.visit(member, changingPort: nil) }
             ) {
-                self.session.recorder.doubt("The member list of \(member.name) could not be read.")
+                self.session.recorder.doubt(
+                    .noFinalRead,
+                    "The member list of \(member.name) could not be read."
+                )
             }
         }
         guard self.session.experiment.workload.changesMembers == true else { return }
         if self.present.isEmpty, self.removed.isEmpty {
-            self.session.recorder.doubt("No membership change of the workload succeeded.")
+            self.session.recorder.doubt(
+                .tooFewOperations,
+                "No membership change of the workload succeeded."
+            )
         }
         self.session.recorder.note(
             "the member lists were checked against \(Figures.quantity(self.removed.count, "removal")) of a learner"
@@ -76,11 +83,10 @@ struct MembershipClient {
             self.session.board.snapshot.finding == nil,
             (try? await self.supervision.client.status()[member.name]?.process.pid) == process
         {
-            let finding = Finding(
-                kind: "member-list",
+            let finding = Violation(
+                .memberList,
                 sentence: "The member list of \(member.name) is wrong.",
-                detail: "After a linearizable read, it \(problem).",
-                witness: []
+                detail: "After a linearizable read, it \(problem)."
             )
             self.session.recorder.record(finding)
             self.session.board.violated(finding)

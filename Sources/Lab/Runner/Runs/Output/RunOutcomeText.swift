@@ -75,6 +75,6 @@ package enum RunOutcomeText {
     }
 
     private static func span(_ nanoseconds: Int64) -> String {
-        Figures.duration(max(0, nanoseconds))
+        SpanText.rounded(max(0, nanoseconds))
     }
 }

@@ -46,7 +46,7 @@ package struct RunProgress: Sendable, Equatable {
         let isViolated = self.board.violation != nil
         let throughput = "\(Int(self.operationsPerSecond.rounded())) op/s"
         let parts: [String?] = [
-            "\(Self.seconds(self.elapsed))/\(Self.seconds(self.duration)) \(self.board.phase)",
+            "\(Self.seconds(self.elapsed))/\(Self.seconds(self.duration)) \(self.board.phase.rawValue)",
             isViolated ? "VIOLATION FOUND" : nil,
             omitted.contains(.term) ? leader : "\(leader) term \(self.board.term)",
             active.isEmpty ? "no fault" : active,

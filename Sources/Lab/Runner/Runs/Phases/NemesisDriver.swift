@@ -1,3 +1,4 @@
+import Checkers
 import Clusters
 import Faults
 import Histories
@@ -91,7 +92,7 @@ final class NemesisDriver: Sendable {
                 let sentence =
                     "The fault \"\(record.fault)\" may have taken effect only after \(member) had finished \(condition); use more data, or a crash point."
                 self.recorder.record(NoteEvent(text: sentence, lateFault: record.id))
-                if !step.isOptional { self.doubt(sentence) }
+                if !step.isOptional { self.doubt(.faultNotVerified, sentence) }
             }
             if let duration = step.duration {
                 await self.awaitEnd(of: record, after: duration, start: start)
@@ -99,7 +100,10 @@ final class NemesisDriver: Sendable {
             return
         }
         guard !step.isOptional else { return self.skip(step, because: "its condition was not met") }
-        self.doubt("The condition \"\(condition)\" of the fault \"\(step.fault)\" was not met.")
+        self.doubt(
+            .faultNotInjected,
+            "The condition \"\(condition)\" of the fault \"\(step.fault)\" was not met."
+        )
     }
 
     /// Keeps the planned pause between the recovery from one step and the start of the next.
@@ -114,6 +118,7 @@ final class NemesisDriver: Sendable {
             guard await self.awaitRecovery() else {
                 if !self.board.endsEarly, !Task.isCancelled {
                     self.doubt(
+                        .noRecovery,
                         "The cluster did not recover from \"\(step.fault)\"."
                     )
                     for later in self.schedule.steps.dropFirst(index + 1) {
@@ -181,6 +186,7 @@ final class NemesisDriver: Sendable {
             return false
         }
         self.doubt(
+            .harnessDelay,
             "The test harness delayed the fault \"\(step.fault)\" at"
                 + " \(SpanText.print(step.at)) past the end of the load, because earlier faults"
                 + " overran."
@@ -226,6 +232,7 @@ final class NemesisDriver: Sendable {
             full - self.recorder.clock.origin > end - duration
         {
             self.doubt(
+                .faultNotVerified,
                 "The load ends before \"full-quota\" does, because filling the database took time; set sequential: true."
             )
         }
@@ -278,6 +285,7 @@ final class NemesisDriver: Sendable {
 
     private func doubt(_ step: ScheduledFault, _ error: any Error) {
         self.doubt(
+            .faultNotInjected,
             "The fault \"\(step.fault)\" at \(SpanText.print(step.at)) could not be injected: \(error)."
         )
     }
@@ -302,11 +310,11 @@ final class NemesisDriver: Sendable {
             for record in records { await self.events.take(record) }
             let aimed = records.filter { $0.fault.crashPoint?.group != nil }
             if !aimed.isEmpty, aimed.allSatisfy(\.missedItsPoint) {
-                self.doubt("No crash point of the shipped groups was reached.")
+                self.doubt(.faultNotVerified, "No crash point of the shipped groups was reached.")
             }
             return try await self.startMembersLeftDown(by: records)
         } catch {
-            self.doubt("The faults could not be healed: \(error).")
+            self.doubt(.faultNotHealed, "The faults could not be healed: \(error).")
             return false
         }
     }
@@ -334,7 +342,10 @@ final class NemesisDriver: Sendable {
             do {
                 try await self.client.send(.start(members: [process.member]))
             } catch {
-                self.doubt("The lab could not restart \(process.member): \(error).")
+                self.doubt(
+                    .faultNotHealed,
+                    "The lab could not restart \(process.member): \(error)."
+                )
                 areStarted = false
             }
         }
@@ -342,8 +353,8 @@ final class NemesisDriver: Sendable {
     }
 
     /// Makes the run doubtful, and says why where it is watched.
-    private func doubt(_ sentence: String) {
-        self.recorder.doubt(sentence)
+    private func doubt(_ reason: Undecided.Reason, _ sentence: String) {
+        self.recorder.doubt(reason, sentence)
         self.session.printer.say(sentence)
     }
 }

@@ -1,3 +1,4 @@
+import Checkers
 import Clusters
 import ClusterModel
 import Faults
@@ -71,7 +72,7 @@ struct RunPhases: Sendable {
         }
         let isCertain =
             changes.allSatisfy { $0.outcome == .effective }
-            && self.session.recorder.inspect { $0.events(of: DoubtEvent.self).isEmpty }
+            && self.session.recorder.inspect { $0.events(of: Undecided.self).isEmpty }
         return changes.isEmpty || !isCertain
             || self.supervision?.roster.access.cluster.profile != nil
             ? nil : self.supervision.map(MembershipClient.init)
@@ -138,6 +139,6 @@ struct RunPhases: Sendable {
             failed.isEmpty
             ? "no linearizable read succeeded through \(silent.joined(separator: ", ")) within \(finale.recoveryMax / 1_000_000_000) s after all faults were healed"
             : "\(failed.joined(separator: ", ")) exited and stayed down"
-        self.session.recorder.doubt("The cluster did not recover: \(reason).")
+        self.session.recorder.doubt(.noRecovery, "The cluster did not recover: \(reason).")
     }
 }

@@ -1,3 +1,4 @@
+import Checkers
 import Basics
 package import ClusterModel
 import Clusters
@@ -76,47 +77,27 @@ package struct RunSession: Sendable {
         let text = experiment.resolvedText(schedule: script.schedule, seed: facts.seed)
         try Files.writeAtomically(Array(text.utf8), to: directory.experiment)
         let clock = RunClock()
-        var header: [LabEvent.Field] = [
-            .init("run", directory.id),
-            .init("experiment", experiment.name),
-            .init("seed", "\(facts.seed)"),
-            .init("cluster", facts.cluster),
-            .init("store", facts.store),
-            .init("security", facts.security),
-            .init("workload", experiment.workload.kinds.map(\.rawValue).joined(separator: "+")),
-            .init("reads", experiment.workload.reads.rawValue),
-            .init("clients", "\(experiment.clients)"),
-            .init("rate", experiment.rateText),
-            .init("startedAt", ISO8601DateFormatter().string(from: Date())),
-            .init("command", facts.command),
-            .init("lab", Release.text),
-            experiment.held.field,
-            .init("epoch", "\(clock.epoch)"),
-        ]
-        header += facts.settings
-        header += [LabEvent.Field].present([
-            "title": experiment.title, "description": experiment.summary,
-            "clientTimeout": experiment.clientTimeout,
+        let header = HeaderKey.fields([
+            .run: directory.id, .experiment: experiment.name, .seed: "\(facts.seed)",
+            .cluster: facts.cluster, .store: facts.store, .security: facts.security,
+            .workload: experiment.workload.kinds.map(\.rawValue).joined(separator: "+"),
+            .reads: experiment.workload.reads.rawValue,
+            .clients: "\(experiment.clients)", .rate: experiment.rateText,
+            .startedAt: ISO8601DateFormatter().string(from: Date()),
+            .command: facts.command, .lab: Release.text, .epoch: "\(clock.epoch)",
+            .title: experiment.title, .description: experiment.summary,
+            .clientTimeout: experiment.clientTimeout.map { "\($0)" },
+            .program: experiment.programs.isEmpty
+                ? nil : experiment.programs.map(\.text).joined(separator: "; "),
+            .dependencies: facts.dependencies.headerValue,
+            .apiservers: facts.apiservers.headerValue,
+            .lacks: facts.lacks.map(\.rawValue).headerValue, .prefix: facts.prefix,
+            .links: facts.links,
         ])
-        if !experiment.programs.isEmpty {
-            header.append(.init("program", experiment.programs.map(\.text).joined(separator: "; ")))
-        }
-        if !facts.dependencies.isEmpty {
-            header.append(.init("dependencies", facts.dependencies.joined(separator: " ")))
-        }
-        if !facts.apiservers.isEmpty {
-            header.append(.init("apiservers", facts.apiservers.joined(separator: " ")))
-        }
-        if !facts.lacks.isEmpty {
-            header.append(
-                .init(History.lacksField, facts.lacks.map(\.rawValue).joined(separator: " "))
-            )
-        }
         self.recorder = try RunRecorder(
             path: directory.history,
             clock: clock,
-            header: header + (facts.prefix.map { [.init("prefix", $0)] } ?? [])
-                + (facts.links.map { [LabEvent.Field("links", $0)] } ?? []),
+            header: header + [experiment.held.field] + facts.settings,
             members: script.members + facts.apiservers,
             workload: experiment.workload.workload(
                 clients: experiment.clients,
@@ -248,7 +229,7 @@ package struct RunSession: Sendable {
     }
 
     package func enter(_ phase: RunPhase) {
-        self.board.enter(phase.rawValue)
+        self.board.enter(phase)
         self.recorder.record(phase)
     }
 

@@ -1,3 +1,4 @@
+import Checkers
 import Platform
 import ClusterCommands
 package import ClusterModel
@@ -121,7 +122,7 @@ package struct RunSupervision: Sendable {
                 ),  // On a busy machine, the subtracted time of the member may be too long.
                 measured + .milliseconds(10) >= configured * 0.8
             else {
-                self.session.recorder.doubt("\(subject) is not in force.")
+                self.session.recorder.doubt(.faultNotVerified, "\(subject) is not in force.")
                 continue
             }
             self.session.recorder.record(
@@ -150,7 +151,7 @@ package struct RunSupervision: Sendable {
                 since: start
             )
         } catch {
-            recorder.doubt("The supervisor's delays could not be retrieved: \(error).")
+            recorder.doubt(.labFailure, "The supervisor's delays could not be retrieved: \(error).")
         }
     }
 }

@@ -84,7 +84,7 @@ extension Experiment {
         let sync = max(.milliseconds(100), (cluster.syncTime ?? .zero) * 3)
         var events = ["kill", "stop", "pause", "blackhole", "isolate"].map { "\($0) @leader" }
         events += cluster.zoneNames.map { "kill @zone:\($0)" }
-        events.append("slow-disk @leader \(Quantity.text(of: sync))")
+        events.append("slow-disk @leader \(SpanText.whole(sync))")
         events += cluster.members.map { "restart \($0.name)" }
         return events + [
             "replace @any", "defrag @all", "backup backup.db",

@@ -1,3 +1,4 @@
+import Checkers
 import ClusterModel
 import Clusters
 import Faults
@@ -75,7 +76,8 @@ struct ProgramRun: Sendable {
                 continue
             }
             self.session.recorder.doubt(
-                "\(name) did not stay ready for \(Quantity.text(of: Self.stableTime)) after the last heal; see logs/\(name).log."
+                .noRecovery,
+                "\(name) did not stay ready for \(SpanText.whole(Self.stableTime)) after the last heal; see logs/\(name).log."
             )
         }
         await self.stop()

@@ -1,3 +1,4 @@
+import Checkers
 import ClusterModel
 import Clusters
 import LabPlatform
@@ -81,6 +82,7 @@ final class ServiceJournal: Sendable {
         }
         guard count <= Service.linesMax else {
             return self.session.recorder.doubt(
+                .incompleteHistory,
                 "The program printed more than \(Figures.count(Service.linesMax)) lines for the lab, and the rest were not checked."
             )
         }
@@ -111,6 +113,7 @@ final class ServiceJournal: Sendable {
                 event.number != 0 || self.session.board.snapshot.loadStart != nil
             {
                 self.session.recorder.doubt(
+                    .environment,
                     "The dependency \(name) ended with \(event.text); see logs/\(name).log."
                 )
             }
@@ -150,7 +153,7 @@ final class ServiceJournal: Sendable {
         }
         if event.violates(exitStatus: expected) {
             self.session.board.violated(
-                Finding(kind: "exitStatus", sentence: "\(name) failed.", witness: [])
+                Violation(.exitStatus, sentence: "\(name) failed.")
             )
         }
     }

@@ -4,7 +4,6 @@ import ClusterModel
 import Clusters
 import Faults
 import Histories
-import Reports
 
 extension ClusterSpec {
     /// The header fields for the store flags, automatic compaction, and the Raft timing if all members share it.
@@ -24,7 +23,7 @@ extension ClusterSpec {
             for flag in member.flags { flags["\(member.name):\(flag.name)"] = flag.value }
         }
         var fields = flags.sorted { $0.key < $1.key }.map {
-            LabEvent.Field(RunDetails.flagPrefix + $0.key, $0.value)
+            LabEvent.Field(HeaderKey.flagPrefix + $0.key, $0.value)
         }
         func settings(_ name: String) -> [String?] {
             let variable = ResolvedMember.variable(for: name)
@@ -50,15 +49,14 @@ extension ResolvedCluster {
     /// The header fields for its zones, conditions and initial data.
     var headerFields: [LabEvent.Field] {
         let zones = self.members.compactMap { member in member.zone.map { "\(member.name)=\($0)" } }
-        return .present([
-            "zones": zones.isEmpty ? nil : zones.joined(separator: " "),
-            "conditions": self.conditionsText, "data": self.data?.text,
-            "privateData": self.hasPrivateData,
-            "kubernetes": self.kubernetes.map {
+        return HeaderKey.fields([
+            .zones: zones.headerValue, .conditions: self.conditionsText, .data: self.data?.text,
+            .privateData: self.hasPrivateData ? "yes" : nil,
+            .kubernetes: self.kubernetes.map {
                 "\($0.topology.rawValue) etcd, \(Figures.quantity($0.ports.count, "apiserver"))"
             },
-            "components": self.kubernetes == nil ? nil : self.componentNames.joined(separator: " "),
-            "controllerLease": self.kubernetes?.controllerLease,
+            .components: self.componentNames.headerValue,
+            .controllerLease: self.kubernetes?.controllerLease,
         ])
     }
 }

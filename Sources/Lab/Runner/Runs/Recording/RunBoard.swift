@@ -1,3 +1,4 @@
+package import Checkers
 package import Faults
 import Platform
 import Synchronization
@@ -6,8 +7,7 @@ package import Verdicts
 /// What is going on in a run right now, for the progress line and for deciding.
 package final class RunBoard: Sendable {
     package struct Snapshot: Sendable, Equatable {
-        /// The part of the run: setup, load, recovery or final.
-        package var phase = "setup"
+        package var phase = RunPhase.setup
         /// Who leads; empty while nobody does.
         package var leader = ""
         /// The newest term seen.
@@ -15,7 +15,7 @@ package final class RunBoard: Sendable {
         /// The faults that have begun, by number, each in its newest state.
         package var faults: [FaultRecord] = []
         /// The first violation the online check found.
-        package var finding: Finding?
+        package var finding: Violation?
         /// The reason why the online check has stopped.
         package var checkProblem: String?
         /// The online check has seen the operations that returned by this time of the run's clock.
@@ -53,10 +53,10 @@ package final class RunBoard: Sendable {
 
     package var snapshot: Snapshot { self.state.withLock { $0 } }
 
-    package func enter(_ phase: String) {
+    package func enter(_ phase: RunPhase) {
         self.state.withLock {
             $0.phase = phase
-            if phase == "load" { $0.loadStart = MonotonicClock.now() }
+            if phase == .load { $0.loadStart = MonotonicClock.now() }
         }
     }
 
@@ -102,7 +102,7 @@ package final class RunBoard: Sendable {
     /// Admits a command from the live board, until `endCommand`; false unless the load is running.
     package func beginCommand() -> Bool {
         self.state.withLock {
-            guard $0.phase == "load", !$0.endsEarly else { return false }
+            guard $0.phase == .load, !$0.endsEarly else { return false }
             $0.commands += 1
             return true
         }
@@ -114,7 +114,7 @@ package final class RunBoard: Sendable {
     package var endsEarly: Bool { self.state.withLock { $0.endsEarly } }
 
     /// Notes what the online check found; the first finding stays.
-    package func violated(_ finding: Finding) {
+    package func violated(_ finding: Violation) {
         self.state.withLock { $0.finding = $0.finding ?? finding }
     }
 }

@@ -1,3 +1,4 @@
+import Checkers
 import ClusterModel
 import Clusters
 import Faults
@@ -42,7 +43,9 @@ actor RunEvents {
             self.recorder.note("the supervisor's event stream ended: \(error)")
         }
         guard (try? await client.status()) == nil, !Task.isCancelled else { return }
-        if !mayEnd { self.recorder.doubt("The cluster's supervisor ended during the run.") }
+        if !mayEnd {
+            self.recorder.doubt(.labFailure, "The cluster's supervisor ended during the run.")
+        }
         self.board.loseSupervisor()
     }
 
@@ -66,7 +69,10 @@ actor RunEvents {
         case .roster(let cluster, let time):
             self.record(cluster, at: time - self.recorder.clock.origin)
             do { try self.roster.follow(cluster) } catch {
-                self.recorder.doubt("The clients could not follow a change of members: \(error).")
+                self.recorder.doubt(
+                    .labFailure,
+                    "The clients could not follow a change of members: \(error)."
+                )
             }
         case .restore(let restore):
             if let survivor = restore.survivor {
@@ -100,6 +106,7 @@ actor RunEvents {
         }
         if served > revision {
             self.recorder.doubt(
+                .restore,
                 "\(name) had served revision \(served), but formed its new cluster at revision \(revision)."
             )
         }
@@ -157,7 +164,10 @@ actor RunEvents {
         if event.kind == .unreachable, let detail = event.detail,
             self.losses.insert(detail).inserted
         {
-            self.recorder.doubt("The lab \(detail.hasSuffix(".") ? detail : detail + ".")")
+            self.recorder.doubt(
+                .environment,
+                "The lab \(detail.hasSuffix(".") ? detail : detail + ".")"
+            )
         }
         var change = MemberStateEvent(state, of: event.member)
         (change.pid, change.signal, change.detail) = (event.pid, event.signal, event.detail)

@@ -1,3 +1,4 @@
+import Checkers
 import Basics
 import EtcdAPI
 import Faults
@@ -235,7 +236,9 @@ package final class RunRecorder: Sendable {
         }
     }
 
-    func doubt(_ sentence: String) { self.record(DoubtEvent(text: sentence)) }
+    func doubt(_ reason: Undecided.Reason, _ sentence: String) {
+        self.record(Undecided(reason, sentence))
+    }
 
     package func note(_ sentence: String) { self.record(NoteEvent(text: sentence)) }
 

@@ -1,3 +1,4 @@
+package import Checkers
 package import Faults
 import Histories
 package import Verdicts
@@ -33,7 +34,7 @@ package struct RunSweeper {
     /// After a check without a finding, `passed` gets the time of the last request whose order was checked.
     ///
     /// - Throws: What keeps the file from being read, or the supervisor from answering.
-    package mutating func run(passed: (Int64) -> Void = { _ in }) async throws -> Finding? {
+    package mutating func run(passed: (Int64) -> Void = { _ in }) async throws -> Violation? {
         var orderDue = ContinuousClock.now + Self.pace.pauseMin
         var guaranteesDue = orderDue
         while (try? await Task.sleep(until: orderDue)) != nil {

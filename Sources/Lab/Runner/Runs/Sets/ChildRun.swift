@@ -5,9 +5,6 @@ import Verdicts
 
 /// One run of a set, in a `tern run` process of its own, whose memory and namespaces end with it.
 struct ChildRun {
-    static let failurePrefix = "Inconclusive: The run failed: "
-    static let overdueSentence = "Inconclusive: The run did not finish in time, and was stopped."
-
     let path: String
     /// Whether a run that exceeds its limit is judged by its partial history, and its files stay.
     var keepsOverdue = false
@@ -55,7 +52,8 @@ struct ChildRun {
             var sample = try RunSample(files)
             sample.directory = self.relativePath
             if isOverdue, sample.verdict == .inconclusive {
-                sample.sentence = Self.overdueSentence
+                sample.sentence = "Inconclusive: The run did not finish in time, and was stopped."
+                sample.isOverdue = true
             }
             try Files.remove(self.log)
             return sample
@@ -66,10 +64,7 @@ struct ChildRun {
         }
         let message = try MemberLog.lastLines(50, of: self.log).first { $0.hasPrefix("tern: ") }?
             .dropFirst(6)
-        return RunSample(
-            verdict: .inconclusive,
-            sentence: "\(Self.failurePrefix)\(message ?? "\(exit)")"
-        )
+        return RunSample(failure: "\(message ?? "\(exit)")")
     }
 
     func deleteFiles() throws { try [self.path, self.log].forEach(Files.remove) }

@@ -1,3 +1,4 @@
+import Checkers
 import ClusterModel
 import ClusterCommands
 import Faults

@@ -229,7 +229,7 @@ package struct SetRunner: Sendable {
         _ sample: RunSample,
         in directory: RunDirectory
     ) -> ControlError {
-        let reason = sample.sentence.trimmingPrefix(ChildRun.failurePrefix)
+        let reason = sample.failure ?? sample.sentence
         return ControlError(
             "\(title) failed: \(reason)\nthe results so far are in \(Screen.shortened(path: directory.path))"
         )

@@ -1,3 +1,4 @@
+import Checkers
 package import ClusterModel
 import Clusters
 import Faults

@@ -123,7 +123,7 @@ package struct ClusterReadiness: Sendable {
         try Task.checkCancellation()
         guard isReady else {
             throw ControlError(
-                "\(service.name) was not ready within \(Quantity.text(of: service.readiness.timeout)); its log is \(log)"
+                "\(service.name) was not ready within \(SpanText.whole(service.readiness.timeout)); its log is \(log)"
             )
         }
     }

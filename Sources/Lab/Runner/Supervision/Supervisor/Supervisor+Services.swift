@@ -1,3 +1,4 @@
+import Faults
 import Chaos
 import ClusterModel
 import Clusters
@@ -66,7 +67,7 @@ extension Supervisor {
             let exit = try await self.services.snapshot(of: service.name).lastExit
             let problem =
                 exit.map { "terminated with \($0) before it was ready" }
-                ?? "was not ready within \(Quantity.text(of: service.readiness.timeout))"
+                ?? "was not ready within \(SpanText.whole(service.readiness.timeout))"
             throw ControlError(
                 "\(service.name) \(problem); its log is \(try await self.services.logPath(of: service.name))"
             )

@@ -1,3 +1,4 @@
+import Checkers
 import Basics
 import Foundation
 import Testing
@@ -93,7 +94,7 @@ import Verdicts
         let place = "\(kind), line \(mutant.line + 1)"
         if group == .legal, status == .violated {
             Issue.record(
-                "false alarm: \(place): \(judgement?.outcome.findings.first?.detail ?? "")"
+                "false alarm: \(place): \(judgement?.outcome.violations.first?.detail ?? "")"
             )
         }
         // Missing messages prove no violation, so it is enough that the run does not hold.

@@ -73,7 +73,7 @@ struct CondensedRevisions {
         return report
     }
 
-    func expanded(_ report: GuaranteeReport) -> GuaranteeReport {
+    func expanded(_ report: CheckOutcome) -> CheckOutcome {
         var report = report
         report.violations = report.violations.map(self.expanded)
         report.undecided = report.undecided.map(self.expanded)
@@ -83,6 +83,9 @@ struct CondensedRevisions {
     func expanded(_ violation: Violation) -> Violation {
         var violation = violation
         violation.detail = self.expanded(violation.detail)
+        if case .missedDeletion(let revision) = violation.feature {
+            violation.feature = .missedDeletion(revision: self.expanded(revision))
+        }
         return violation
     }
 

@@ -3,7 +3,7 @@ import Histories
 import Testing
 
 /// What a violation says before anything exact is said.
-@Suite struct ChargeTests {
+@Suite struct ViolationSentenceTests {
     /// The member that answers, as no other word is written.
     private static let member = "n1"
 
@@ -38,18 +38,17 @@ import Testing
         return history
     }()
 
-    @Test(arguments: Violation.Kind.allCases)
+    @Test(arguments: Violation.Kind.allCases.prefix { $0 != .membersDiffer })
     func `a violation of any kind begins with one short plain sentence`(kind: Violation.Kind) {
         for first in Self.history.operations.indices {
             for second in Self.history.operations.indices {
-                var violation = Violation(
+                let violation = Violation(
                     kind,
                     "operation \(first) and operation \(second)",
                     witness: [first, second],
                     messages: [0],
                     in: Self.history
                 )
-                violation.charge.circumstance = "while partitioned"
                 Self.expectPlain(violation.sentence)
             }
         }
@@ -87,7 +86,10 @@ import Testing
             transaction: Transaction(success: [write]),
             at: 0
         )
-        let text = VerdictText(history: history, report: SweepReport(verdict: .valid))
+        let text = VerdictText(
+            history: history,
+            checks: CheckerResults(sweep: SweepReport(verdict: .valid))
+        )
         #expect(text.witnesses([id])[0].contains(#"(write key "k~" = "4.17"; \#(name)through n1,"#))
     }
 

@@ -1,47 +1,38 @@
-public import Histories
-
-/// Who broke a promise, and how, as somebody would say it who has not seen the history.
-///
-/// A charge names no operation, key, value, revision or time: the witness does.
-public struct Charge: Hashable, Sendable {
-    /// Who broke it: a member, a watch, or what did not happen as promised.
-    public var accused: String
-    /// The operation whose answer broke it, when it is one that a member gave.
-    public var answer: OperationID?
-    public var deed: String
-    /// What is known about the accused at that time, such as `while partitioned`; empty when it is nothing.
-    public var circumstance = ""
-
-    public var sentence: String {
-        self.circumstance.isEmpty
-            ? "\(self.accused) \(self.deed)."
-            : "\(self.accused), \(self.circumstance), \(self.deed)."
-    }
-}
+package import Histories
 
 extension Violation {
+    /// A checker's violation; `predicate` replaces the usual words after the sentence's subject.
     package init(
         _ kind: Kind,
         _ detail: String,
+        predicate: String? = nil,
         witness: [OperationID] = [],
         messages: [Int] = [],
         in history: History
     ) {
-        self.kind = kind
-        self.charge = Accuser(history: history, witness: witness, messages: messages).charge(kind)
-        self.detail = detail.prefix(1).uppercased() + detail.dropFirst()
-        self.witness = witness
+        let words = ViolationWords(history: history, witness: witness, messages: messages).words(
+            for: kind
+        )
+        self.init(
+            name: kind.rawValue,
+            sentence: "\(words.subject) \(predicate ?? words.predicate).",
+            detail: detail.prefix(1).uppercased() + detail.dropFirst(),
+            witness: witness
+        )
         self.messages = messages
+        if words.isResponse { self.predicate = predicate ?? words.predicate }
     }
 }
 
-/// Finds the plain words for a violation.
-private struct Accuser {
+/// The subject and the predicate of a violation's sentence.
+private struct ViolationWords {
+    typealias Words = (subject: String, predicate: String, isResponse: Bool)
+
     let history: History
     let witness: [OperationID]
     let messages: [Int]
 
-    func charge(_ kind: Violation.Kind) -> Charge {
+    func words(for kind: Violation.Kind) -> Words {
         switch kind {
         case .staleRead: self.member("answered \(self.request) with data older than \(self.known)")
         case .lostWrite:
@@ -55,9 +46,9 @@ private struct Accuser {
         case .writeInThePast:
             self.member("ordered \(self.request) before an operation that had already returned")
         case .unexplainedRevision: self.member("returned a revision that no request created")
-        case .duplicateRevision: Charge("Two acknowledged writes", "have the same revision")
-        case .failedTookEffect: Charge("A request that definitely failed", "took effect")
-        case .duplicateExecution: Charge("One request", "took effect twice")
+        case .duplicateRevision: ("Two acknowledged writes", "have the same revision", false)
+        case .failedTookEffect: ("A request that definitely failed", "took effect", false)
+        case .duplicateExecution: ("One request", "took effect twice", false)
         case .watchDiffers: self.watch("delivered an event that contradicts the reads and writes")
         case .watchFilter: self.watch("delivered an event that its filter excludes")
         case .watchOrdered: self.watch("delivered events out of order")
@@ -71,10 +62,10 @@ private struct Accuser {
         case .wrongError: self.member("rejected \(self.request) with an error that did not apply")
         case .leaseDiffers: self.member("returned wrong information about a lease")
         case .lockDiffers: self.member("returned a wrong state of a lock or election")
-        case .leaseEarly: Charge("A lease", "expired before its TTL had elapsed")
-        case .leaseOutlived: Charge("A key", "outlived its lease")
-        case .leaseSplit: Charge("The keys of a lease", "were not deleted atomically")
-        case .leaseRevived: Charge("A lease", "was renewed after it had ended")
+        case .leaseEarly: ("A lease", "expired before its TTL had elapsed", false)
+        case .leaseOutlived: ("A key", "outlived its lease", false)
+        case .leaseSplit: ("The keys of a lease", "were not deleted atomically", false)
+        case .leaseRevived: ("A lease", "was renewed after it had ended", false)
         case .lockOverlap: self.member("granted a lock that another client still held")
         case .lockFencing: self.member("let a fencing revision fall")
         case .answeredWithoutRight:
@@ -84,23 +75,25 @@ private struct Accuser {
             )
         case .refusedDespiteRight:
             self.member("denied \(self.request) although its user had permission")
+        case .membersDiffer, .memberList, .memberCrash, .exclusive, .exitStatus, .other:
+            preconditionFailure("\(kind) has its own sentence")
         }
     }
 
     /// The operation whose answer shows the violation: the later one of two.
     private var answer: Operation? { self.witness.last.map { self.history.operations[$0] } }
 
-    private func member(_ deed: String) -> Charge {
-        guard let answer = self.answer, answer.member >= 0 else { return Charge("The store", deed) }
-        var charge = Charge(self.history.members[Int(answer.member)], deed)
-        charge.answer = self.witness.last
-        return charge
+    private func member(_ predicate: String) -> Words {
+        guard let answer = self.answer, answer.member >= 0 else {
+            return ("The store", predicate, false)
+        }
+        return (self.history.members[Int(answer.member)], predicate, true)
     }
 
-    private func watch(_ deed: String) -> Charge {
+    private func watch(_ predicate: String) -> Words {
         let member = self.messages.last.map { self.history.watchBatches[$0].member } ?? -1
         let place = member >= 0 ? " through \(self.history.members[Int(member)])" : ""
-        return Charge("A watch\(place)", deed)
+        return ("A watch\(place)", predicate, false)
     }
 
     /// What was asked for, in a word, and whether an old answer had been good enough for it.
@@ -128,11 +121,5 @@ private struct Accuser {
             Classification.wrote(first, of: self.history)
         else { return "an earlier response" }
         return "an acknowledged write"
-    }
-}
-
-extension Charge {
-    fileprivate init(_ accused: String, _ deed: String) {
-        self.init(accused: accused, deed: deed)
     }
 }

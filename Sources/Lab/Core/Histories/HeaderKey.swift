@@ -1,0 +1,43 @@
+/// The fields of a history's header; `docs/reference/history-format.md` describes them.
+package enum HeaderKey: String {
+    case run, experiment, title, description, seed, startedAt, command, lab, epoch, expected
+    case cluster, store, lacks, security, links, zones, conditions, data, privateData
+    case workload, reads, clients, rate, clientTimeout, prefix, otherKeys, autoCompaction
+    case program, dependencies, kubernetes, apiservers, components, controllerLease
+    case heartbeatInterval = "heartbeat-interval"
+    case electionTimeout = "election-timeout"
+
+    /// The start of the name of a store flag's field.
+    package static let flagPrefix = "flag."
+
+    /// The fields that have a value.
+    package static func fields(_ values: KeyValuePairs<HeaderKey, String?>) -> [LabEvent.Field] {
+        values.compactMap { key, value in value.map { LabEvent.Field(key.rawValue, $0) } }
+    }
+}
+
+extension History {
+    package subscript(key: HeaderKey) -> String? {
+        self.header.first { $0.name == key.rawValue }?.value
+    }
+
+    /// The items of a field that is a list.
+    package func words(of key: HeaderKey) -> [String] {
+        (self[key] ?? "").split(separator: " ").map(String.init)
+    }
+
+    /// The values of a store flag, for all members or for single ones.
+    package func values(ofFlag name: String) -> [String] {
+        self.header.filter { $0.name.hasSuffix(name) }.map(\.value)
+    }
+
+    package func storeLacks(_ feature: String) -> Bool { self.words(of: .lacks).contains(feature) }
+
+    /// Whether the `version` of a key in a response means nothing.
+    package var lacksVersions: Bool { self.storeLacks("version") }
+}
+
+extension [String] {
+    /// The value of a header field that is a list; nil if it is empty.
+    package var headerValue: String? { self.isEmpty ? nil : self.joined(separator: " ") }
+}

@@ -1,0 +1,56 @@
+import Checkers
+import Histories
+
+extension CheckerResults {
+    /// Checks a history without restores.
+    init(
+        of history: History,
+        held expectations: Expectations,
+        leases: LeaseOptions,
+        effort: Judgement.Effort
+    ) {
+        self.init(
+            of: history,
+            sweep: SweepOptions(expectations, effort),
+            lease: leases,
+            reportsWatches: expectations.watch,
+            isPatient: effort == .full
+        )
+        if expectations.lostAcks != nil { self.lostWrites = LostWrites(history)?.operations }
+    }
+
+    /// The violations and open questions of the expected checks.
+    func outcome(held expectations: Expectations) -> CheckOutcome {
+        var outcome = CheckOutcome(undecided: self.undecided)
+        switch expectations.linearizable ? self.order : .valid {
+        case .valid: break
+        case .invalid(let violation): outcome.violations = [violation]
+        case .unknown(let undecided): outcome.append(undecided)
+        }
+        let expected: [Subject: Bool] = [
+            .watch: expectations.watch, .lease: expectations.lease, .users: expectations.users,
+        ]
+        for (subject, other) in self.reports where expected[subject] == true {
+            outcome.append(other)
+        }
+        return outcome
+    }
+
+    func violates(_ expectations: Expectations) -> Bool {
+        let lostMax = expectations.lostAcks ?? .max
+        return self.outcome(held: expectations).status == .violated
+            || (self.lostWrites ?? []).count > lostMax
+    }
+}
+
+extension SweepOptions {
+    init(_ expectations: Expectations, _ effort: Judgement.Effort) {
+        self.init()
+        self.serializableReadsAreLinearizable = !expectations.serializableReadsMayBeStale
+        guard effort == .brief else { return }
+        // Many short searches find more than a few long ones.
+        self.searchStepsMax = 20_000
+        // One history in a hundred would else take longer than all others together.
+        self.planWorkMax = 5_000_000
+    }
+}
