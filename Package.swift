@@ -362,7 +362,7 @@ let package = Package(
 
         .executableTarget(
             name: "tern-planted",
-            dependencies: ["Basics", "Faults", "PlantedBugs", "Simulator"],
+            dependencies: ["Basics", "Checkers", "Faults", "PlantedBugs", "Simulator"],
             path: "Tools/Planted",
             swiftSettings: strict
         ),
@@ -472,7 +472,7 @@ let package = Package(
         ),
         tests(
             "Lab/Runner/ClustersTests",
-            ["Basics", "ClusterModel", "Clusters", "LabPlatform", "Platform"]
+            ["Basics", "ClusterModel", "Clusters", "Faults", "LabPlatform", "Platform"]
         ),
         tests(
             "Lab/Runner/ChaosTests",

@@ -95,7 +95,8 @@ package struct Capabilities: Sendable {
         case .peerLinks where cluster.profile?.hasPeers == false:
             return "the members of \(store) have no peer ports; cut them off from @clients instead"
         case .localLinks where cluster.filtersPackets, .ownProcesses where cluster.usesSystemd,
-            .builtInStore where cluster.profile != nil, .ownCertificates where cluster.tls == nil:
+            .builtInStore where !cluster.storeKind.has(.likeEtcd),
+            .ownCertificates where cluster.tls == nil:
             return "it needs \(capability.text)"
         case .syncCalls where cluster.diskInterception == nil && self.use != .planned,
             .fileCalls where cluster.diskInterception != .writes && self.use != .planned:

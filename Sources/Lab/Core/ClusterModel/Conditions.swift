@@ -64,16 +64,4 @@ extension ResolvedCluster {
     package var longestRoundTrip: Duration {
         self.zonePairs.compactMap(\.path.roundTrip).max() ?? .zero
     }
-
-    /// Whether it holds a copy of the user's data, of which nothing may reach a history or a report.
-    package var hasPrivateData: Bool { if case .snapshot = self.data { true } else { false } }
-
-    /// A log line for a history; beside private data only its leading words, since its arguments may be keys.
-    package func quotable(_ line: String) -> String {
-        guard self.hasPrivateData else { return line }
-        let line = line.firstMatch(of: /"msg":"([^"]*)"/).map { String($0.1) } ?? line
-        let message = line.trimmingPrefix(/(panic|fatal error|fatal):\s/)
-        let words = message.prefix { $0.isLetter || $0 == " " || $0 == "," }
-        return words == message ? line : "\(line[..<words.endIndex]) (the rest is in the log)"
-    }
 }

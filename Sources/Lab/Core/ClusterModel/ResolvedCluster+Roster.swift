@@ -45,11 +45,8 @@ package struct PendingOperation: Codable, Hashable, Sendable {
 
     /// The members that only the operation may start, because their data may be incomplete.
     package var reservedMembers: [String] {
-        switch self.fault.operation {
-        case .add, .replace, .restore, .corrupt, .oldDisk, .forceNewCluster: self.members
-        case .upgrade, .downgrade: Array(self.members.prefix(1))
-        default: []
-        }
+        if self.fault.has(.rejoins) || self.fault.has(.startsEpoch) { return self.members }
+        return self.fault.has(.changesVersion) ? Array(self.members.prefix(1)) : []
     }
 }
 
@@ -58,7 +55,9 @@ extension ResolvedCluster {
 
     /// The same cluster without a member that is still being added.
     package var established: ResolvedCluster {
-        guard let pending = self.pendingOperation, pending.fault.kind == .add else { return self }
+        guard let pending = self.pendingOperation, pending.fault.has(.addsMember) else {
+            return self
+        }
         var cluster = self
         cluster.members.removeAll { pending.members.contains($0.name) }
         return cluster

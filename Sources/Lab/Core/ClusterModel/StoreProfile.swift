@@ -40,7 +40,37 @@ package struct StoreProfile: Codable, Hashable, Sendable {
     }
 }
 
+/// A difference between stores that general code depends on.
+package enum StoreTrait: Sendable {
+    /// It has etcd's flags and files, and reports its members and its version as etcd does.
+    case likeEtcd
+    /// It is the user's program, which may be a script, and may keep data outside its directory.
+    case userProgram
+    /// It creates its WAL directory under another name in the parent directory, and renames it.
+    case renamesWALDirectory
+    /// It refuses a setting that is both a flag and a variable.
+    case refusesDuplicateSettings
+    /// It has Go functions as crash points, and syncs its database file with each batch.
+    case goBackend
+    /// It feeds systemd's watchdog, and sends its log to the journal itself.
+    case systemdServices
+    /// It needs more space than etcd for the same keys.
+    case largerDatabase
+    /// It can report an older version, so a downgrade needs no other executable.
+    case emulatesOlderVersions
+}
+
 extension StoreKind {
+    package func has(_ trait: StoreTrait) -> Bool {
+        let traits: [StoreTrait] =
+            switch self {
+            case .etcd: [.likeEtcd, .renamesWALDirectory, .refusesDuplicateSettings, .goBackend]
+            case .tern: [.likeEtcd, .systemdServices, .largerDatabase, .emulatesOlderVersions]
+            case .custom: [.userProgram]
+            }
+        return traits.contains(trait)
+    }
+
     /// The profile of etcd or of `ternd`.
     package var profile: StoreProfile { StoreProfile(builtIn: self == .tern ? "ternd" : "etcd") }
 }

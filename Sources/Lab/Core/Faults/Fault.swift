@@ -50,7 +50,7 @@ extension Fault {
     /// The signal with which it ends members' processes; nil if it sends none.
     public var signal: Int32? {
         if case .signal(let number) = self.process?.effect { return number }
-        return self.disk?.effect == .powerLoss ? 9 : nil
+        return self.has(.cutsPower) ? 9 : nil
     }
 
     /// Whether it lasts until it has a result, however long that takes, and so accepts no duration.
@@ -58,12 +58,10 @@ extension Fault {
 }
 
 extension Fault {
-    /// The same fault on other targets; it must be of a kind whose text begins with a list of targets.
+    /// The same fault on other targets; a kind that takes one target keeps the first.
     package func aimed(at targets: [Target]) -> Fault {
-        func head(_ targets: [Target]) -> String {
-            ([self.kind.rawValue] + targets.map(\.description)).joined(separator: " ")
-        }
-        let rest = self.description.dropFirst(head(self.targets).count)
-        return (try? Fault(parsing: head(targets) + rest)) ?? self
+        var fault = self
+        if !self.targets.isEmpty { fault.rules.targets = targets }
+        return fault
     }
 }

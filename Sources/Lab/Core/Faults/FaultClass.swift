@@ -8,7 +8,8 @@ protocol FaultClass: Hashable, Sendable {
     static var kinds: [FaultKind] { get }
 
     /// The targets, in the order written.
-    var targets: [Target] { get }
+    var targets: [Target] { get set }
+    var mechanism: FaultMechanism { get }
     /// The existing members among the targets that are given by name.
     var namedMembers: [String] { get }
     /// The arguments after the verb.

@@ -29,14 +29,16 @@ public struct FaultKind: Sendable {
     package let operands: FaultOperands
     /// At most two flags and two options with a value.
     package let options: [FaultOption]
-    package let button: FaultButton?
+    package let traits: Set<FaultTrait>
+    package let buttons: [FaultButton]
     private let exampleArguments: String
 
     init(
         _ verb: String,
         operands: FaultOperands,
         options: [FaultOption] = [],
-        button: FaultButton? = nil,
+        traits: Set<FaultTrait> = [],
+        buttons: [FaultButton],
         example: String,
         summary: String,
         details: String = "",
@@ -51,7 +53,8 @@ public struct FaultKind: Sendable {
         self.rawValue = verb
         self.operands = operands
         self.options = options
-        self.button = button
+        self.traits = traits
+        self.buttons = buttons
         self.exampleArguments = example
         self.summary = summary
         self.details = details

@@ -62,9 +62,50 @@ package struct FaultOption: Sendable {
     )
 }
 
-/// The board's button for a kind of fault on a running member or on a link.
+/// A button of the board for a kind of fault.
 package struct FaultButton: Sendable {
+    package enum Place: String, Sendable { case cluster, member, link }
+
+    /// A state of the cluster or of the selected member without which the button is hidden.
+    package enum Condition: String, Sendable {
+        case hasLeader, twoMembers, threeMembers, fourMembers, running, awake, voter, learner,
+            follower
+    }
+
+    package let place: Place
     package let label: String
-    /// The argument after the targets, which the user may edit.
-    package var value: (name: String, initial: String)?
+    /// The words after the verb.
+    ///
+    /// Here and in the label, `$1` and `$2` are the selected member or the ends of the link. A word
+    /// `NAME=VALUE` is a field that the user may edit; its value may be `$halves` or `$otherStore`.
+    package let arguments: String
+    package let conditions: [Condition]
+    /// The question that the user must confirm.
+    package private(set) var warning = ""
+
+    static func cluster(
+        _ label: String,
+        _ arguments: String = "",
+        if conditions: Condition...
+    ) -> Self {
+        Self(place: .cluster, label: label, arguments: arguments, conditions: conditions)
+    }
+
+    static func member(
+        _ label: String,
+        _ arguments: String = "$1",
+        if conditions: Condition...
+    ) -> Self {
+        Self(place: .member, label: label, arguments: arguments, conditions: conditions)
+    }
+
+    static func link(_ label: String, _ arguments: String = "$1 $2") -> Self {
+        Self(place: .link, label: label, arguments: arguments, conditions: [])
+    }
+
+    func confirming(_ warning: String = "This deletes the data of $1.") -> Self {
+        var button = self
+        button.warning = warning
+        return button
+    }
 }

@@ -15,9 +15,9 @@ extension FaultRecord {
         self.fault.operation != nil
     }
 
-    package var isRestore: Bool { self.fault.startsEpoch }
+    package var isRestore: Bool { self.fault.has(.startsEpoch) }
 
-    var isLeaderTransfer: Bool { self.fault.kind == .moveLeader }
+    var isLeaderTransfer: Bool { self.fault.has(.movesLeader) }
 
     /// The fault with whom it hit: `kill @leader → n1`; just the fault when it names them itself.
     package var title: String {

@@ -34,7 +34,8 @@ extension Judgement {
         }
         let crash = history.events(of: MemberCrash.self).first { time, _ in
             !self.course.faults.contains {
-                $0.fault.kind == .oldDisk && $0.outcome == .effective && $0.requestedStart <= time
+                $0.fault.has(.forgetsEntries) && $0.outcome == .effective
+                    && $0.requestedStart <= time
                     && time <= $0.end ?? time
             }
         }
@@ -53,13 +54,13 @@ extension Judgement {
         return self.spaceAlarm + (self.hasError("corrupt cluster") ? [corrupt] : [])
     }
 
-    /// The NOSPACE alarm, unless it was active only during `full-quota`.
+    /// The NOSPACE alarm, unless it was active only while a fault kept the quota full.
     private var spaceAlarm: [String] {
         let history = self.course.history
         let isFull = history.labels.map { $0.contains("database space exceeded") }
         guard isFull.contains(true) else { return [] }
         let faults = self.course.faults
-        let fills = faults.filter { $0.fault.kind == .fullQuota }
+        let fills = faults.filter { $0.fault.has(.fillsQuota) }
         let unplanned = history.operations.first { operation in
             isFull[Int(operation.error)]
                 && !fills.contains {
@@ -68,15 +69,14 @@ extension Judgement {
                 }
         }
         guard unplanned != nil || fills.isEmpty else { return [] }
-        let joins: [FaultKind] = [.add, .replace, .corrupt, .oldDisk, .forceNewCluster]
         let isReplayed = faults.contains {
-            joins.contains($0.fault.kind) && $0.requestedStart > fills.first?.requestedStart ?? .max
+            $0.fault.has(.rejoins) && $0.requestedStart > fills.first?.requestedStart ?? .max
                 && $0.requestedStart < unplanned?.ret ?? .min
         }
         return [
             isReplayed
-                ? "Cause: the alarm NOSPACE returned after full-quota. A member that joins later replays the"
-                    + " fault's writes from the Raft log; schedule full-quota last, or raise quota-backend-bytes."
+                ? "Cause: the alarm NOSPACE returned after \(fills[0].fault). A member that joins later replays the"
+                    + " fault's writes from the Raft log; schedule \(fills[0].fault) last, or raise quota-backend-bytes."
                 : "Cause: the store raised the alarm NOSPACE. Raise quota-backend-bytes, or compact,"
                     + " defragment and disarm the alarm."
         ]
@@ -91,8 +91,8 @@ extension Judgement {
         // With expire-cert the lab issues all certificates, so only a wrong clock can expire another.
         let faults = self.course.faults.map(\.fault)
         let isPlanned =
-            faults.contains { $0.kind == .expireCertificate }
-            && faults.allSatisfy { $0.clock == nil }
+            faults.contains { $0.has(.expiresCertificates) }
+            && faults.allSatisfy { !$0.has(.shiftsClocks) }
         if !witnesses.isEmpty, !isPlanned {
             causes.append(
                 "Possible cause: \(witnesses.joined(separator: ", ")) reported an expired certificate."

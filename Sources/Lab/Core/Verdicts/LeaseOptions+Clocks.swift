@@ -9,7 +9,7 @@ extension LeaseOptions {
     init(_ expectations: Expectations, of history: History) {
         self.init()
         self.clockDriftMax = expectations.clockDriftMax
-        let faults = history.faults.filter { $0.fault.clock != nil }
+        let faults = history.faults.filter { $0.fault.has(.shiftsClocks) }
         if faults.isEmpty { return }
         let leaders = PossibleLeaders(of: history)
         for fault in faults {

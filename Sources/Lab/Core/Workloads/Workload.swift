@@ -49,6 +49,10 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         case api
 
         public var hasWatches: Bool { [.kubernetes, .watch, .lease, .api].contains(self) }
+        /// Whether its requests go to apiservers instead of members.
+        public var needsAPIServers: Bool { self == .api }
+        /// Whether it writes only with the guarded transactions of kube-apiserver.
+        public var writesOnlyGuarded: Bool { [.kubernetes, .api].contains(self) }
         /// The kinds that can share a run.
         public static let mixable: [Kind] = [.register, .kubernetes, .watch, .lease, .transactions]
 

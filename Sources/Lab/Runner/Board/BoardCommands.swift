@@ -54,10 +54,14 @@ struct BoardCommands: Sendable {
                 let fields: [(String, JSONText)] = [
                     ("restarts", .boolean(restarts ?? false)),
                     ("summary", .string(kind.summary)),
-                    ("button", Self.button(of: kind)), ("obstacle", .string(obstacle ?? "")),
+                    ("buttons", .array(kind.buttons.map { Self.json(of: $0, example) })),
+                    ("obstacle", .string(obstacle ?? "")),
                     (
                         "lasts",
-                        .boolean(example?.isInstant == false && (kind != .stop || self.isRun))
+                        .boolean(
+                            example?.isInstant == false
+                                && (!kind.traits.contains(.handsOver) || self.isRun)
+                        )
                     ),
                 ]
                 return (kind.rawValue, .object(fields))
@@ -65,13 +69,20 @@ struct BoardCommands: Sendable {
         )
     }
 
-    private static func button(of kind: FaultKind) -> JSONText {
-        guard let button = kind.button else { return .null }
+    private static func json(of button: FaultButton, _ example: Fault?) -> JSONText {
+        let group =
+            switch (example?.mechanism, button.place) {
+            case (.operation, _): "Operations"
+            case (_, .cluster), (_, .link): "Faults"
+            case (.process, _): "Process"
+            case (.link, _): "Network"
+            default: "Machine"
+            }
         return .object([
+            ("place", .string(button.place.rawValue)), ("group", .string(group)),
             ("label", .string(button.label)),
-            ("targets", .integer(kind.sample?.link == nil ? 1 : 2)),
-            ("name", .string(button.value?.name ?? "")),
-            ("initial", .string(button.value?.initial ?? "")),
+            ("arguments", .string(button.arguments)), ("warning", .string(button.warning)),
+            ("conditions", .strings(button.conditions.map(\.rawValue))),
         ])
     }
 

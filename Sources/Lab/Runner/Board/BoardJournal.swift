@@ -14,11 +14,6 @@ package struct BoardJournal: Sendable {
         var seed: UInt64?
     }
 
-    private static let stoppingKinds: [FaultKind] = [
-        .restart, .add, .remove, .replace, .upgrade, .restore, .corrupt,
-        .downgrade, .oldDisk, .forceNewCluster,
-    ]
-
     private let start: Int64
     private let down: [String]
     private let paused: [String]
@@ -107,7 +102,7 @@ package struct BoardJournal: Sendable {
 
     /// When a member came back although the fault that held it went on.
     private func release(of member: String, from record: FaultRecord) -> Int64? {
-        let isPause = record.fault.kind == .pause
+        let isPause = record.fault.has(.freezes)
         guard isPause || record.fault.keepsDown else { return nil }
         if record.effectiveStart ?? .max < self.start, !(self.down + self.paused).contains(member) {
             return self.start
@@ -122,7 +117,7 @@ package struct BoardJournal: Sendable {
         guard record.resolved.contains(member), record.requestedStart <= time, time <= end ?? .max
         else { return false }
         // A heal may restart a member, whatever the fault.
-        if Self.stoppingKinds.contains(record.fault.kind) || time >= record.requestedEnd ?? .max {
+        if record.fault.has(.restartsMembers) || time >= record.requestedEnd ?? .max {
             return true
         }
         return record.fault.keepsDown && time < self.release(of: member, from: record) ?? .max

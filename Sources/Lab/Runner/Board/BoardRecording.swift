@@ -46,13 +46,11 @@ struct BoardRecording: Sendable {
         // Both need the final reads of a run.
         (experiment.expectations.agreement, experiment.expectations.lostAcks) = (false, nil)
         let (names, seed) = (cluster.members.map(\.name), UInt64.random(in: 0..<(1 << 53)))
-        var facts = RunSession.Facts(of: cluster, seed: seed, command: "", prefix: prefix)
-        facts.apiservers = cluster.apiserverNames
         let session = try RunSession(
             experiment,
             RunScript(experiment, members: names, seed: seed),
             in: RunDirectory.create(told: path, name: experiment.name),
-            facts: facts
+            facts: RunSession.Facts(of: cluster, seed: seed, command: "", prefix: prefix)
         )
         self.session = session
         self.history = BoardHistory(session)
@@ -72,18 +70,15 @@ struct BoardRecording: Sendable {
         return run.phase == .setup && !run.endsEarly && !run.faults.contains(where: \.isOperation)
     }
 
-    /// The apiservers that take the load; nil without Kubernetes.
-    func apiservers() async throws -> APITarget? {
-        self.session.experiment.workload.kind == .api ? try await APITarget(self.supervision) : nil
-    }
+    func loadTarget() async throws -> any LoadTarget { try await self.supervision.loadTarget() }
 
     /// Runs and checks the load until `RunBoard.stopLoad`, a violation, a restore or its time limit.
-    func work(through api: APITarget?) async {
+    func work(on target: any LoadTarget) async {
         let session = self.session
         session.enter(.load)
         let load = LoadGenerator(
             session.experiment,
-            target: api ?? self.roster,
+            target: target,
             recorder: session.recorder
         )
         let initial = await BoardCheck(
@@ -103,7 +98,7 @@ struct BoardRecording: Sendable {
         session.enter(.idle)
         checking.cancel()
         await load.shutdown()
-        await api?.deleteNamespace()
+        await target.cleanUp(session) {}
         var check = await checking.value
         await check.check(isLast: true)
     }

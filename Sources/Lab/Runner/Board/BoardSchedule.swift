@@ -36,9 +36,9 @@ package struct BoardSchedule: Sendable {
             let pause = start - end
             if loadStart == nil { origin += max(0, pause - Self.pauseMax) }
             end = max(end, step.time.upperBound)
-            var fault = Self.portable(step.fault)
-            if case .restore(let file, _) = fault.operation,
-                !self.steps.contains(where: { $0.fault.operation == .backup(file: file) })
+            var fault = step.fault.portable
+            if let file = fault.restoredFile,
+                !self.steps.contains(where: { $0.fault.backupFile == file })
             {
                 self.notes.append(
                     "omitted \(step.fault), because a run can restore only its own backups"
@@ -46,7 +46,7 @@ package struct BoardSchedule: Sendable {
                 continue
             }
             let at = Self.rounded(start - origin)
-            if case .moveLeader(.member(let member)) = fault.operation {
+            if fault.has(.movesLeader), let member = fault.namedMembers.first {
                 self.chosen = (member, step.time.upperBound)
             } else if !self.choosesLeader(for: step, at: at, after: pause) {
                 let isAlone = all.indices.allSatisfy {
@@ -91,16 +91,6 @@ package struct BoardSchedule: Sendable {
         if isAlone, fault.operation == nil { return fault.aimed(at: [.leader]) }
         self.notes.append("\(fault) hit the leader, but a run may have elected another member")
         return fault
-    }
-
-    /// A fault without the revisions and paths that hold only for this cluster.
-    private static func portable(_ fault: Fault) -> Fault {
-        switch fault.operation {
-        case .compact: fault.with(.compact(revision: nil))
-        case .backup, .restore:
-            fault.mappingPaths { String($0.split(separator: "/").last ?? "backup.db") }
-        default: fault
-        }
     }
 
     private static func rounded(_ time: Int64) -> Int64 {

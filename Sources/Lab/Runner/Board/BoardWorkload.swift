@@ -47,10 +47,10 @@ actor BoardWorkload {
             throw ControlError("the workload is \(self.state.rawValue)")
         }
         self.state = .starting
-        let api: APITarget?
+        let target: any LoadTarget
         do {
             if !self.recording.isFresh { try await self.replaceRecording() }
-            api = try await self.recording.apiservers()
+            target = try await self.recording.loadTarget()
         } catch {
             self.state = .off
             throw error
@@ -59,7 +59,7 @@ actor BoardWorkload {
         self.state = .on
         self.loaded.append(recording.roster)
         self.load = Task {
-            await recording.work(through: api)
+            await recording.work(on: target)
             self.state = .stopping
             _ = await self.deleteKeys(through: recording.roster)
             self.state = .off
@@ -104,7 +104,7 @@ actor BoardWorkload {
         // Another supervisor has another cluster on the same ports.
         let supervisor = try? await self.directory.client.status().supervisor
         guard supervisor == self.recording.supervisor else { return false }
-        let keyByKey = self.recording.session.experiment.workload.kind == .kubernetes
+        let keyByKey = self.recording.session.experiment.workload.kind.writesOnlyGuarded
         return await withTaskGroup(of: Bool.self) { group in
             for route in roster.routes {
                 group.addTask {

@@ -45,7 +45,7 @@ extension ClusterStatus {
             ("id", .integer(record.id)),
             ("title", .string(record.title)),
             ("kind", .string(record.fault.kind.rawValue)),
-            ("targets", .strings(record.resolved)),
+            ("targets", .strings(record.resolved)), ("ends", .strings(record.ends)),
             ("isInForce", .boolean(isInForce)),
             ("blocks", .boolean(record.fault.link?.effect.blocks ?? false)),
             ("isOperation", .boolean(record.isOperation)),

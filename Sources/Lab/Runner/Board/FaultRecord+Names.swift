@@ -5,8 +5,8 @@ extension FaultRecord {
     ///
     /// The links of a bridge do not name its middle, so there only `leader` replaces a role.
     func namedFault(leader: String) -> Fault {
-        if case .add(nil, let isLearner) = self.fault.operation {
-            return self.fault.with(.add(name: self.resolved.first, isLearner: isLearner))
+        if self.fault.has(.addsMember) {
+            return self.fault.naming(addedMember: self.resolved.first)
         }
         let roles = self.fault.targets.filter {
             if case .member = $0 { false } else { $0 != .clients }

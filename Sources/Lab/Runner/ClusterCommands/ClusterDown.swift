@@ -158,7 +158,7 @@ package struct ClusterDown: Sendable {
         let client = try await self.directory.runningClient()
         // A full quota cannot be healed while members are down. The next start heals it.
         do { try await client.send(.heal(id: nil)) } catch let error as ControlError {
-            if !Files.exists(self.directory.fullQuotaPath) { throw error }
+            if !Files.exists(self.directory.quotaAlarmPath) { throw error }
         }
         let members = try await client.status().members
         let running = members.filter {

@@ -46,7 +46,7 @@ package enum ClusterText {
     private static func store(of member: MemberStatus, in status: ClusterStatus) -> MemberStore {
         var store =
             member.store ?? MemberStore(kind: status.storeKind, binary: "", version: status.version)
-        if let answer = member.observation, answer.isReachable, store.kind != .custom {
+        if let answer = member.observation, answer.isReachable, store.kind.has(.likeEtcd) {
             store.version = answer.version
         }
         return store

@@ -121,9 +121,9 @@ package struct ClusterUp: Sendable {
         }
     }
 
-    private func healFullQuota(in directory: ClusterDirectory) async throws {
-        guard Files.exists(directory.fullQuotaPath) else { return }
-        self.progress("healing full-quota, which was active when the cluster stopped")
+    private func healQuotaAlarm(in directory: ClusterDirectory) async throws {
+        guard Files.exists(directory.quotaAlarmPath) else { return }
+        self.progress("healing the full quota that a fault left when the cluster stopped")
         do { try await directory.client.send(.heal(id: nil)) } catch let error as ControlError {
             self.progress("warning: \(error); retry with tern heal")
         }
@@ -215,7 +215,7 @@ package struct ClusterUp: Sendable {
         self.progress(
             "\(isRunning ? "attaching to" : "starting") \(ClusterText.count(cluster.launchedMembers.count))"
         )
-        if cluster.kubernetes != nil {
+        if !cluster.componentNames.isEmpty {
             self.progress("starting \(cluster.componentNames.joined(separator: ", "))")
         }
         let supervisor = try await SupervisorProcess.start(
@@ -233,10 +233,10 @@ package struct ClusterUp: Sendable {
         }
         if cluster.isInstalled == true {
             let status = try await self.join(directory)
-            try await self.healFullQuota(in: directory)
+            try await self.healQuotaAlarm(in: directory)
             return status
         }
-        try await self.healFullQuota(in: directory)
+        try await self.healQuotaAlarm(in: directory)
         try await ClusterReadiness(client: directory.client)
             .wait(
                 within: self.timeout + (cluster.data == nil ? .zero : cluster.extraTime),

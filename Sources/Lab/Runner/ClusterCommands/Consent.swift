@@ -22,7 +22,7 @@ package struct Consent: Sendable {
     /// Asks before the first fault on an installed cluster, and before every operation that discards its data.
     package func require(for fault: Fault, in directory: ClusterDirectory) throws {
         guard let cluster = try directory.cluster() else { return }
-        if cluster.protectsData, fault.discardsData {
+        if cluster.protectsData, fault.has(.discardsData) {
             try self.require("Run \(fault), and move the old data aside", on: cluster)
         } else if cluster.isInstalled == true, !Files.exists(directory.consentPath) {
             try self.require("Inject faults, starting with \(fault)", on: cluster)

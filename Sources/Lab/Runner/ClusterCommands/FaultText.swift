@@ -74,8 +74,7 @@ package enum FaultText {
             return record.outcome == .ineffective ? "DID NOT TAKE EFFECT" : "DID NOT HEAL"
         }
         if record.missedItsPoint {
-            return record.fault.threadDelay == nil
-                ? "took effect, but missed its crash point" : "held no thread"
+            return record.didNothing ? "held no thread" : "took effect, but missed its crash point"
         }
         guard !record.isUnverified else { return "is active, but was not seen to take effect" }
         let during = record.probes.filter { $0.phase == .during }

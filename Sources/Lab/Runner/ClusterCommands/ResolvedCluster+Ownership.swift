@@ -7,7 +7,7 @@ extension ResolvedCluster {
     /// Throws if etcd would delete the user's files: it replaces the directory in which it creates a WAL.
     func checkNewWALDirectories() async throws {
         for member in self.localMembers
-        where self.store(of: member).kind == .etcd && member.unit == nil {
+        where self.store(of: member).kind.has(.renamesWALDirectory) && member.unit == nil {
             guard let path = self.walDirectory(of: member),
                 (try? Files.list(path))?.contains(where: { $0.hasSuffix(".wal") }) != true
             else { continue }

@@ -80,7 +80,9 @@ extension World {
 extension Fault {
     /// The same fault done to one member, as far as it is done to anybody in particular.
     func aimed(at one: Target) -> Fault {
-        guard let link = self.link else { return self.with(targets: [one]) }
+        guard let link = self.link else {
+            return self.process == nil ? self : self.aimed(at: [one])
+        }
         return self.with(topology: link.topology.aimed(at: one))
     }
 }

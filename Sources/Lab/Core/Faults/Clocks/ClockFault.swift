@@ -5,7 +5,7 @@ public struct ClockFault: FaultClass, Hashable {
     public static let kinds: [FaultKind] = [.clock]
     fileprivate static let rates = 0.1...10.0
 
-    public let targets: [Target]
+    public internal(set) var targets: [Target]
     /// In nanoseconds; a negative jump moves only the wall clock.
     public var jump: Int64 = 0
     /// The speed relative to the true time.
@@ -18,6 +18,7 @@ public struct ClockFault: FaultClass, Hashable {
 
     private var jumpText: String { (self.jump < 0 ? "-" : "+") + SpanText.print(abs(self.jump)) }
 
+    var mechanism: FaultMechanism { .clock }
     var isMild: Bool { true }
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
@@ -47,7 +48,8 @@ extension FaultKind {
         options: [
             FaultOption(name: "rate", value: "factor", help: "Speed of the clocks, from 0.1 to 10.")
         ],
-        button: FaultButton(label: "Clock jump", value: ("jump", "+30s")),
+        traits: [.shiftsClocks],
+        buttons: [.member("Clock jump", "$1 jump=+30s", if: .running)],
         example: "@leader +30s --for 10s",
         summary: "Make the clocks of member processes jump or drift.",
         details: """

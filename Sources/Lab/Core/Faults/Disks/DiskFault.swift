@@ -17,7 +17,7 @@ public struct DiskFault: FaultClass, Hashable {
     public static let kinds: [FaultKind] = [.slowDisk, .fullDisk, .failedSync, .powerLoss]
 
     public let effect: DiskEffect
-    public let targets: [Target]
+    public internal(set) var targets: [Target]
 
     /// A glob pattern for the names of the affected files; nil for all.
     public let file: String?
@@ -40,6 +40,7 @@ public struct DiskFault: FaultClass, Hashable {
         [.ownProcesses, self.effect.needsWrites ? .fileCalls : .syncCalls]
     }
 
+    var mechanism: FaultMechanism { self.effect == .powerLoss ? .powerLoss : .disk }
     var isMild: Bool { false }
     var isInstant: Bool { false }
     var keepsDown: Bool { self.effect == .powerLoss }

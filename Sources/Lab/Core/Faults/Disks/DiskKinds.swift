@@ -7,7 +7,8 @@ extension FaultKind {
         "slow-disk",
         operands: .members.then("LATENCY", "a latency such as 300ms, or forever"),
         options: [.file],
-        button: FaultButton(label: "Slow disk", value: ("latency", "300ms")),
+        traits: [.stalls],
+        buttons: [.member("Slow disk", "$1 latency=300ms", if: .running)],
         example: "@leader 300ms --for 10s",
         summary: "Delay every sync of members' files.",
         details: "With the latency \"forever\", syncs hang until the fault is healed."
@@ -32,7 +33,8 @@ extension FaultKind {
         "full-disk",
         operands: .members,
         options: [.file],
-        button: FaultButton(label: "Full disk"),
+        traits: [.failsDisk],
+        buttons: [.member("Full disk", if: .running)],
         example: "n2 --for 10s",
         summary: "Fail members' writes with \"no space left on device\".",
         details: "A member that exits is restarted when the fault is healed. \(Self.needsWrites)"
@@ -47,7 +49,8 @@ extension FaultKind {
         "failed-sync",
         operands: .members,
         options: [.file],
-        button: FaultButton(label: "Failed syncs"),
+        traits: [.interruptsWrites, .failsDisk],
+        buttons: [.member("Failed syncs", if: .running)],
         example: "n2 --for 5s",
         summary: "Fail members' syncs with an I/O error.",
         details: "A member that exits is restarted when the fault is healed."
@@ -61,7 +64,8 @@ extension FaultKind {
     public static let powerLoss: FaultKind = FaultKind(
         "power-loss",
         operands: .members,
-        button: FaultButton(label: "Power loss"),
+        traits: [.interruptsWrites, .cutsPower],
+        buttons: [.cluster("Power loss", "@all"), .member("Power loss", if: .running)],
         example: "@all --for 2s",
         summary: "Kill members and discard the data that they have not synced.",
         details: "The members stay down as after tern kill. \(Self.needsWrites)"

@@ -2,10 +2,11 @@
 struct ExpiredCertificate: FaultClass {
     static let kinds: [FaultKind] = [.expireCertificate]
 
-    let targets: [Target]
+    var targets: [Target]
 
     var words: [String] { self.targets.map(\.description) }
     var requirements: [Capability] { [.ownCertificates, .ownProcesses, .blockedLinks] }
+    var mechanism: FaultMechanism { .certificate }
     var isMild: Bool { false }
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
@@ -39,6 +40,8 @@ extension FaultKind {
     public static let expireCertificate: FaultKind = FaultKind(
         "expire-cert",
         operands: .members,
+        traits: [.expiresCertificates, .excludesLaterFaults],
+        buttons: [.member("Expire the certificate", if: .running)],
         example: "n2 --for 10s",
         summary: "Let members' certificates expire.",
         details: """
@@ -54,6 +57,7 @@ extension FaultKind {
     public static let rotateCertificate: FaultKind = FaultKind(
         "rotate-cert",
         operands: .members,
+        buttons: [.cluster("Rotate certificates", "@all")],
         example: "@all",
         summary: "Renew members' certificates, without a restart."
     ) { words throws(FaultSyntaxError) in

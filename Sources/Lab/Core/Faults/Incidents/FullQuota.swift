@@ -2,11 +2,12 @@
 struct FullQuota: FaultClass {
     static let kinds: [FaultKind] = [.fullQuota]
 
-    var targets: [Target] { [] }
+    var targets: [Target] = []
     var words: [String] { [] }
     var requirements: [Capability] {
         [.changes(mustBeScheduled: true), .ownProcesses, .builtInStore]
     }
+    var mechanism: FaultMechanism { .quota }
     var isMild: Bool { false }
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
@@ -28,6 +29,8 @@ extension FaultKind {
     public static let fullQuota: FaultKind = FaultKind(
         "full-quota",
         operands: .none,
+        traits: [.fillsQuota, .healsLast, .excludesLaterFaults],
+        buttons: [.cluster("Fill the quota")],
         example: "--for 10s",
         summary: "Fill the database until the NOSPACE alarm blocks writes.",
         details: """

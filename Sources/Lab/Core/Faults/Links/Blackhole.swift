@@ -9,6 +9,7 @@ extension FaultKind {
     public static let blackhole: FaultKind = FaultKind(
         "blackhole",
         operands: .members,
+        buttons: [.member("Blackhole")],
         example: "n1 --for 10s",
         summary: "Drop all traffic to and from members, including client traffic.",
         details: """

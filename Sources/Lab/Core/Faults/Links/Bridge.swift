@@ -9,6 +9,7 @@ extension FaultKind {
     public static let bridge: FaultKind = FaultKind(
         "bridge",
         operands: .members,
+        buttons: [.member("Bridge", if: .threeMembers)],
         example: "n3 --for 10s",
         summary: "Partition the other members into two halves that reach only these members."
     ) { words throws(FaultSyntaxError) in

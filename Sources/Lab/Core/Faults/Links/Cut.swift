@@ -9,6 +9,10 @@ extension FaultKind {
         "cut",
         operands: .link,
         options: [.oneWay],
+        buttons: [
+            .link("Cut"), .link("Cut $1 → $2", "$1 $2 --one-way"),
+            .link("Cut $2 → $1", "$2 $1 --one-way"),
+        ],
         example: "n1 n2 --one-way --for 10s",
         summary: "Block all traffic between members or clients.",
         details: """

@@ -16,6 +16,10 @@ extension FaultKind {
                 help: "With snapshot, heal when the members can catch up only by snapshot."
             )
         ],
+        buttons: [
+            .cluster("Isolate the leader", "@leader", if: .twoMembers, .hasLeader),
+            .member("Isolate", if: .twoMembers),
+        ],
         example: "@leader --for 5s",
         summary: "Partition members from their peers; clients can still connect.",
         details: """

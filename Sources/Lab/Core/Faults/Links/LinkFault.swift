@@ -22,14 +22,17 @@ public struct LinkFault: FaultClass, Hashable {
     ]
 
     public let effect: LinkEffect
-    public let topology: Topology
+    public private(set) var topology: Topology
 
     init(_ effect: LinkEffect, _ topology: Topology) {
         self.effect = effect
         self.topology = topology
     }
 
-    var targets: [Target] { self.topology.targets }
+    var targets: [Target] {
+        get { self.topology.targets }
+        set { self.topology = self.topology.naming(newValue) }
+    }
 
     /// An end of a link that is named like a client, such as `c3`, need not be a member.
     var namedMembers: [String] {
@@ -64,6 +67,7 @@ public struct LinkFault: FaultClass, Hashable {
         }
     }
 
+    var mechanism: FaultMechanism { .link }
     var isMild: Bool { !self.effect.blocks && self.effect != .reset }
     var isInstant: Bool { self.effect == .reset }
     var keepsDown: Bool { false }

@@ -3,7 +3,7 @@ extension FaultKind {
         "lossy",
         operands: .link.then("PERCENT", "the share of packets to drop"),
         options: [.oneWay],
-        button: FaultButton(label: "Lose packets", value: ("percent", "20%")),
+        buttons: [.link("Lose packets", "$1 $2 percent=20%")],
         example: "n1 n2 20% --for 30s",
         summary: "Drop a share of the packets between members or clients.",
         details: """

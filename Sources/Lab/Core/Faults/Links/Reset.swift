@@ -9,7 +9,7 @@ extension FaultKind {
     public static let reset: FaultKind = FaultKind(
         "reset",
         operands: .link,
-        button: FaultButton(label: "Reset connections"),
+        buttons: [.link("Reset connections")],
         example: "n1 n2",
         summary: "Reset the open connections between members or clients once."
     ) { words throws(FaultSyntaxError) in

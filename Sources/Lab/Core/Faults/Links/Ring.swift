@@ -7,6 +7,7 @@ extension FaultKind {
     public static let ring: FaultKind = FaultKind(
         "ring",
         operands: .none,
+        buttons: [.cluster("Ring partition", if: .fourMembers)],
         example: "--for 10s",
         summary: "Partition the cluster so that each member reaches a different majority."
     ) { _ in

@@ -21,7 +21,7 @@ extension FaultKind {
             "LATENCY[±JITTER]",
             "a one-way latency such as 80ms, which adds twice as much to a round trip"
         ),
-        button: FaultButton(label: "Delay", value: ("latency", "200ms")),
+        buttons: [.link("Delay", "$1 $2 latency=200ms")],
         example: "n1 n2 80ms+-20ms --for 30s",
         summary: "Add latency between members or clients, in both directions.",
         details:

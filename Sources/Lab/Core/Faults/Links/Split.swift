@@ -14,6 +14,7 @@ extension FaultKind {
             "A,B/C",
             "Groups of member names or roles: commas within, slashes between."
         ),
+        buttons: [.cluster("Split", "groups=$halves", if: .twoMembers)],
         example: "n1,n2/n3 --for 10s",
         summary: "Partition the cluster into groups of members.",
         details: "Unlisted members form an additional group."

@@ -14,7 +14,7 @@ extension FaultKind {
     public static let throttle: FaultKind = FaultKind(
         "throttle",
         operands: .link.then("RATE", "a bandwidth"),
-        button: FaultButton(label: "Throttle", value: ("rate", "1mbit")),
+        buttons: [.link("Throttle", "$1 $2 rate=1mbit")],
         example: "n1 n2 1mbit --for 30s",
         summary: "Limit the bandwidth between members or clients, in each direction.",
         details: "Example rates: 1mbit, 64kB/s."

@@ -20,6 +20,24 @@ public enum Topology: Hashable, Sendable {
         case .ring: []
         }
     }
+
+    /// The same shape with these in the places of `targets`.
+    func naming(_ targets: [Target]) -> Topology {
+        switch self {
+        case .between(let one, _, let oneWay):
+            return .between(
+                Array(targets.prefix(one.count)),
+                Array(targets.dropFirst(one.count)),
+                oneWay: oneWay
+            )
+        case .around(_, let withClients): return .around(targets, withClients: withClients)
+        case .bridge: return .bridge(targets)
+        case .groups(let groups):
+            var rest = targets.makeIterator()
+            return .groups(groups.map { group in group.compactMap { _ in rest.next() } })
+        case .ring: return self
+        }
+    }
 }
 
 extension TargetResolver {

@@ -5,6 +5,10 @@ extension FaultKind {
     public static let backup: FaultKind = FaultKind(
         "backup",
         operands: FaultOperands("FILE", "File to write. An existing file is replaced."),
+        traits: [.triggersCrashPoints],
+        buttons: [
+            .cluster("Back up", "file=backup.db").confirming("This replaces the file if it exists.")
+        ],
         example: "backup.db",
         summary: "Save a snapshot of the leader's data to a file."
     ) { words throws(FaultSyntaxError) in
@@ -26,6 +30,12 @@ extension FaultKind {
                 name: "mark-compacted",
                 help: "Mark the raised revision as compacted, which ends the clients' watches."
             ),
+        ],
+        traits: [.restartsMembers, .discardsData, .swapsFiles, .startsEpoch],
+        buttons: [
+            .cluster("Restore", "file=backup.db").confirming(
+                "This discards all writes since the backup."
+            )
         ],
         example: "backup.db --bump-revision 1000000 --mark-compacted",
         summary: "Restore all members from a backup, discarding later writes.",

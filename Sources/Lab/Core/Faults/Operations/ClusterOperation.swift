@@ -27,15 +27,44 @@ public enum ClusterOperation: Hashable, Sendable {
 extension Fault {
     public var operation: ClusterOperation? { (self.rules as? OperationFault)?.operation }
 
-    /// Whether it may take the store back to an earlier revision.
-    package var startsEpoch: Bool { [.restore, .forceNewCluster].contains(self.kind) }
-
-    /// Whether it deletes or replaces a member's data.
-    package var discardsData: Bool {
-        self.startsEpoch || [.remove, .replace, .corrupt, .oldDisk].contains(self.kind)
+    /// The name of the member that it adds, if that is known.
+    package var addedMember: String? {
+        if case .add(let name, _) = self.operation { name } else { nil }
     }
 
-    package var changesVersion: Bool { [.upgrade, .downgrade].contains(self.kind) }
+    /// The backup that it writes, and the one that it reads.
+    package var backupFile: String? {
+        if case .backup(let file) = self.operation { file } else { nil }
+    }
+    package var restoredFile: String? {
+        if case .restore(let file, _) = self.operation { file } else { nil }
+    }
+
+    /// The store and the executable that it restarts members on, as far as it names them.
+    package var newStore: (kind: String?, binary: String?)? {
+        switch self.operation {
+        case .upgrade(_, let kind, let binary), .downgrade(let kind, let binary): (kind, binary)
+        default: nil
+        }
+    }
+
+    /// Whether clients may see a revision twice.
+    package var repeatsRevisions: Bool {
+        if case .restore(_, let bump) = self.operation { bump == 0 } else { self.has(.startsEpoch) }
+    }
+
+    /// The same fault with a name for the member that it adds, unless it has one.
+    package func naming(addedMember name: String?) -> Fault {
+        guard case .add(nil, let isLearner) = self.operation else { return self }
+        return self.with(.add(name: name, isLearner: isLearner))
+    }
+
+    /// The same fault without the revisions and directories that hold only for one cluster.
+    package var portable: Fault {
+        if case .compact = self.operation { return self.with(.compact(revision: nil)) }
+        return self.has(.changesVersion)
+            ? self : self.mappingPaths { String($0.split(separator: "/").last ?? "backup.db") }
+    }
 
     /// Whether it is an operation that proceeds although it loses the quorum.
     public var isForced: Bool { (self.rules as? OperationFault)?.isForced ?? false }
@@ -71,18 +100,39 @@ struct OperationFault: FaultClass {
         .restore, .corrupt, .downgrade, .rotateCertificate, .oldDisk, .forceNewCluster,
     ]
 
-    let operation: ClusterOperation
+    var operation: ClusterOperation
     let isForced: Bool
 
     var targets: [Target] {
-        switch self.operation {
-        case .promote(let target), .remove(let target), .replace(let target),
-            .moveLeader(let target), .corrupt(let target, _), .oldDisk(let target),
-            .forceNewCluster(let target):
-            [target]
-        case .upgrade(let targets, _, _), .defrag(let targets), .rotateCertificates(let targets):
-            targets
-        case .add, .compact, .backup, .restore, .downgrade: []
+        get {
+            switch self.operation {
+            case .promote(let target), .remove(let target), .replace(let target),
+                .moveLeader(let target),
+                .corrupt(let target, _), .oldDisk(let target), .forceNewCluster(let target):
+                [target]
+            case .upgrade(let targets, _, _), .defrag(let targets),
+                .rotateCertificates(let targets):
+                targets
+            case .add, .compact, .backup, .restore, .downgrade: []
+            }
+        }
+        set {
+            guard let first = newValue.first else { return }
+            self.operation =
+                switch self.operation {
+                case .promote: .promote(first)
+                case .remove: .remove(first)
+                case .replace: .replace(first)
+                case .moveLeader: .moveLeader(first)
+                case .corrupt(_, let file): .corrupt(first, file)
+                case .oldDisk: .oldDisk(first)
+                case .forceNewCluster: .forceNewCluster(first)
+                case .upgrade(_, let store, let binary):
+                    .upgrade(newValue, store: store, binary: binary)
+                case .defrag: .defrag(newValue)
+                case .rotateCertificates: .rotateCertificates(newValue)
+                case .add, .compact, .backup, .restore, .downgrade: self.operation
+                }
         }
     }
 
@@ -125,6 +175,7 @@ struct OperationFault: FaultClass {
         }
     }
 
+    var mechanism: FaultMechanism { .operation }
     var isMild: Bool { false }
     var isInstant: Bool { true }
     var keepsDown: Bool { false }

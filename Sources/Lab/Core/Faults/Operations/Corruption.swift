@@ -12,6 +12,10 @@ extension FaultKind {
     public static let corrupt: FaultKind = FaultKind(
         "corrupt",
         operands: .member.then("wal|db|snapshot|any", "the file to damage"),
+        traits: [.restartsMembers, .discardsData, .rejoins, .damagesFiles],
+        buttons: [
+            .member("Corrupt", "$1 file=wal", if: .running).confirming("This damages a file of $1.")
+        ],
         example: "n2 db",
         summary: "Kill a member, damage one of its files, and start it again.",
         details: """

@@ -3,6 +3,8 @@ extension FaultKind {
         "upgrade",
         operands: .members,
         options: FaultOption.store + [.force],
+        traits: [.restartsMembers, .changesVersion],
+        buttons: [.member("Change store", "$1 --store store=$otherStore", if: .awake)],
         example: "@all --store tern",
         summary: "Restart members on another executable or store, one at a time.",
         details: """
@@ -25,6 +27,8 @@ extension FaultKind {
         "downgrade",
         operands: .none,
         options: FaultOption.store + [.force],
+        traits: [.restartsMembers, .changesVersion],
+        buttons: [.cluster("Downgrade", "--binary executable=etcd")],
         example: "--binary /opt/etcd-3.5/etcd",
         summary: "Downgrade the cluster by one minor version, by etcd's procedure.",
         details: """
@@ -42,6 +46,8 @@ extension FaultKind {
     public static let moveLeader: FaultKind = FaultKind(
         "move-leader",
         operands: FaultOperands("TARGET", "Name of a voter, or @followers for a random follower."),
+        traits: [.maintenance, .movesLeader],
+        buttons: [.member("Make leader", if: .awake, .voter, .follower)],
         example: "n2",
         summary: "Transfer leadership to a member."
     ) { words throws(FaultSyntaxError) in
@@ -57,6 +63,8 @@ extension FaultKind {
             "[REVISION]",
             "Oldest revision to keep. By default, the current one."
         ),
+        traits: [.maintenance, .triggersCrashPoints],
+        buttons: [.cluster("Compact")],
         example: "",
         summary: "Compact the key history up to a revision (default: the current one)."
     ) { words throws(FaultSyntaxError) in
@@ -71,6 +79,8 @@ extension FaultKind {
     public static let defrag: FaultKind = FaultKind(
         "defrag",
         operands: .members,
+        traits: [.maintenance, .triggersCrashPoints, .defragments],
+        buttons: [.cluster("Defragment", "@all"), .member("Defragment", if: .awake, .voter)],
         example: "@all",
         summary: "Defragment members' backends, one at a time."
     ) { words throws(FaultSyntaxError) in

@@ -8,6 +8,8 @@ extension FaultKind {
                 help: "Add a learner, which does not vote until promoted."
             ), .force,
         ],
+        traits: [.restartsMembers, .addsMember, .rejoins],
+        buttons: [.cluster("Add a member"), .cluster("Add a learner", "--learner")],
         example: "n4 --learner",
         summary: "Add a member and wait until it has caught up.",
         details:
@@ -37,6 +39,7 @@ extension FaultKind {
         "promote",
         operands: FaultOperands("NAME", "Name of the learner."),
         options: [.force],
+        buttons: [.member("Promote", if: .learner)],
         example: "n4",
         summary: "Promote a learner to a voting member."
     ) { words throws(FaultSyntaxError) in
@@ -50,6 +53,8 @@ extension FaultKind {
         "remove",
         operands: .member,
         options: [.force],
+        traits: [.restartsMembers, .removesMember, .discardsData],
+        buttons: [.member("Remove", if: .twoMembers).confirming()],
         example: "n4",
         summary: "Remove a member from the cluster and delete its data."
     ) { words throws(FaultSyntaxError) in
@@ -66,6 +71,8 @@ extension FaultKind {
         "replace",
         operands: .member,
         options: [.force],
+        traits: [.restartsMembers, .removesMember, .discardsData, .rejoins],
+        buttons: [.member("Replace", if: .twoMembers).confirming()],
         example: "n2",
         summary: "Replace a member with an empty one of the same name.",
         details: """

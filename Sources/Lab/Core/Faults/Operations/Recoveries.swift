@@ -2,6 +2,8 @@ extension FaultKind {
     public static let oldDisk: FaultKind = FaultKind(
         "old-disk",
         operands: .member,
+        traits: [.restartsMembers, .discardsData, .rejoins, .swapsFiles, .forgetsEntries],
+        buttons: [.member("Start on an old disk", if: .running, .twoMembers).confirming()],
         example: "n2",
         summary: "Start a member on an older copy of its disk.",
         details: """
@@ -22,6 +24,10 @@ extension FaultKind {
                 name: "force",
                 help: "Proceed even if the other members have a quorum without it."
             )
+        ],
+        traits: [.restartsMembers, .discardsData, .rejoins, .startsEpoch],
+        buttons: [
+            .member("Force a new cluster", if: .voter).confirming("This keeps only the data of $1.")
         ],
         example: "n1",
         summary: "Recover from a lost quorum with the data of one member.",

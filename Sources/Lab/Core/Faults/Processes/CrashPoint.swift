@@ -93,7 +93,7 @@ extension FaultRecord {
     }
 
     /// Whether it is a delay that held no thread; a kill or a pause that misses its point still acts.
-    public var didNothing: Bool { self.fault.kind == .delay && self.missedItsPoint }
+    public var didNothing: Bool { self.fault.has(.actsOnlyAtPoint) && self.missedItsPoint }
 }
 
 extension FaultWords {

@@ -17,6 +17,10 @@ extension FaultKind {
                 help: "Signal name or number, such as TERM or 15."
             ), .point,
         ],
+        traits: [.interruptsWrites],
+        buttons: [
+            .cluster("Kill the leader", "@leader", if: .hasLeader), .member("Kill", if: .running),
+        ],
         example: "@leader --for 5s",
         summary: "Send a signal to member processes (default: SIGKILL).",
         details: """

@@ -9,6 +9,8 @@ extension FaultKind {
         "pause",
         operands: .members,
         options: [.point],
+        traits: [.freezes, .stalls],
+        buttons: [.member("Pause", if: .awake)],
         example: "@leader --for 2s",
         summary: "Suspend member processes without terminating them."
     ) { words throws(FaultSyntaxError) in

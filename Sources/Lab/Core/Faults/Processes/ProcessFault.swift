@@ -12,7 +12,7 @@ public struct ProcessFault: FaultClass, Hashable {
     public static let kinds: [FaultKind] = [.kill, .stop, .pause, .restart]
 
     public let effect: ProcessEffect
-    public let targets: [Target]
+    public internal(set) var targets: [Target]
     /// The crash point that it waits for, if any.
     public let point: CrashPoint?
 
@@ -30,6 +30,7 @@ public struct ProcessFault: FaultClass, Hashable {
     var requirements: [Capability] { self.point?.requirements ?? [] }
 
     var suitsServices: Bool { self.point == nil }
+    var mechanism: FaultMechanism { self.point == nil ? .process : .crashPoint }
     var isMild: Bool { false }
     var isInstant: Bool { self.effect == .restart }
 
@@ -67,12 +68,6 @@ public struct ProcessFault: FaultClass, Hashable {
 extension Fault {
     /// Its arguments if it is a process fault.
     public var process: ProcessFault? { self.rules as? ProcessFault }
-
-    /// The same fault with other targets; a fault of another class is returned unchanged.
-    public func with(targets: [Target]) -> Fault {
-        self.process.map { Fault(self.kind, ProcessFault($0.effect, targets, at: $0.point)) }
-            ?? self
-    }
 }
 
 extension ProcessEffect {

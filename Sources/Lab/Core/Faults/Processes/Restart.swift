@@ -8,6 +8,8 @@ extension FaultKind {
     public static let restart: FaultKind = FaultKind(
         "restart",
         operands: .members,
+        traits: [.restartsMembers],
+        buttons: [.member("Restart", if: .running)],
         example: "@all",
         summary: "Stop members and start them again."
     ) { words throws(FaultSyntaxError) in

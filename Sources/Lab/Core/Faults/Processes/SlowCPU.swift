@@ -2,10 +2,11 @@
 public struct SlowCPU: FaultClass, Hashable {
     static let kinds: [FaultKind] = [.slowCPU]
 
-    let targets: [Target]
+    var targets: [Target]
     public let percent: Int
 
     var words: [String] { self.targets.map(\.description) + ["\(self.percent)%"] }
+    var mechanism: FaultMechanism { .cpu }
     var isMild: Bool { true }
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
@@ -32,7 +33,7 @@ extension FaultKind {
     public static let slowCPU: FaultKind = FaultKind(
         "slow-cpu",
         operands: .members.then("PERCENT", "the share of the time, from 1% to 90%"),
-        button: FaultButton(label: "Slow CPU", value: ("share", "10%")),
+        buttons: [.member("Slow CPU", "$1 share=10%", if: .running)],
         example: "@leader 10% --for 10s",
         summary: "Let member processes run for only a share of the time.",
         details:

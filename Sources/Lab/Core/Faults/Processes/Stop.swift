@@ -9,6 +9,8 @@ extension FaultKind {
     public static let stop: FaultKind = FaultKind(
         "stop",
         operands: .members,
+        traits: [.handsOver],
+        buttons: [.member("Stop", if: .running)],
         example: "n2",
         summary: "Stop members gracefully."
     ) { words throws(FaultSyntaxError) in

@@ -2,7 +2,7 @@
 public struct ThreadDelay: FaultClass, Hashable {
     static let kinds: [FaultKind] = [.delay]
 
-    let targets: [Target]
+    var targets: [Target]
     /// In nanoseconds.
     public let latency: Int64
     public let point: CrashPoint
@@ -11,6 +11,7 @@ public struct ThreadDelay: FaultClass, Hashable {
         self.targets.map(\.description) + [SpanText.print(self.latency), "--at", "\(self.point)"]
     }
     var requirements: [Capability] { self.point.requirements }
+    var mechanism: FaultMechanism { .thread }
     var isMild: Bool { false }
     var isInstant: Bool { false }
     var keepsDown: Bool { false }
@@ -34,6 +35,18 @@ extension Fault {
 
     /// The point at which it holds a thread.
     public var crashPoint: CrashPoint? { self.process?.point ?? self.threadDelay?.point }
+
+    /// The same fault at another point; only a fault that can also act at once may have none.
+    func at(_ point: CrashPoint?) -> Fault {
+        if let process = self.process {
+            return Fault(self.kind, ProcessFault(process.effect, process.targets, at: point))
+        }
+        guard let delay = self.threadDelay, let point else { return self }
+        return Fault(
+            self.kind,
+            ThreadDelay(targets: delay.targets, latency: delay.latency, point: point)
+        )
+    }
 }
 
 extension FaultKind {
@@ -48,6 +61,8 @@ extension FaultKind {
                 isRequired: true
             )
         ],
+        traits: [.stalls, .actsOnlyAtPoint, .excludesLaterFaults],
+        buttons: [],
         example: "n1 200ms --at @apply --for 5s",
         summary: "Delay one thread of a member at a function or a system call.",
         details:

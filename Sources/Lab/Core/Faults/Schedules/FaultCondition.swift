@@ -35,14 +35,11 @@ public enum FaultCondition: Hashable, Sendable, Codable, CustomStringConvertible
 extension Fault {
     /// The same fault with a member's name in place of `@trigger`.
     package func triggered(by member: String) -> Fault {
-        (try? Fault(parsing: self.description.replacing("\(Target.trigger)", with: member))) ?? self
+        self.aimed(at: self.targets.map { $0 == .trigger ? .member(member) : $0 })
     }
 
     /// Whether two faults must not be active together.
     package func conflicts(with other: Fault) -> Bool {
         self.rules.conflicts(with: other.rules) || other.rules.conflicts(with: self.rules)
     }
-
-    /// Whether it is an operation that changes no member, and so may run beside another one.
-    package var isMaintenance: Bool { [.compact, .defrag, .moveLeader].contains(self.kind) }
 }

@@ -55,9 +55,7 @@ public struct FaultSchedule: Codable, Hashable, Sendable {
                 var step = step
                 let seed = random.next()
                 step.seed = step.seed ?? seed
-                if case .add(nil, let isLearner) = step.fault.operation {
-                    step.fault = step.fault.with(.add(name: roster.nextName, isLearner: isLearner))
-                }
+                step.fault = step.fault.naming(addedMember: roster.nextName)
                 roster.apply(step.fault)
                 return step
             }

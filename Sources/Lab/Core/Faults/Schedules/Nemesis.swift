@@ -128,23 +128,13 @@ private struct NemesisDrawing {
     }
 
     private mutating func addingCrashPoint(to fault: Fault) -> Fault {
-        if let delay = fault.threadDelay, let points = self.nemesis.crashPoints?.compactMap(\.self),
-            !points.isEmpty
-        {
-            return Fault(
-                .delay,
-                ThreadDelay(
-                    targets: delay.targets,
-                    latency: delay.latency,
-                    point: points[self.random.below(points.count)]
-                )
-            )
+        guard fault.kind.options.contains(where: { $0.name == FaultOption.point.name }) else {
+            return fault
         }
-        guard let points = self.nemesis.crashPoints, !points.isEmpty, let process = fault.process,
-            [.kill, .pause].contains(fault.kind)
-        else { return fault }
-        let point = points[self.random.below(points.count)]
-        return Fault(fault.kind, ProcessFault(process.effect, process.targets, at: point))
+        let points = (self.nemesis.crashPoints ?? []).filter {
+            $0 != nil || !fault.has(.actsOnlyAtPoint)
+        }
+        return points.isEmpty ? fault : fault.at(points[self.random.below(points.count)])
     }
 
     /// Every draw is made whether or not its result can be used, so that one conflict does not shift
@@ -157,14 +147,14 @@ private struct NemesisDrawing {
             self.active.count < self.nemesis.overlap,
             !self.active.contains(where: {
                 fault.rules.conflicts(with: $0.fault.rules)
-                    || [.fullQuota, .expireCertificate, .delay].contains($0.fault.kind)
+                    || $0.fault.has(.excludesLaterFaults)
                         && fault.conflicts(with: $0.fault)
             }),
-            choice.kind != .reset || self.active.isEmpty
+            !(fault.isInstant && fault.link != nil) || self.active.isEmpty
         else { return nil }
         // Nobody knows yet who will lead: under the other faults there may be no leader to hit.
         self.mayBeLate =
-            self.mayBeLate || fault.runsToCompletion || fault.kind == .fullQuota
+            self.mayBeLate || fault.runsToCompletion || fault.has(.fillsQuota)
             || fault.process?.point != nil
         self.roster.apply(fault)
         var step = ScheduledFault(

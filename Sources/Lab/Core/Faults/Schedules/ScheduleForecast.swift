@@ -45,7 +45,7 @@ public struct ScheduleForecast: Sendable {
                 if step.fault.operation != nil {
                     roster.apply(step.fault)
                     // All members run again afterwards.
-                    if step.fault.startsEpoch {
+                    if step.fault.has(.startsEpoch) {
                         for index in records.indices
                         where records[index].fault.keepsDown && records[index].end ?? .max > step.at
                         {

@@ -77,7 +77,7 @@ struct CrashReview {
     ) -> Violation {
         let last = faults.last { $0.resolved.contains(crash.member) && $0.start <= time }
         let cause =
-            last?.fault.kind == .powerLoss
+            last?.fault.has(.cutsPower) == true
             ? " after a power loss, which a store must survive" : ", and no fault explains it"
         let exit = crash.signal.map { "signal \($0)" } ?? "exit status \(crash.exitStatus ?? 0)"
         var violation = Violation(
@@ -138,32 +138,25 @@ struct CrashReview {
         let (start, end) = (crash.startedAt ?? .min, fault.end ?? time)
         if fault.isOperation {
             // Raft's assertions fail in a member that has forgotten entries.
-            if fault.fault.kind == .oldDisk, time <= end,
+            if fault.fault.has(.forgetsEntries), time <= end,
                 Self.startsOnCopy(of: crash.member, fault, history)?.contains(start) == true
             {
                 return crash.signal != 11
             }
             guard time <= end, crash.fatalSignal == nil else { return false }
             // A removed member stops by itself, and etcd panics if it gets a request meanwhile.
-            if [.remove, .replace].contains(fault.fault.kind), start < fault.requestedStart {
+            if fault.fault.has(.removesMember), start < fault.requestedStart {
                 return true
             }
             // A member may refuse to join. If it never starts, the operation fails and says so.
-            return [
-                .add, .remove, .replace, .upgrade, .restore, .downgrade, .forceNewCluster, .oldDisk,
-            ]
-            .contains(fault.fault.kind)
+            return fault.fault.has(.restartsMembers)
                 && !crash.wasReady && (!crash.isPanic || fault.outcome != .effective)
         }
-        switch fault.fault.disk?.effect {
-        // A process that was started after the heal has seen no error, and no error warrants SIGSEGV.
-        case .full, .failedSync:
-            return start < fault.requestedEnd ?? .max && time <= end + Self.diskGrace
-                && crash.signal != 11
         // The lab failed to revert the unsynced changes, and may have corrupted the files.
-        case .powerLoss: return fault.isStuck
-        case .slow, nil: return false
-        }
+        if fault.fault.has(.cutsPower) { return fault.isStuck }
+        // A process that was started after the heal has seen no error, and no error warrants SIGSEGV.
+        let sawError = fault.fault.has(.failsDisk) && start < fault.requestedEnd ?? .max
+        return sawError && time <= end + Self.diskGrace && crash.signal != 11
     }
 
     /// The interval of a member's starts on an old disk, which the roster event of its replacement ends.

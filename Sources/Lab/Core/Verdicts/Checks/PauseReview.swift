@@ -15,7 +15,7 @@ struct PauseReview {
             return
         }
         let starts = history.events(of: MemberStateEvent.self).filter { $0.event.state == .started }
-        for pause in course.faults where pause.fault.kind == .pause && pause.outcome == .effective {
+        for pause in course.faults where pause.fault.has(.freezes) && pause.outcome == .effective {
             guard let start = pause.effectiveStart, let end = pause.requestedEnd else { continue }
             let during = history.operations[history.operations.countInFront { $0.call <= start }...]
                 .prefix { $0.call < end }

@@ -75,7 +75,7 @@ package struct ExclusivityCheck: Checker, Sendable {
         }
         if let fault {
             let state =
-                fault.fault.kind == .pause
+                fault.fault.has(.freezes)
                 ? "paused" : "under the fault \(fault.fault.kind.rawValue)"
             let end = fault.requestedEnd.map { " to \(self.clock.moment($0))" } ?? ""
             steps.append(

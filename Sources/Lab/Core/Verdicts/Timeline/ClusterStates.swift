@@ -108,7 +108,7 @@ struct ClusterStates: Sendable {
 extension FaultRecord {
     /// Whether its effect shows in the events of processes.
     fileprivate var actsOnProcesses: Bool {
-        self.fault.process != nil || self.fault.disk?.effect == .powerLoss || self.isOperation
+        self.fault.process != nil || self.fault.has(.cutsPower) || self.isOperation
     }
 
     /// A fault on some files only may or may not keep its member from working.

@@ -11,7 +11,7 @@ package struct UnplannedExit: Sendable, Hashable {
     /// All of a run, in order of time.
     static func all(in history: History, faults: [FaultRecord]) -> [UnplannedExit] {
         // These operations end a member without a signal event, or make it end itself.
-        let removals = faults.filter(\.fault.discardsData)
+        let removals = faults.filter { $0.fault.has(.discardsData) }
         var signalled: Set<String> = []
         var exits: [UnplannedExit] = []
         for (time, event) in history.events(of: MemberStateEvent.self) {

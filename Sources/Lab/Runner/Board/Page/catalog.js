@@ -1,97 +1,48 @@
-// The actions that fit the cluster, a member or a link.
+// The actions that fit the cluster, a member or a link. The kinds of fault declare their buttons (FaultButton).
 //
 // An action has a label and the words of its `tern` command. A word that is an object is a value that
 // the user may change. `warning` asks for confirmation.
 import { CLIENTS, faultsOn } from "./ring.js";
 
-const action = (label, ...words) => ({ label, words });
-const value = (name, initial) => ({ name, initial });
-const confirmed = (warning, offer) => ({ ...offer, warning });
+const GROUPS = ["Active faults", "Faults", "Process", "Network", "Machine", "Operations"];
 
-// The buttons that the kinds of fault declare for one member, or for the two ends of a link.
-const declared = (state, ...targets) =>
-  Object.entries(state.kinds).filter(([, { button }]) => button?.targets === targets.length)
-    .map(([verb, { button }]) => action(button.label, verb, ...targets, ...(button.name ? [value(button.name, button.initial)] : [])));
-const heals = (faults) => faults.filter((fault) => !fault.isOperation && !fault.isHealing)
-  .map((fault) => action(`Heal ${fault.title}`, "heal", `${fault.id}`));
+const conditions = (state, member) => ({
+  hasLeader: !state.lacksLeader,
+  twoMembers: state.members.length > 1,
+  threeMembers: state.members.length > 2,
+  fourMembers: state.members.length > 3,
+  running: member?.hasProcess,
+  awake: member?.hasProcess && member.state !== "paused",
+  voter: !member?.isLearner,
+  learner: member?.isLearner,
+  follower: member?.role !== "leader",
+});
 
-const ofCluster = (state) => {
-  const names = state.members.map((member) => member.name), half = Math.floor(names.length / 2);
-  const file = value("file", "backup.db");
-  return {
-    "Active faults": heals(state.faults),
-    "Faults": [
-      !state.lacksLeader && action("Kill the leader", "kill", "@leader"),
-      names.length > 1 && !state.lacksLeader && action("Isolate the leader", "isolate", "@leader"),
-      names.length > 1 && action("Split", "split", value("groups", `${names.slice(0, half)}/${names.slice(half)}`)),
-      names.length > 3 && action("Ring partition", "ring"),
-      action("Power loss", "power-loss", "@all"),
-      action("Fill the quota", "full-quota"),
-    ],
-    "Operations": [
-      action("Add a member", "add"),
-      action("Add a learner", "add", "--learner"),
-      action("Compact", "compact"),
-      action("Defragment", "defrag", "@all"),
-      confirmed("This replaces the file if it exists.", action("Back up", "backup", file)),
-      confirmed("This discards all writes since the backup.", action("Restore", "restore", file)),
-      action("Rotate certificates", "rotate-cert", "@all"),
-      action("Downgrade", "downgrade", "--binary", value("executable", "etcd")),
-    ],
+const declared = (state, place, ends, member) => {
+  const met = conditions(state, member), names = state.members.map(({ name }) => name), half = Math.floor(names.length / 2);
+  const values = { $halves: `${names.slice(0, half)}/${names.slice(half)}`, $otherStore: member?.store === "etcd" ? "tern" : "etcd" };
+  const fill = (text, names) => text.replace(/\$([12])/g, (_, number) => names[number - 1]);
+  const word = (text) => {
+    const [name, initial] = text.split("=");
+    return initial ? { name, initial: values[initial] ?? initial } : fill(text, ends.map((end) => (end === CLIENTS ? "@clients" : end)));
   };
-};
-
-const ofMember = (state, member) => {
-  const { name, hasProcess, isLearner } = member, count = state.members.length;
-  const isAwake = hasProcess && member.state !== "paused", other = member.store === "etcd" ? "tern" : "etcd";
-  const wipes = `This deletes the data of ${name}.`;
-  return {
-    "Active faults": heals(state.faults.filter((fault) => fault.targets.some((target) => target.split(">").includes(name)))),
-    "Process": hasProcess ? [
-      action("Kill", "kill", name),
-      isAwake && action("Pause", "pause", name),
-      action("Stop", "stop", name),
-      action("Restart", "restart", name),
-    ] : [!state.run && action("Start", "start", name)],
-    "Network": [
-      count > 1 && action("Isolate", "isolate", name),
-      action("Blackhole", "blackhole", name),
-      count > 2 && action("Bridge", "bridge", name),
-    ],
-    "Machine": hasProcess ? [
-      ...declared(state, name),
-      confirmed(`This damages a file of ${name}.`, action("Corrupt", "corrupt", name, value("file", "wal"))),
-      action("Expire the certificate", "expire-cert", name),
-      count > 1 && confirmed(wipes, action("Start on an old disk", "old-disk", name)),
-    ] : [],
-    "Operations": [
-      isAwake && !isLearner && member.role !== "leader" && action("Make leader", "move-leader", name),
-      isLearner && action("Promote", "promote", name),
-      isAwake && !isLearner && action("Defragment", "defrag", name),
-      isAwake && action("Change store", "upgrade", name, "--store", value("store", other)),
-      count > 1 && confirmed(wipes, action("Replace", "replace", name)),
-      count > 1 && confirmed(wipes, action("Remove", "remove", name)),
-      !isLearner && confirmed(`This keeps only the data of ${name}.`, action("Force a new cluster", "force-new-cluster", name)),
-    ],
-  };
-};
-
-const ofLink = (state, one, other) => {
-  const [a, b] = [one, other].map((end) => (end === CLIENTS ? "@clients" : end));
-  return {
-    "Active faults": heals([...new Set([...faultsOn(state, one, other), ...faultsOn(state, other, one)])]),
-    "Faults": [
-      action("Cut", "cut", a, b),
-      action(`Cut ${one} → ${other}`, "cut", a, b, "--one-way"),
-      action(`Cut ${other} → ${one}`, "cut", b, a, "--one-way"),
-      ...declared(state, a, b),
-    ],
-  };
+  return Object.entries(state.kinds).flatMap(([verb, { buttons }]) => buttons
+    .filter((button) => button.place === place && button.conditions.every((name) => met[name]))
+    .map(({ group, label, arguments: text, warning }) => ({
+      group, label: fill(label, ends), warning: fill(warning, ends), words: [verb, ...text.split(" ").filter(Boolean).map(word)],
+    })));
 };
 
 // The groups of actions, each as its title and its list.
 export const actionsFor = (state, [one, other]) => {
-  const groups = other ? ofLink(state, one, other)
-    : one ? ofMember(state, state.members.find((member) => member.name === one)) : ofCluster(state);
-  return Object.entries(groups).map(([title, list]) => [title, list.filter(Boolean)]).filter(([, list]) => list.length);
+  const member = one && !other ? state.members.find(({ name }) => name === one) : undefined;
+  const faults = other ? [...new Set([...faultsOn(state, one, other), ...faultsOn(state, other, one)])]
+    : state.faults.filter((fault) => !one || fault.ends.includes(one));
+  const actions = [
+    ...faults.filter((fault) => !fault.isOperation && !fault.isHealing)
+      .map((fault) => ({ group: "Active faults", label: `Heal ${fault.title}`, words: ["heal", `${fault.id}`] })),
+    ...(member && !member.hasProcess && !state.run ? [{ group: "Process", label: "Start", words: ["start", one] }] : []),
+    ...declared(state, other ? "link" : one ? "member" : "cluster", [one, other], member),
+  ];
+  return GROUPS.map((title) => [title, actions.filter(({ group }) => group === title)]).filter(([, list]) => list.length);
 };

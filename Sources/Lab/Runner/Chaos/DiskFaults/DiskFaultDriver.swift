@@ -67,8 +67,10 @@ package actor DiskFaultDriver: FaultDriver {
 
     package func recheck(_ fault: ActiveFault) async -> [String] {
         var evidence: [String] = []
-        let added = await self.injector.records.filter { $0.id > fault.id && $0.fault.kind == .add }
-            .flatMap(\.resolved)
+        let added = await self.injector.records.filter {
+            $0.id > fault.id && $0.fault.has(.addsMember)
+        }
+        .flatMap(\.resolved)
         // A member that was removed and added again has a new disk.
         for member in fault.action.members where !added.contains(member) {
             guard let disk = await self.injector.units.launcher(of: member)?.disk(of: member)

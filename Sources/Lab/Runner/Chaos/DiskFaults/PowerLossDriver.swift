@@ -13,8 +13,7 @@ actor PowerLossDriver: FaultDriver {
     /// The failure to revert a member's changes, which leaves its files in a state that proves nothing.
     private var failure: (any Error)?
 
-    init?(_ fault: Fault, injector: FaultInjector) {
-        guard fault.disk?.effect == .powerLoss else { return nil }
+    init(injector: FaultInjector) {
         self.kill = ProcessFaultDriver(.signal(9), injector: injector)
         self.injector = injector
     }

@@ -36,20 +36,24 @@ extension FaultDriver {
     package func review(_ fault: ActiveFault) async -> [ProbeResult] { [] }
 }
 
-/// Makes the driver for a fault; nil for a fault of another class.
+/// Makes the driver for a fault; nil if the cluster has none.
 package typealias FaultDriverFactory = @Sendable (Fault, FaultInjector) -> (any FaultDriver)?
 
 extension FaultInjector {
-    /// The drivers that need nothing but units and links.
-    ///
-    /// The supervisor registers the others.
-    static let standardDrivers: [FaultDriverFactory] = [
-        { ProcessFaultDriver($0, injector: $1) },
-        { LinkFaultDriver($0, injector: $1) },
-        { PowerLossDriver($0, injector: $1) },
-        { ClockFaultDriver($0, injector: $1) },
-        { SlowCPUDriver($0, injector: $1) },
-    ]
+    /// The driver of a fault that needs nothing but units and proxies; the supervisor makes the others.
+    @Sendable package static func standardDriver(
+        of fault: Fault,
+        _ injector: FaultInjector
+    ) -> (any FaultDriver)? {
+        switch fault.mechanism {
+        case .process: ProcessFaultDriver(fault, injector: injector)
+        case .link: LinkFaultDriver(fault, injector: injector)
+        case .powerLoss: PowerLossDriver(injector: injector)
+        case .clock: ClockFaultDriver(fault, injector: injector)
+        case .cpu: SlowCPUDriver(fault, injector: injector)
+        case .crashPoint, .snapshotIsolation, .disk, .thread, .quota, .certificate, .operation: nil
+        }
+    }
 }
 
 extension Array where Element: Sendable {

@@ -89,7 +89,7 @@ extension FaultInjector {
     /// The pauses go on for their other members.
     package func unpause(_ member: String) async throws {
         try await self.units.unpause(member)
-        self.release(member) { $0.record.fault.kind == .pause }
+        self.release(member) { $0.record.fault.has(.freezes) }
     }
 
     /// Starts a member.
@@ -99,7 +99,7 @@ extension FaultInjector {
         let isDown = try await self.units.invocation(of: member) == nil
         try await self.units.start(member)
         if isDown {
-            self.release(member) { $0.record.fault.keepsDown || $0.record.fault.kind == .pause }
+            self.release(member) { $0.record.fault.keepsDown || $0.record.fault.has(.freezes) }
         }
     }
 

@@ -44,7 +44,7 @@ extension FaultInjector {
             || self.records.contains { other in
                 let restarts =
                     other.fault.keepsDown
-                    || other.fault.discardsData || other.fault.changesVersion
+                    || other.fault.has(.discardsData) || other.fault.has(.changesVersion)
                     || [.restart, .add]
                         .contains(other.fault.kind)
                 return restarts && other.id != fault.id && other.resolved.contains(member)

@@ -67,7 +67,7 @@ extension FaultInjector {
         {
             return InstanceLinkDriver(effect: link.effect, proxies: self.proxies, units: self.units)
         }
-        guard let driver = self.drivers.lazy.compactMap({ $0(fault, self) }).first else {
+        guard let driver = self.makeDriver(fault, self) else {
             throw ChaosError(.unusable, "\(fault)", "this cluster has no driver for it")
         }
         return driver
@@ -77,7 +77,7 @@ extension FaultInjector {
     private func requireNoOperation(against fault: Fault, on members: [String]) throws {
         let other = self.active.first { other in
             fault.runsToCompletion && other.record.fault.runsToCompletion
-                && !(fault.isMaintenance && !other.record.fault.startsEpoch)
+                && !(fault.has(.maintenance) && !other.record.fault.has(.startsEpoch))
                 || other.isOperation && members.contains(where: other.holds)
         }
         guard let other else { return }

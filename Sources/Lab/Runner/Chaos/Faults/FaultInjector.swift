@@ -24,7 +24,7 @@ package actor FaultInjector {
     nonisolated let units: any UnitControl
     nonisolated let observation: any ClusterObservation
     nonisolated let limits: ProbeLimits
-    let drivers: [FaultDriverFactory]
+    let makeDriver: FaultDriverFactory
     /// Kinds that are recorded and probed but not done, to show that the probes notice.
     let sabotaged: Set<FaultKind>
 
@@ -40,7 +40,7 @@ package actor FaultInjector {
         fabric: LinkFabric,
         units: any UnitControl,
         observation: any ClusterObservation,
-        drivers: [FaultDriverFactory] = [],
+        makeDriver: @escaping FaultDriverFactory = FaultInjector.standardDriver,
         limits: ProbeLimits = ProbeLimits(),
         sabotaged: Set<FaultKind> = [],
         listener: @escaping @Sendable (FaultEvent) -> Void = { _ in }
@@ -48,7 +48,7 @@ package actor FaultInjector {
         self.members = members
         self.fabric = fabric
         self.units = units
-        self.drivers = drivers + Self.standardDrivers
+        self.makeDriver = makeDriver
         self.observation = observation
         self.limits = limits
         self.sabotaged = sabotaged
@@ -257,9 +257,8 @@ package actor FaultInjector {
                 fault.expiry?.cancel()
             }
         }
-        // The recovery from a full quota needs the members that other faults keep away.
-        let quotas = own.filter { self.fault($0)?.record.fault.kind == .fullQuota }
-        for id in own.filter({ !quotas.contains($0) }) + quotas {
+        let last = own.filter { self.fault($0)?.record.fault.has(.healsLast) == true }
+        for id in own.filter({ !last.contains($0) }) + last {
             guard let fault = self.fault(id) else { continue }
             do { try await fault.driver.undo(fault) } catch { failures[id] = "\(error)" }
             self.update(id) { $0.record.effectiveEnd = MonotonicClock.now() }

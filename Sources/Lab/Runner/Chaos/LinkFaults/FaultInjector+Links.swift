@@ -29,7 +29,7 @@ extension FaultInjector {
     func linkFault(on link: Link, besides id: Int) -> ActiveFault? {
         self.active.first { fault in
             guard fault.id != id, !fault.isUndone else { return false }
-            let powerless = fault.record.fault.kind == .powerLoss ? fault.action.members : []
+            let powerless = fault.record.fault.has(.cutsPower) ? fault.action.members : []
             return fault.action.links.contains { $0.covers(link) }
                 || powerless.contains { [link.source, link.target].contains(.member($0)) }
         }

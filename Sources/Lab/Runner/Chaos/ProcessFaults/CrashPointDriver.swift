@@ -45,7 +45,7 @@ package actor CrashPointDriver: FaultDriver {
         )
         let other = await self.injector.active.first {
             ($0.record.fault.crashPoint != nil && !$0.isProbed
-                || $0.record.fault.threadDelay != nil) && $0.targets(member)
+                || $0.record.fault.has(.actsOnlyAtPoint)) && $0.targets(member)
         }
         if let other {
             throw FaultNotReady("\(fault): \(other.title) is waiting for its crash point")

@@ -64,7 +64,7 @@ struct CrashPointFinder: Sendable {
         case .function(let name, let count):
             let address = try self.address(of: name)
             // A kill or a pause stops the process soon anyway.
-            let yields = self.fault.threadDelay != nil && self.process.isPreemptible(at: address)
+            let yields = self.fault.has(.actsOnlyAtPoint) && self.process.isPreemptible(at: address)
             return Found(point: point, blocksRuntime: !yields) { [process] in
                 Breakpoint(in: process, at: address, count: count, yields: yields)
             }

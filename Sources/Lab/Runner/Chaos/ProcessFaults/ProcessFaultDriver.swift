@@ -90,7 +90,7 @@ actor ProcessFaultDriver: FaultDriver {
     private func thaw(_ member: String) async throws {
         guard let process = try await self.units.invocation(of: member),
             await !self.injector.holders(of: member).contains(where: {
-                $0.record.fault.kind == .pause
+                $0.record.fault.has(.freezes)
             })
         else { return }
         do {

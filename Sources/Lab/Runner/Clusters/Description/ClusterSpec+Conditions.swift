@@ -93,7 +93,7 @@ extension ClusterSpec {
                 : "cluster \(cluster.name) already has data; delete it with tern down \(cluster.name) -v, or use tern restore"
         }
         guard cluster.members.allSatisfy(\.isLocal), !cluster.hasForeignUnits,
-            cluster.profile == nil, cluster.initialState == .new,
+            cluster.storeKind.has(.likeEtcd), cluster.initialState == .new,
             !cluster.usesSystemd || cluster.systemd.user == nil
         else {
             return

@@ -77,7 +77,9 @@ extension ClusterSpec {
 
     /// etcd refuses to start if a setting is both a flag and a variable; in `ternd` the flag wins.
     func variableProblems(in cluster: ResolvedCluster) -> [YAMLProblem] {
-        guard cluster.stores.allSatisfy({ $0.kind == .etcd }), !self.hasForeignUnits else {
+        guard cluster.stores.allSatisfy({ $0.kind.has(.refusesDuplicateSettings) }),
+            !self.hasForeignUnits
+        else {
             return []
         }
         let places =

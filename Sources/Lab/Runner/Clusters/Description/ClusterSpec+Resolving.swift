@@ -101,7 +101,9 @@ extension ClusterSpec {
         problems +=
             self.variableProblems(in: cluster)
             + self.conditionProblems(in: cluster, previous: options.previous)
-        if binary.isHere, cluster.profile == nil { problems += try self.flagProblems(of: cluster) }
+        if binary.isHere, cluster.storeKind.has(.likeEtcd) {
+            problems += try self.flagProblems(of: cluster)
+        }
         guard problems.isEmpty else { throw YAMLError(problems) }
         return cluster
     }
@@ -269,7 +271,7 @@ extension ClusterSpec {
         let data = member.dataDirectory.map { StoreBinary.absolute($0, in: self.directory) }
         // etcd refuses a setting in both forms, so the member's form replaces the store's.
         let own: Set<String> =
-            (member.store ?? self.store).kind != .etcd
+            !(member.store ?? self.store).kind.has(.refusesDuplicateSettings)
             ? []
             : Set(
                 member.flags.map { ResolvedMember.variable(for: $0.name) }

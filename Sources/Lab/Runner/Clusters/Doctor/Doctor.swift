@@ -59,7 +59,7 @@ package enum Doctor {
     /// The kinds of fault that work on a cluster, and the others grouped by their obstacle.
     package static func examineFaults(on cluster: ResolvedCluster) -> [Finding] {
         let capabilities = cluster.capabilities(.planned)
-        guard cluster.profile == nil || Executables.find(cluster.binary) != nil else {
+        guard !cluster.storeKind.has(.userProgram) || Executables.find(cluster.binary) != nil else {
             return [
                 Finding(
                     "store",

@@ -34,7 +34,7 @@ extension ProcessLauncher: Host {
             )
             var service = try MemberService(member: member.name, unitName: unit, text: text)
             // The program of a profile is often a script that calls the user's tools.
-            if cluster.profile != nil, let path = Environment.get("PATH") {
+            if cluster.storeKind.has(.userProgram), let path = Environment.get("PATH") {
                 service.unit.environment.insert(EnvironmentVariable("PATH", path), at: 0)
             }
             try self.install(service)

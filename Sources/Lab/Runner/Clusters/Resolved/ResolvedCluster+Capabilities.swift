@@ -56,7 +56,7 @@ extension ResolvedCluster {
     package func unknownFunction(in faults: [Fault]) -> String? {
         var names: [String] = []
         for case .function(let name, _)? in faults.map(\.crashPoint) { names.append(name) }
-        guard !names.isEmpty, !faults.contains(where: \.changesVersion),
+        guard !names.isEmpty, !faults.contains(where: { $0.has(.changesVersion) }),
             let tables = try? self.stores.compactMap({ try GoFunctions(file: $0.binary) })
         else { return nil }
         return names.first { name in tables.allSatisfy { $0.matching(name).isEmpty } }

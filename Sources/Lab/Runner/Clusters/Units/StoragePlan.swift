@@ -63,7 +63,8 @@ struct StoragePlan {
     /// etcd makes its log beside the place it is for, and moves it there.
     private static func logPlace(_ member: ResolvedMember, _ cluster: ResolvedCluster) -> String? {
         let log = member.setting("wal-dir")
-        return cluster.store(of: member).kind == .etcd ? log.map(Files.parent(of:)) : log
+        return cluster.store(of: member).kind.has(.renamesWALDirectory)
+            ? log.map(Files.parent(of:)) : log
     }
 
     /// What keeps the store's own account from making its log, on hosts as they are installed; nil when
@@ -73,7 +74,8 @@ struct StoragePlan {
             "/", "/home", "/media", "/mnt", "/opt", "/srv", "/var", "/var/lib", "/var/log",
             "/var/opt",
         ]
-        guard cluster.store(of: member).kind == .etcd, let user = cluster.systemd.user,
+        guard cluster.store(of: member).kind.has(.renamesWALDirectory),
+            let user = cluster.systemd.user,
             user != "root",
             let place = Self.logPlace(member, cluster), rootsOwn.contains(place)
         else { return nil }

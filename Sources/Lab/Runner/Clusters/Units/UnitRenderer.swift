@@ -91,7 +91,8 @@ package struct UnitRenderer: Sendable {
 
     /// `SyslogIdentifier=` does not apply to the entries that ternd sends to the journal itself.
     private func identity(of member: ResolvedMember) -> [EnvironmentVariable] {
-        guard self.cluster.usesSystemd, self.cluster.store(of: member).kind == .tern else {
+        guard self.cluster.usesSystemd, self.cluster.store(of: member).kind.has(.systemdServices)
+        else {
             return []
         }
         return [EnvironmentVariable("SYSLOG_IDENTIFIER", "\(self.cluster.name)/\(member.name)")]
@@ -100,7 +101,7 @@ package struct UnitRenderer: Sendable {
     /// etcd sends no watchdog notifications.
     private func watchdog(of member: ResolvedMember) -> [String] {
         guard let limit = self.cluster.systemd.watchdogMilliseconds,
-            self.cluster.store(of: member).kind == .tern
+            self.cluster.store(of: member).kind.has(.systemdServices)
         else { return [] }
         // ternd takes the default, SIGABRT, for a crash of its own.
         return ["WatchdogSec=" + TimeSpan.text(milliseconds: limit), "WatchdogSignal=SIGKILL"]

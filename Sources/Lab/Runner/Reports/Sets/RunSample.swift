@@ -300,7 +300,7 @@ private struct VerdictFile: Decodable {
         /// The files of older versions mark only a delay that held no thread.
         var wasSeen: Bool {
             let isMissedDelay =
-                (try? Faults.Fault(parsing: self.fault))?.kind == .delay
+                (try? Faults.Fault(parsing: self.fault))?.has(.actsOnlyAtPoint) == true
                 && self.probes?.contains { $0.mark == .missedPoint } == true
             return self.tookEffect ?? !isMissedDelay
         }

@@ -18,7 +18,7 @@ extension ExistingCluster {
         guard
             let problem = await self.cleanUp(
                 leases: leases,
-                keyByKey: session.experiment.workload.kinds == [.kubernetes]
+                keyByKey: session.experiment.workload.kinds.allSatisfy(\.writesOnlyGuarded)
             )
         else { return }
         session.note(

@@ -25,7 +25,7 @@ extension Experiment {
                     "a program runs only on a cluster that the run starts; use tern exec beside this run"
             )
         }
-        guard self.workload.kind != .api else {
+        guard !self.workload.kind.needsAPIServers else {
             throw UnfitExperiment(
                 description: "the workload \"api\" needs a cluster that the run starts"
             )
@@ -58,7 +58,8 @@ extension Experiment {
         let kinds =
             self.steps.map(\.fault.kind)
             + (self.nemesis?.choices ?? []).filter { $0.weight > 0 }.map(\.kind)
-        return data != nil ? "initial data" : kinds.contains(.fullQuota) ? "full-quota" : nil
+        return data != nil
+            ? "initial data" : kinds.first { $0.traits.contains(.fillsQuota) }?.rawValue
     }
 
     /// Adapts the workload to a store with other clients; `place` completes the sentence of a refusal.

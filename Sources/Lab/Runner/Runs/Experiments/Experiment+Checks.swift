@@ -63,40 +63,24 @@ extension Experiment {
 
     private func checkOperations(of schedule: FaultSchedule, on cluster: ResolvedCluster) throws {
         if self.workload.kind == .lock,
-            schedule.steps.contains(where: \.fault.startsEpoch)
+            schedule.steps.contains(where: { $0.fault.has(.startsEpoch) })
         {
             throw UnfitExperiment(
                 description:
                     "the workload \"lock\" cannot be checked across a restore; remove one of them"
             )
         }
-        for operation in schedule.steps.map(\.fault.operation)
-        where cluster.members.allSatisfy(\.isLocal) {
-            switch operation {
-            case .upgrade(_, let kind, let binary?), .downgrade(let kind, let binary?):
-                do {
-                    _ = try MemberStore.find(kind: kind.flatMap(StoreKind.init), binary: binary)
-                } catch { throw UnfitExperiment(description: "\(self.name): \(error)") }
-            case .downgrade(nil, nil)
-            where cluster.stores.contains { $0.kind == .etcd }
-                && !schedule.steps.contains { $0.fault.kind == .upgrade }:
-                throw UnfitExperiment(
-                    description:
-                        "a downgrade of etcd needs a step with --binary and the path of the older release"
-                )
-            case .forceNewCluster where self.expectations.exclusive:
-                throw UnfitExperiment(
-                    description:
-                        "force-new-cluster may repeat the revisions by which \"exclusive\" orders claims; remove one of them"
-                )
-            default: break
-            }
+        let faults = schedule.steps.map(\.fault)
+        if cluster.members.allSatisfy(\.isLocal) {
+            try self.checkStores(faults.compactMap(\.newStore), on: cluster)
         }
-        for case .restore(_, bump: 0)? in schedule.steps.map(\.fault.operation)
-        where self.expectations.exclusive {
+        if self.expectations.exclusive, let fault = faults.first(where: \.repeatsRevisions) {
+            let remedy =
+                fault.restoredFile == nil
+                ? "remove one of them" : "add --bump-revision N --mark-compacted"
             throw UnfitExperiment(
                 description:
-                    "a restore repeats the revisions by which \"exclusive\" may order claims; add --bump-revision N --mark-compacted"
+                    "\(fault.kind) may repeat the revisions by which \"exclusive\" orders claims; \(remedy)"
             )
         }
         if self.isSequential,
@@ -111,36 +95,43 @@ extension Experiment {
         }
     }
 
-    private func checkWorkload(under schedule: FaultSchedule, on cluster: ResolvedCluster) throws {
-        if self.workload.kind == .api,
-            self.pinning != nil || self.workload.sharesStream == true
-                || self.workload.readDelay != nil
+    private func checkStores(
+        _ stores: [(kind: String?, binary: String?)],
+        on cluster: ResolvedCluster
+    ) throws {
+        for case (let kind, let binary?) in stores {
+            do {
+                _ = try MemberStore.find(kind: kind.flatMap(StoreKind.init), binary: binary)
+            } catch { throw UnfitExperiment(description: "\(self.name): \(error)") }
+        }
+        // Only a downgrade can leave out both.
+        if !stores.isEmpty, stores.allSatisfy({ $0.kind == nil && $0.binary == nil }),
+            cluster.stores.contains(where: { !$0.kind.has(.emulatesOlderVersions) })
         {
             throw UnfitExperiment(
                 description:
-                    "clientPinning, sharedStream and readDelay do not apply to the workload \"api\""
+                    "a downgrade of etcd needs a step with --binary and the path of the older release"
             )
         }
+    }
+
+    private func checkWorkload(under schedule: FaultSchedule, on cluster: ResolvedCluster) throws {
+        try self.checkAPIWorkload(on: cluster)
         if self.clients < self.workload.kinds.count {
             throw UnfitExperiment(
                 description: "the workload needs a client for each kind of its mix"
             )
         }
         if self.workload.changesMembers == true,
-            cluster.profile != nil
+            !cluster.storeKind.has(.likeEtcd)
                 || schedule.steps.contains(where: {
-                    $0.fault.discardsData || $0.fault.changesVersion || $0.fault.kind == .add
+                    $0.fault.has(.discardsData) || $0.fault.has(.changesVersion)
+                        || $0.fault.has(.addsMember)
                 })
         {
             throw UnfitExperiment(
                 description:
                     "workload.membership needs etcd or ternd, and no operation that changes members or their data"
-            )
-        }
-        if self.workload.kind == .api, cluster.kubernetes == nil {
-            throw UnfitExperiment(
-                description:
-                    "the workload \"api\" needs apiservers: add \"kubernetes: {}\" to \(self.clusterFile)"
             )
         }
         if !self.workload.users.isEmpty, cluster.users == nil {
@@ -186,7 +177,7 @@ extension Experiment {
                 kept.append(step)
                 continue
             }
-            if case .add(let name?, _) = step.fault.operation { absent.append(name) }
+            if let name = step.fault.addedMember { absent.append(name) }
             first = first ?? "\(self.name) has the fault \"\(step.fault)\", but \(obstacle)"
             script.unsupported.append(UnsupportedEvent(step: "\(step)", reason: obstacle))
         }

@@ -177,10 +177,12 @@ extension Experiment {
             var late: [YAMLValue] = []
             for item in schedule.items {
                 guard var step = ScheduledFault(item, &problems) else { continue }
-                if step.fault.changesVersion { step.fault = step.fault.mappingPaths(self.path) }
-                if case .restore(let file, _) = step.fault.operation,
+                if step.fault.has(.changesVersion) {
+                    step.fault = step.fault.mappingPaths(self.path)
+                }
+                if let file = step.fault.restoredFile,
                     !steps.contains(where: {
-                        $0.at <= step.at && $0.fault.operation == .backup(file: file)
+                        $0.at <= step.at && $0.fault.backupFile == file
                     })
                 {
                     problems.append(

@@ -105,7 +105,7 @@ struct SwarmDrawing {
     }
 
     private mutating func workload(on cluster: ResolvedCluster) -> WorkloadOptions {
-        let isShared = cluster.data != nil || cluster.kubernetes != nil
+        let isShared = cluster.data != nil || !cluster.componentNames.isEmpty
         let isAllowed = { (kind: WorkloadOptions.Kind) in !isShared || kind != .transactions }
         let kinds = WorkloadOptions.Kind.mixable.filter(isAllowed)
         var workload = WorkloadOptions(
@@ -169,7 +169,7 @@ struct SwarmDrawing {
         let file = self.one(of: [
             nil, "*.wal",
             experiment.flags.contains { $0.name == "backend-batch-interval" }
-                || cluster.storeKind == .tern ? nil : "db",
+                || !cluster.storeKind.has(.goBackend) ? nil : "db",
         ])
         for index in steps.indices {
             steps[index].isOptional = true
@@ -190,13 +190,17 @@ struct SwarmDrawing {
     ) -> Nemesis {
         let choices = kinds.map { kind in
             // Short crashes leave time for many. A stall must outlast timeouts, and a delay must meet its point.
+            let keepsDown = kind.sample?.keepsDown == true
+            let isDiskTrouble = kind.sample?.disk != nil && !keepsDown
             let longest: Int64 =
-                switch kind {
-                case .delay, .slowDisk, .failedSync:
+                if kind.traits.contains(.actsOnlyAtPoint) || isDiskTrouble {
                     self.time(2_000, cluster.members.count == 1 ? 2_000 : 6_000)
-                case _ where cluster.members.count == 1: self.time(200)
-                case .kill, .powerLoss, .stop: self.time(200, 200, 2_000)
-                default: self.time(400, 3_000, 6_000)
+                } else if cluster.members.count == 1 {
+                    self.time(200)
+                } else if keepsDown {
+                    self.time(200, 200, 2_000)
+                } else {
+                    self.time(400, 3_000, 6_000)
                 }
             return Nemesis.Choice(
                 kind,
@@ -212,7 +216,9 @@ struct SwarmDrawing {
             overlap: self.one(of: [1, 2]),
             quiet: 2_000 * Self.millisecond
         )
-        if kinds.contains(.delay) || self.random.chance(0.6) {
+        if kinds.contains(where: { $0.traits.contains(.actsOnlyAtPoint) })
+            || self.random.chance(0.6)
+        {
             let groups = self.groups(of: experiment, on: cluster)
             nemesis.crashPoints =
                 groups.first { $0 == self.focus.group }.map { [.group($0)] }
@@ -238,7 +244,7 @@ struct SwarmDrawing {
     private func groups(of experiment: Experiment, on cluster: ResolvedCluster) -> [CrashPointGroup]
     {
         var groups: [CrashPointGroup] = [.wal, .apply, .defrag]
-        guard cluster.storeKind == .etcd else { return groups }
+        guard cluster.storeKind.has(.goBackend) else { return groups }
         if !experiment.flags.contains(where: { $0.values == ["60s"] }) { groups.append(.backend) }
         if experiment.flags.contains(where: { $0.name == "snapshot-count" && $0.values != ["300"] })
         {

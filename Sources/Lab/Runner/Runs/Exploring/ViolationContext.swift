@@ -19,7 +19,7 @@ struct ViolationContext {
         (self.finding, self.history, self.faults) = (finding, course.history, records.map(\.fault))
         self.crashes = course.history.members.compactMap { member in
             records.last {
-                ($0.fault.signal != nil || $0.fault.kind == .failedSync) && $0.hit.contains(member)
+                $0.fault.has(.interruptsWrites) && $0.hit.contains(member)
             }.map { $0.effectiveStart ?? $0.requestedStart }
         }
     }
@@ -42,9 +42,9 @@ struct ViolationContext {
     }
 
     var hasCrash: Bool { !self.crashes.isEmpty }
-    var hasStall: Bool { self.faults.contains { [.pause, .slowDisk, .delay].contains($0.kind) } }
+    var hasStall: Bool { self.faults.contains { $0.has(.stalls) } }
     var hasDefrag: Bool {
-        self.faults.contains { $0.kind == .defrag || $0.crashPoint?.group == .defrag }
+        self.faults.contains { $0.has(.defragments) || $0.crashPoint?.group == .defrag }
     }
     var hasSnapshot: Bool {
         self.history.events(of: SymptomEvent.self).contains { $0.event.kind == .installedSnapshot }

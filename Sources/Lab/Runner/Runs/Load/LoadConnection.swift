@@ -35,8 +35,7 @@ package struct LoadConnection: Sendable {
     private let client: EtcdClient
     private let namespace: Namespace?
     private let space: SpaceGuard?
-    /// The apiserver that takes the key-value requests and watches in place of the member.
-    var api: APIClient?
+    var gateway: (any LoadGateway)?
     /// Whether its writes count against the write budget after the load too.
     var isAlwaysBudgeted = false
     private var shared: SharedWatchStream?
@@ -49,7 +48,7 @@ package struct LoadConnection: Sendable {
     }
 
     package func perform(_ request: LoadRequest) async throws(Failure) -> LoadResponse {
-        if let api = self.api { return try await api.perform(request) }
+        if let gateway = self.gateway { return try await gateway.perform(request) }
         let response = try await self.storing(request.storedBytes) {
             try await self.client.perform(self.namespace?.confined(request) ?? request)
         }
@@ -90,7 +89,7 @@ package struct LoadConnection: Sendable {
     }
 
     func watch(_ request: WatchCreateRequest) async throws(Failure) -> Watch {
-        if let api = self.api { return try await api.watch(request) }
+        if let gateway = self.gateway { return try await gateway.watch(request) }
         let request = self.namespace?.confined(request) ?? request
         if let shared = self.shared {
             let responses = await shared.watch(request)
@@ -115,7 +114,7 @@ package struct LoadConnection: Sendable {
 
     /// Connects and logs in; the first request repeats whatever has failed.
     func open() async {
-        if self.api == nil { _ = try? await self.client.status(timeout: .seconds(5)) }
+        if self.gateway == nil { _ = try? await self.client.status(timeout: .seconds(5)) }
     }
 
     func status() async throws(EtcdClientError) -> StatusResponse { try await self.client.status() }

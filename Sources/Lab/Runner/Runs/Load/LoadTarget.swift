@@ -1,3 +1,5 @@
+import WorkloadMessages
+import EtcdAPI
 package import EtcdClient
 
 /// All that the load and the final reads know about the cluster of a run.
@@ -6,6 +8,9 @@ package protocol LoadTarget: Sendable {
     var version: Int { get }
     /// The current ways into the cluster.
     var routes: [LoadRoute] { get }
+
+    /// The members, if the routes lead to servers in front of them.
+    var backends: (any LoadTarget)? { get }
 
     /// Runs the load, and stops it before it harms the cluster's owner.
     func guarding(_ session: RunSession, _ load: () async throws -> Void) async throws
@@ -25,7 +30,17 @@ package struct LoadRoute: Sendable {
     package var connect: @Sendable (_ client: Int?, _ user: EtcdCredentials?) -> LoadConnection
 }
 
+/// A server in front of the members that takes the key-value requests and the watches.
+protocol LoadGateway: Sendable {
+    func perform(_ request: LoadRequest) async throws(LoadConnection.Failure) -> LoadResponse
+    func watch(
+        _ request: WatchCreateRequest
+    ) async throws(LoadConnection.Failure) -> LoadConnection.Watch
+}
+
 extension LoadTarget {
+    package var backends: (any LoadTarget)? { nil }
+
     package func guarding(_ session: RunSession, _ load: () async throws -> Void) async throws {
         try await load()
     }

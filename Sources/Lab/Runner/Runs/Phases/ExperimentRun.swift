@@ -36,10 +36,11 @@ package struct ExperimentRun: Sendable {
             command: plan.command,
             prefix: !sharesStore
                 ? nil
-                : plan.cluster.profile == nil && otherKeys == nil ? "/tern-workload/" : ownPrefix
+                : !plan.cluster.storeKind.has(.userProgram) && otherKeys == nil
+                    ? "/tern-workload/" : ownPrefix
         )
         facts.settings += plan.settings + .present(["otherKeys": otherKeys])
-        if plan.experiment.workload.kind == .api { facts.apiservers = plan.cluster.apiserverNames }
+        facts.ownsCluster = true
         self.session = try RunSession(
             plan.experiment,
             plan.script,
@@ -137,7 +138,7 @@ package struct ExperimentRun: Sendable {
         let directory = ClusterDirectory(path: self.plan.directory.path)
         try directory.prepare(self.plan.cluster, source: self.plan.experiment.clusterFile)
         try await self.plan.cluster.seed(
-            willRestore: self.plan.schedule.steps.contains { $0.fault.kind == .restore }
+            willRestore: self.plan.schedule.steps.contains { $0.fault.restoredFile != nil }
         ) { self.printer.say($0) }
         let supervisor = try await SupervisorProcess.start(
             in: directory,
@@ -150,9 +151,7 @@ package struct ExperimentRun: Sendable {
         try? catalog.announce(run: directory)
         defer { catalog.withdraw(run: directory) }
         try await RunSupervision.owning(supervisor, of: self.plan.cluster, self.session) {
-            let target: any LoadTarget =
-                self.plan.experiment.workload.kind == .api ? try await APITarget($0) : $0.roster
-            try await RunPhases(self.session, on: target, under: $0).run()
+            try await RunPhases(self.session, on: $0.loadTarget(), under: $0).run()
         }
     }
 }

@@ -43,7 +43,7 @@ final class FaultQueue: Sendable {
 
     /// Whether it is maintenance that starts while the previous fault may wait for its crash point.
     private func isTrigger(_ index: Int) -> Bool {
-        guard index > 0, [.compact, .defrag, .backup].contains(self.steps[index].fault.kind),
+        guard index > 0, self.steps[index].fault.has(.triggersCrashPoints),
             let point = self.steps[index - 1].fault.process?.point
         else { return false }
         return self.steps[index].at - self.steps[index - 1].at < point.waitMax
@@ -80,7 +80,7 @@ final class FaultQueue: Sendable {
             return one.fault.isInstant ? one.at < other.at : one.end ?? .max <= other.at
         }
         guard one.at <= other.at else { return false }
-        if case .add(let name?, _) = one.fault.operation, other.fault.namedMembers.contains(name) {
+        if let name = one.fault.addedMember, other.fault.namedMembers.contains(name) {
             return true
         }
         return other.fault.runsToCompletion

@@ -86,9 +86,8 @@ final class NemesisDriver: Sendable {
             ending.cancel()
             guard let record else { return }
             // A delay begins with its first hold, for which the injection waits.
-            if let begun = record.fault.threadDelay == nil ? record.effectiveStart : .max,
-                await ending.value < begun
-            {
+            let begun = record.fault.has(.actsOnlyAtPoint) ? Int64.max : record.effectiveStart
+            if let begun, await ending.value < begun {
                 let sentence =
                     "The fault \"\(record.fault)\" may have taken effect only after \(member) had finished \(condition); use more data, or a crash point."
                 self.recorder.record(NoteEvent(text: sentence, lateFault: record.id))
@@ -228,12 +227,12 @@ final class NemesisDriver: Sendable {
     private func awaitEnd(of record: FaultRecord, after duration: Int64, start: Int64) async {
         let end = start + self.duration
         let begun = record.start - self.recorder.clock.origin
-        if record.fault.kind == .fullQuota, let full = record.effectiveStart,
+        if record.fault.has(.fillsQuota), let full = record.effectiveStart,
             full - self.recorder.clock.origin > end - duration
         {
             self.doubt(
                 .faultNotVerified,
-                "The load ends before \"full-quota\" does, because filling the database took time; set sequential: true."
+                "The load ends before \"\(record.fault)\" does, because filling the database took time; set sequential: true."
             )
         }
         guard await self.waits(until: begun + min(duration, end - begun)) else { return }
@@ -248,7 +247,7 @@ final class NemesisDriver: Sendable {
         let step = self.schedule.steps[index]
         self.queue.noteStart(of: index)
         // These discard a member's data, which would hide a divergence.
-        if step.fault.discardsData,
+        if step.fault.has(.discardsData),
             !self.session.lacks.contains(.hashes),
             await HashComparison.findsDifference(in: self.roster, session: self.session)
         {
@@ -321,7 +320,7 @@ final class NemesisDriver: Sendable {
 
     /// Waits while the supervisor replaces a member that has crashed on damaged files.
     private func awaitReplacements() async throws {
-        guard self.schedule.steps.contains(where: { $0.fault.kind == .corrupt }) else { return }
+        guard self.schedule.steps.contains(where: { $0.fault.has(.damagesFiles) }) else { return }
         try await pollUntil(within: ClusterAdmin.runLimit, every: .milliseconds(100)) {
             let (records, status) = (try await self.faults(), try await self.client.status())
             let isDue = status.members.map(\.process).contains {

@@ -156,7 +156,7 @@ struct ProgressProof {
         through client: FinalClient,
         _ step: (inout SymbolTable, Int32) -> Step
     ) async -> Bool {
-        let isGuarded = [.kubernetes, .api].contains(self.session.experiment.workload.kind)
+        let isGuarded = self.session.experiment.workload.kind.writesOnlyGuarded
         for attempt in 0..<attempts where !Task.isCancelled {
             if attempt > 0 { try? await Task.sleep(for: .milliseconds(300)) }
             var revision: Int64 = 0

@@ -68,13 +68,13 @@ struct RunPhases: Sendable {
     /// Nil unless operations have changed the members, and all of them are known to have succeeded.
     private var memberListCheck: MembershipClient? {
         let changes = self.session.board.snapshot.faults.filter {
-            $0.fault.requirements.contains(.store(.membership)) || $0.fault.startsEpoch
+            $0.fault.requirements.contains(.store(.membership)) || $0.fault.has(.startsEpoch)
         }
         let isCertain =
             changes.allSatisfy { $0.outcome == .effective }
             && self.session.recorder.inspect { $0.events(of: Undecided.self).isEmpty }
         return changes.isEmpty || !isCertain
-            || self.supervision?.roster.access.cluster.profile != nil
+            || self.supervision?.roster.access.cluster.storeKind.has(.likeEtcd) != true
             ? nil : self.supervision.map(MembershipClient.init)
     }
 
@@ -97,9 +97,7 @@ struct RunPhases: Sendable {
         await canary?.beginRecovery()
         let finale = RunFinale(target: self.target, session: session)
         // The members behind apiservers must recover and agree too.
-        let members =
-            self.target is APITarget
-            ? self.supervision.map { RunFinale(target: $0.roster, session: session) } : nil
+        let members = self.target.backends.map { RunFinale(target: $0, session: session) }
         defer {
             Task {
                 await finale.shutdown()

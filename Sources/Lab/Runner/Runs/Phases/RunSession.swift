@@ -36,15 +36,16 @@ package struct RunSession: Sendable {
         var dependencies: [String] = []
         var hasPrivateData = false
         var extraTime = Duration.zero
-        /// The apiservers, if the load goes to them.
-        package var apiservers: [String] = []
+        var apiservers: [String] = []
+        var ownsCluster = false
     }
 
     package let experiment: Experiment
     package let directory: RunDirectory
     let script: RunScript
     let lacks: [StoreFeature]
-    let hasPrivateData: Bool
+    /// Whether the cluster ends with the run.
+    let ownsCluster: Bool
     /// The time that waits for the cluster allow for its data and its election timeout.
     let extraTime: Duration
     /// The confinement of the workload in a store that has other clients.
@@ -64,7 +65,8 @@ package struct RunSession: Sendable {
         self.directory = directory
         self.script = script
         self.lacks = facts.lacks
-        (self.hasPrivateData, self.extraTime) = (facts.hasPrivateData, facts.extraTime)
+        self.ownsCluster = facts.ownsCluster
+        self.extraTime = facts.extraTime
         // A snapshot may still have the leases of an earlier run with the same seed.
         var namespace = facts.prefix.map {
             Namespace(
@@ -77,6 +79,7 @@ package struct RunSession: Sendable {
         let text = experiment.resolvedText(schedule: script.schedule, seed: facts.seed)
         try Files.writeAtomically(Array(text.utf8), to: directory.experiment)
         let clock = RunClock()
+        let apiservers = experiment.workload.kind.needsAPIServers ? facts.apiservers : []
         let header = HeaderKey.fields([
             .run: directory.id, .experiment: experiment.name, .seed: "\(facts.seed)",
             .cluster: facts.cluster, .store: facts.store, .security: facts.security,
@@ -90,7 +93,7 @@ package struct RunSession: Sendable {
             .program: experiment.programs.isEmpty
                 ? nil : experiment.programs.map(\.text).joined(separator: "; "),
             .dependencies: facts.dependencies.headerValue,
-            .apiservers: facts.apiservers.headerValue,
+            .apiservers: apiservers.headerValue,
             .lacks: facts.lacks.map(\.rawValue).headerValue, .prefix: facts.prefix,
             .links: facts.links,
         ])
@@ -98,7 +101,7 @@ package struct RunSession: Sendable {
             path: directory.history,
             clock: clock,
             header: header + [experiment.held.field] + facts.settings,
-            members: script.members + facts.apiservers,
+            members: script.members + apiservers,
             workload: experiment.workload.workload(
                 clients: experiment.clients,
                 seed: script.workloadSeed
@@ -272,7 +275,8 @@ extension RunSession.Facts {
             lacks: cluster.lacks,
             dependencies: cluster.dependencyNames,
             hasPrivateData: cluster.hasPrivateData,
-            extraTime: cluster.extraTime
+            extraTime: cluster.extraTime,
+            apiservers: cluster.apiserverNames
         )
     }
 }

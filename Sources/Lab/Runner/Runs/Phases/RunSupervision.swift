@@ -90,7 +90,7 @@ package struct RunSupervision: Sendable {
             )
         }
         let status = try await self.client.status()
-        if cluster.profile != nil, self.session.namespace == nil, status.revision > 1 {
+        if cluster.storeKind.has(.userProgram), self.session.namespace == nil, status.revision > 1 {
             throw ControlError(
                 "the new store is already at revision \(status.revision); keep its data in {dataDirectory}, or add emptyStart to the profile's lacks",
                 exitCode: 64

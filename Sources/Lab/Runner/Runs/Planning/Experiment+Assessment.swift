@@ -35,7 +35,7 @@ extension Experiment {
         var faults: [Fault] = []
         for text in Self.assessedEvents(on: cluster) {
             let fault = try Fault(parsing: text)
-            let votersMin = fault.kind == .replace ? 3 : fault.kind == .isolate ? 2 : 1
+            let votersMin = fault.has(.removesMember) ? 3 : fault.kind == .isolate ? 2 : 1
             if let reason = cluster.voters.count < votersMin
                 ? "it needs \(votersMin) voters" : cluster.capabilities(use).obstacle(to: fault)
             {

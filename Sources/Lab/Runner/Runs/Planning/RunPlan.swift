@@ -212,7 +212,8 @@ extension RunPlan.Options {
         // The store of an experiment must not silently replace the one that a profile is to test.
         experiment.store =
             self.store
-            ?? (self.cluster != nil && written.store.profile != nil ? nil : experiment.store)
+            ?? (self.cluster != nil && written.store.kind.has(.userProgram)
+                ? nil : experiment.store)
         let spec = experiment.store.map { written.running($0) } ?? written
         if spec.store.profile?.lacks.contains(.emptyStart) == true {
             _ = try experiment.shareStore("on a store with keys of its own")
@@ -277,7 +278,7 @@ extension Experiment {
         let election = cluster.electionTimeout.nanoseconds
         if election > 1_000_000_000,
             let step = self.steps.first(where: {
-                $0.fault.targets == [.leader] && $0.fault.kind != .stop
+                $0.fault.targets == [.leader] && !$0.fault.has(.handsOver)
                     && $0.duration ?? .max < 2 * election
             })
         {

@@ -128,9 +128,7 @@ final class ServiceJournal: Sendable {
                 (try? MemberLog.lastLines(8, of: self.session.directory.file("logs/\(name).log")))
                 ?? []
             event.output =
-                self.session.hasPrivateData
-                ? []
-                : lines.map {
+                lines.map {
                     UnitText.comment(String($0.prefix(300)).replacing(/\e\[[0-9;]*m/, with: ""))
                 }
         }

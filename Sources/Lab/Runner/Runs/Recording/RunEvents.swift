@@ -182,11 +182,6 @@ actor RunEvents {
         for member in self.roster.names {
             let log = MemberOutput(path: "\(directory)/\(member).log")
             for (time, crash) in self.lives.crashes(of: member, log: log, origin: origin) {
-                var crash = crash
-                if case let cluster = self.roster.access.cluster, cluster.hasPrivateData {
-                    crash.firstLine = crash.firstLine.map(cluster.quotable)
-                    crash.log = crash.firstLine.map { [$0] } ?? []
-                }
                 self.recorder.record(crash, at: time ?? end)
             }
             for kind in SymptomEvent.Kind.allCases {
@@ -204,7 +199,7 @@ actor RunEvents {
         self.recorded[record.id] = record
         self.board.fault(record)
         let origin = self.recorder.clock.origin
-        if case .backup(let file) = record.fault.operation, record.outcome == .effective {
+        if let file = record.fault.backupFile, record.outcome == .effective {
             self.backupTimes[file] = record.start - origin
         }
         self.recorder.record(FaultStateEvent(record, origin: origin))

@@ -1,3 +1,4 @@
+import ClusterModel
 import Checkers
 import Basics
 import EtcdAPI
@@ -229,7 +230,9 @@ package final class RunRecorder: Sendable {
     /// Records something else that happened, now unless told when.
     func record(_ event: some RunEvent, at time: Int64? = nil) {
         self.state.withLock { state in
-            let event = event.event(at: time ?? self.clock.now)
+            let shown =
+                state.history[.privateData] == nil ? event : PrivateData.removed(from: event)
+            let event = shown.event(at: time ?? self.clock.now)
             state.history.events.append(event)
             state.writer.event(event)
             self.flush(&state)

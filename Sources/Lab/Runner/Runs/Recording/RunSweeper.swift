@@ -64,9 +64,9 @@ package struct RunSweeper {
     /// supervisor is asked after the file was read, so it knows of every such fault.
     private func hasAllEvents() async throws -> Bool {
         let restores = self.tail.history.events.count { $0.name == RestoreEvent.eventName }
-        let clocks = self.tail.history.faults.count { $0.fault.kind == .clock }
+        let clocks = self.tail.history.faults.count { $0.fault.has(.shiftsClocks) }
         let begun = try await self.faultsBegun()
-        return begun.count { $0 == .restore || $0 == .forceNewCluster } <= restores
-            && begun.count { $0 == .clock } <= clocks
+        return begun.count { $0.traits.contains(.startsEpoch) } <= restores
+            && begun.count { $0.traits.contains(.shiftsClocks) } <= clocks
     }
 }

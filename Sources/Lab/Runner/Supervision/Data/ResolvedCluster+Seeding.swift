@@ -28,7 +28,7 @@ extension ResolvedCluster {
                 "note: the cluster runs with authentication, as users or \(InitialData.passwordVariable) demands"
             )
         }
-        if self.hasPrivateData, self.stores.contains(where: { $0.kind == .tern }),
+        if self.hasPrivateData, self.stores.contains(where: { $0.kind.has(.largerDatabase) }),
             case let estimate = Self.sizeInTernd(ofEtcds: data.bytes), estimate >= self.quota
         {
             progress(

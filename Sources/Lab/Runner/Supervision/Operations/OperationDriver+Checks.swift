@@ -8,7 +8,8 @@ import Platform
 extension OperationDriver {
     func check(_ fault: Fault, _ action: FaultAction) async throws {
         let cluster = await self.admin.roster.cluster
-        if let pending = cluster.pendingOperation, !fault.isMaintenance || pending.fault.startsEpoch
+        if let pending = cluster.pendingOperation,
+            !fault.has(.maintenance) || pending.fault.has(.startsEpoch)
         {
             throw FaultNotReady(
                 "\(fault): \(pending.fault) is unfinished; if it has failed, tern down and tern up resume it"
@@ -54,7 +55,7 @@ extension OperationDriver {
         let nested = cluster.members.first {
             cluster.walDirectory(of: $0)?.hasPrefix($0.dataDirectory + "/") == true
         }
-        if let nested, [.restore, .oldDisk].contains(kind) {
+        if let nested, kind.traits.contains(.swapsFiles) {
             return "the wal-dir of \(nested.name) is inside its data directory"
         }
         let learner = names.first { cluster[$0]?.isLearner == true }
@@ -118,20 +119,18 @@ extension OperationDriver {
         of members: [ResolvedMember],
         for kind: FaultKind
     ) async throws -> String? {
-        for member in members
-        where [
-            .remove, .replace, .restore, .upgrade, .corrupt, .downgrade, .oldDisk, .forceNewCluster,
-        ].contains(kind) {
+        for member in members where !kind.traits.isDisjoint(with: [.discardsData, .changesVersion])
+        {
             if await self.admin.isOnLostHost(member.name) {
                 if kind == .remove { continue }
                 throw ControlError(
                     "cannot \(kind.rawValue) \(member.name): \(member.host) cannot be reached"
                 )
             }
-            if kind != .upgrade, kind != .downgrade,
+            if kind.traits.contains(.discardsData),
                 let obstacle = try await self.admin.obstacleToDiscarding(
                     member,
-                    isRestore: kind == .restore || kind == .oldDisk
+                    isRestore: kind.traits.contains(.swapsFiles)
                 )
             {
                 return obstacle

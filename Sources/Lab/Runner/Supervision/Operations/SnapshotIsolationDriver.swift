@@ -22,8 +22,8 @@ actor SnapshotIsolationDriver: FaultDriver {
     private var oldLines: Set<String> = []
     private var failure: String?
 
-    init?(_ fault: Fault, links: (any LinkDriver)?, admin: ClusterAdmin) {
-        guard fault.endsAtSnapshot, let links else { return nil }
+    init?(links: (any LinkDriver)?, admin: ClusterAdmin) {
+        guard let links else { return nil }
         self.links = links
         self.admin = admin
     }

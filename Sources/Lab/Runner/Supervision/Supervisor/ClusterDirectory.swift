@@ -33,7 +33,7 @@ package enum Supervision: Hashable, Sendable {
 ///     notify/                 where the members say that they are ready, and ssh's sockets
 ///     faults-allowed          the user's consent to faults on an installed cluster
 ///     cleanup-pending         a host could not be reached to remove its units
-///     quota-filled            the cluster has not recovered from a full-quota fault
+///     quota-filled            the cluster has not recovered from a fault that filled its quota
 ///     logs/                   the members' output
 ///     tern-secrets/           certificates, keys and root's password, where the lab makes them
 ///     data/                   the members' data, unless the cluster file puts it elsewhere
@@ -57,8 +57,8 @@ package struct ClusterDirectory: Hashable, Sendable {
     var lockPath: String { "\(self.path)/supervisor.lock" }
     /// Exists while the units of a cluster that is down may be left on a host.
     package var cleanupPath: String { "\(self.path)/cleanup-pending" }
-    /// Exists from the start of a `full-quota` fault to its recovery: the alarm outlives the supervisor.
-    package var fullQuotaPath: String { "\(self.path)/quota-filled" }
+    /// Exists from the start of a fault that fills the quota to its recovery: the alarm outlives the supervisor.
+    package var quotaAlarmPath: String { "\(self.path)/quota-filled" }
     /// Exists once the user has allowed faults on an installed cluster.
     package var consentPath: String { "\(self.path)/faults-allowed" }
     /// Names the members whose logs a failed first start has left, in a directory that the user has named.
@@ -73,7 +73,7 @@ package struct ClusterDirectory: Hashable, Sendable {
         [
             self.clusterPath, self.unitsPath, self.recordPath, self.lockPath, self.controlPath,
             self.runtimePath, self.dataPath, self.secretsPath, self.consentPath, self.cleanupPath,
-            self.fullQuotaPath,
+            self.quotaAlarmPath,
         ] + self.logs
     }
 

@@ -90,7 +90,9 @@ package struct ClusterReadiness: Sendable {
                 missing.remove(ready)
             }
         }
-        if cluster.profile != nil { try Self.checkListeners(await self.client.status(), cluster) }
+        if cluster.storeKind.has(.userProgram) {
+            try Self.checkListeners(await self.client.status(), cluster)
+        }
         try await self.awaitNotice(
             of: members.map(\.process.member),
             hasLeaders: !cluster.lacks.contains(.leader)
@@ -241,7 +243,7 @@ package struct ClusterReadiness: Sendable {
 
     /// Faults act on the process that the lab started, so they would miss a store that is its child.
     private static func checkListeners(_ status: ClusterStatus, _ cluster: ResolvedCluster) throws {
-        for member in cluster.members where cluster.profile != nil {
+        for member in cluster.members {
             guard let process = status[member.name]?.process.process else { continue }
             func listeners() -> Set<UInt64> {
                 Set(

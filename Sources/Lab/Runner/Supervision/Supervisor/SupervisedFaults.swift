@@ -22,9 +22,6 @@ enum SupervisedFaults {
     /// The environment variable TERN_SABOTAGE names kinds of faults that are only pretended, so that
     /// tests can show that the probes notice.
     static func make(for roster: Roster, isOwnedByRun: Bool) async throws -> FaultInjector {
-        @Sendable func admin(_ injector: FaultInjector) -> ClusterAdmin {
-            ClusterAdmin(roster: roster, injector: injector, isOwnedByRun: isOwnedByRun)
-        }
         let filtersPackets = await roster.cluster.filtersPackets
         let hosts = filtersPackets ? roster.launchers.systemd : nil
         let network = await roster.network
@@ -35,6 +32,23 @@ enum SupervisedFaults {
             }
             return LinkFaultDriver(fault, injector: injector)
         }
+        @Sendable func driver(_ fault: Fault, _ injector: FaultInjector) -> (any FaultDriver)? {
+            let admin = ClusterAdmin(roster: roster, injector: injector, isOwnedByRun: isOwnedByRun)
+            return switch fault.mechanism {
+            case .operation: OperationDriver(fault, admin: admin)
+            case .crashPoint: CrashPointDriver(fault, injector: injector, provoke: admin.provoke)
+            case .thread: ThreadDelayDriver(fault, injector: injector, provoke: admin.provoke)
+            case .disk: DiskFaultDriver(fault, injector: injector, propose: admin.proposeFiller)
+            case .snapshotIsolation:
+                SnapshotIsolationDriver(links: links(fault, injector), admin: admin)
+            case .quota: QuotaDriver(admin: admin)
+            case .certificate:
+                ExpiredCertificateDriver(links: links(.isolate(.all), injector), admin: admin)
+            case .link: links(fault, injector)
+            case .process, .powerLoss, .clock, .cpu:
+                FaultInjector.standardDriver(of: fault, injector)
+            }
+        }
         var limits = ProbeLimits()
         limits.starting += await roster.cluster.extraTime
         limits.leader = max(limits.leader, await roster.cluster.electionTimeout * 5)
@@ -43,18 +57,7 @@ enum SupervisedFaults {
             fabric: roster.fabric,
             units: roster.launchers,
             observation: roster.observer,
-            drivers: [
-                { OperationDriver($0, admin: admin($1)) },
-                { CrashPointDriver($0, injector: $1, provoke: admin($1).provoke) },
-                { ThreadDelayDriver($0, injector: $1, provoke: admin($1).provoke) },
-                { DiskFaultDriver($0, injector: $1, propose: admin($1).proposeFiller) },
-                { SnapshotIsolationDriver($0, links: links($0, $1), admin: admin($1)) },
-                { QuotaDriver($0, admin: admin($1)) },
-                {
-                    ExpiredCertificateDriver($0, links: links(.isolate(.all), $1), admin: admin($1))
-                },
-                { links($0, $1) },
-            ],
+            makeDriver: driver,
             limits: limits,
             sabotaged: try FaultInjector.sabotage(parsing: Environment.get("TERN_SABOTAGE"))
         ) { event in

@@ -292,8 +292,8 @@ extension Supervisor {
     /// Also recovers from a full quota that an earlier supervisor, or a failed heal, has left.
     private func healAll() async throws -> [FaultRecord] {
         let records = await self.faults.healAll()
-        if !self.isOwnedByRun, Files.exists(self.directory.fullQuotaPath),
-            !records.contains(where: { $0.fault.kind == .fullQuota })
+        if !self.isOwnedByRun, Files.exists(self.directory.quotaAlarmPath),
+            !records.contains(where: { $0.fault.has(.fillsQuota) })
         {
             let admin = ClusterAdmin(
                 roster: self.roster,

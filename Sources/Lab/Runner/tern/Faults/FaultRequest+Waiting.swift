@@ -13,7 +13,7 @@ extension FaultRequest {
 
     /// Ctrl-C ends only the wait for an operation, because the supervisor runs it.
     func send(to client: ControlClient, of cluster: String) async throws -> FaultRecord {
-        guard self.fault.runsToCompletion || self.fault.kind == .fullQuota else {
+        guard self.fault.runsToCompletion || self.fault.has(.fillsQuota) else {
             return try await self.answer(of: client)
         }
         let (events, sink) = AsyncThrowingStream.makeStream(of: Event.self)

@@ -6,13 +6,14 @@ import Supervision
 import TLS
 
 /// The apiservers of a run's cluster, as the target of its load.
-package struct APITarget: LoadTarget {
-    package let version = 0
-    package let routes: [LoadRoute]
+struct APITarget: LoadTarget {
+    let version = 0
+    let routes: [LoadRoute]
+    let backends: (any LoadTarget)?
     private let clients: [APIClient]
 
     /// Creates the workload's namespace.
-    package init(_ supervision: RunSupervision) async throws {
+    init(_ supervision: RunSupervision) async throws {
         let namespace = "tern-workload-\(String(UInt32.random(in: 0 ... .max), radix: 16))"
         let (roster, session) = (supervision.roster, supervision.session)
         let cluster = roster.access.cluster
@@ -27,6 +28,7 @@ package struct APITarget: LoadTarget {
             )
         }
         self.clients = clients
+        self.backends = roster
         var problem: String?
         await pollUntil(within: .seconds(30), every: .milliseconds(200)) {
             do throws(LoadConnection.Failure) {
@@ -52,14 +54,15 @@ package struct APITarget: LoadTarget {
                 address: "\(client.url)"
             ) { _, _ in
                 var connection = member.connect(nil, nil)
-                connection.api = client
+                connection.gateway = client
                 return connection
             }
         }
     }
 
     /// Asks for the deletion of the workload's namespace, in a cluster that outlives the load.
-    package func deleteNamespace() async {
+    func cleanUp(_ session: RunSession, heal: () async -> Void) async {
+        guard !session.ownsCluster else { return }
         for client in self.clients {
             if (try? await client.send(
                 "DELETE",
@@ -71,3 +74,5 @@ package struct APITarget: LoadTarget {
         }
     }
 }
+
+extension APIClient: LoadGateway {}

@@ -67,7 +67,7 @@ extension ClusterAdmin {
             let replaced = try await self.replace(member, formerID: formerID)
             return [.result(member.name, failure.detail), replaced]
         }
-        if await self.roster.cluster.pendingOperation?.fault.kind == .oldDisk {
+        if await self.roster.cluster.pendingOperation?.fault.has(.damagesFiles) == false {
             try storage.markIntact()
             return [.result(member.name, "started on the copy and caught up")]
         }

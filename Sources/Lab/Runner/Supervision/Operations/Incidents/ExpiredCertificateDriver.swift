@@ -9,8 +9,8 @@ struct ExpiredCertificateDriver: FaultDriver {
     private let links: any LinkDriver
     private let admin: ClusterAdmin
 
-    init?(_ fault: Fault, links: (any LinkDriver)?, admin: ClusterAdmin) {
-        guard fault.kind == .expireCertificate, let links else { return nil }
+    init?(links: (any LinkDriver)?, admin: ClusterAdmin) {
+        guard let links else { return nil }
         self.links = links
         self.admin = admin
     }

@@ -13,11 +13,6 @@ actor QuotaDriver: FaultDriver {
     private let admin: ClusterAdmin
     private var recovery: [ProbeResult] = []
 
-    init?(_ fault: Fault, admin: ClusterAdmin) {
-        guard fault.kind == .fullQuota else { return nil }
-        self.init(admin: admin)
-    }
-
     init(admin: ClusterAdmin) {
         self.admin = admin
     }
@@ -50,7 +45,7 @@ actor QuotaDriver: FaultDriver {
             cluster.members.compactMap { $0.setting("max-request-bytes").flatMap { Int($0) } }.min()
             ?? .max
         let size = max(1, min(256 << 10, limit / 2, cluster.quota / 64))
-        try Files.writeAtomically([], to: self.admin.roster.directory.fullQuotaPath)
+        try Files.writeAtomically([], to: self.admin.roster.directory.quotaAlarmPath)
         // The bound is for a store that ignores its quota, which the probe then reports.
         for _ in 0...(2 * cluster.quota + 64 << 20) / size {
             await self.admin.roster.show(
@@ -117,7 +112,7 @@ actor QuotaDriver: FaultDriver {
         if isFull {
             try await self.recover()
         } else {
-            try Files.remove(admin.roster.directory.fullQuotaPath)
+            try Files.remove(admin.roster.directory.quotaAlarmPath)
         }
     }
 
@@ -151,7 +146,7 @@ actor QuotaDriver: FaultDriver {
             }
             return alarms.isEmpty ? () : nil
         }
-        try Files.remove(admin.roster.directory.fullQuotaPath)
+        try Files.remove(admin.roster.directory.quotaAlarmPath)
         self.recovery = steps.map {
             ProbeResult(phase: .after, name: $0.name, passed: $0.passed, detail: $0.detail)
         }
