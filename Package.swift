@@ -94,7 +94,7 @@ let package = Package(
         .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
     ],
     targets: [
-        // C: what Swift cannot say. Each is a few lines, or a module map over a system library.
+        // C: system calls that Swift cannot make, and module maps over system libraries.
         .target(name: "CChecksum", path: "Sources/Shared/C/CChecksum"),
         .target(name: "CDiskCalls", path: "Sources/Lab/Runner/CDiskCalls"),
         .target(name: "CTracing", path: "Sources/Lab/Runner/CTracing"),
@@ -169,10 +169,10 @@ let package = Package(
         core("Lab/Core/ClusterModel", ["Basics", "Faults"]),
         core("Lab/Core/Workloads", ["Basics", "Histories"]),
 
-        // From what was recorded to what it amounts to, for every command.
+        // The verdict on a history, for every command.
         core("Lab/Core/Verdicts", ["Checkers", "Faults", "Histories"]),
 
-        // What the lab and its simulation say to the store.
+        // The workloads' requests as etcd messages, and the simulator.
         core("Lab/Core/WorkloadMessages", ["EtcdAPI", "Histories", "Workloads"]),
         core(
             "Lab/Simulator",
@@ -225,16 +225,52 @@ let package = Package(
         edge(
             "Lab/Runner/Clusters",
             [
-                "Basics", "CBus", "ClusterModel", "CNamespaces", "Disks", "EtcdAPI", "EtcdClient",
-                "Faults", "GRPCTransport", "HTTP", "LabPlatform", "Platform", "TerminalText", "TLS",
-                "Tracing", "YAMLChecks", yams,
+                "Basics", "ClusterModel", "Disks", "EtcdClient", "Faults", "LabPlatform", "PKI",
+                "Platform", "TLS", "Tracing", "YAMLFiles", yams,
             ] + nio
+        ),
+        edge("Lab/Runner/YAMLFiles", ["Basics", "Faults", "Platform", "YAMLChecks", yams]),
+        edge("Lab/Runner/PKI", ["Basics", "Platform", "TLS"]),
+        edge(
+            "Lab/Runner/ClusterImport",
+            ["Basics", "ClusterModel", "Clusters", "TerminalText", "YAMLFiles"]
+        ),
+        edge(
+            "Lab/Runner/Launchers",
+            [
+                "Basics", "CBus", "ClusterModel", "Clusters", "CNamespaces", "Disks", "EtcdAPI",
+                "EtcdClient", "Faults", "GRPCTransport", "HTTP", "LabPlatform", "Platform", "TLS",
+                "Tracing",
+            ] + nio
+        ),
+        edge(
+            "Lab/Runner/Diagnostics",
+            [
+                "Basics", "ClusterModel", "Clusters", "Faults", "LabPlatform", "Launchers",
+                "Platform", "TerminalText",
+            ]
+        ),
+        edge(
+            "Lab/Runner/Experiments",
+            [
+                "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Diagnostics",
+                "Faults", "Histories", "Launchers", "Platform", "Reports", "Supervision",
+                "Verdicts", "Workloads", "YAMLFiles",
+            ]
+        ),
+        edge(
+            "Lab/Runner/RunSets",
+            [
+                "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Experiments",
+                "Faults", "Histories", "Launchers", "Platform", "Reports", "Runs", "Supervision",
+                "TerminalText", "Verdicts", "Workloads", "YAMLFiles",
+            ]
         ),
         edge(
             "Lab/Runner/Chaos",
             [
-                "Basics", "ClusterModel", "Clusters", "Disks", "Faults", "LabPlatform", "Platform",
-                "TLS", "Tracing",
+                "Basics", "ClusterModel", "Clusters", "Disks", "Faults", "LabPlatform", "Launchers",
+                "Platform", "TLS", "Tracing",
             ]
                 + nio
         ),
@@ -256,9 +292,9 @@ let package = Package(
             "Lab/Runner/Board",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Disks",
-                "EtcdAPI",
-                "Faults", "Histories", "HTTP", "Platform", "Reports", "Runs", "Supervision",
-                "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
+                "EtcdAPI", "Experiments", "Faults", "Histories", "HTTP", "Launchers", "Platform",
+                "Reports", "Runs", "Supervision", "Verdicts", "WorkloadMessages", "Workloads",
+                "YAMLFiles", nioHTTP,
             ] + nio,
             resources: [
                 "index.html", "board.css", "board.js", "actions.js", "catalog.js", "dom.js",
@@ -269,41 +305,43 @@ let package = Package(
             "Lab/Runner/Supervision",
             [
                 "Basics", "Chaos", "ClusterModel", "Clusters", "EtcdAPI", "EtcdClient", "Faults",
-                "GRPCTransport", "HTTP", "LabPlatform", "Platform", "TerminalText", "TLS",
-                "Verdicts",
+                "GRPCTransport", "HTTP", "LabPlatform", "Launchers", "Platform", "TerminalText",
+                "TLS", "Verdicts", "YAMLFiles",
             ] + nio
         ),
         edge(
             "Lab/Runner/ClusterCommands",
             [
-                "Basics", "Chaos", "ClusterModel", "Clusters", "Disks", "EtcdAPI", "Faults",
-                "LabPlatform", "Platform", "Supervision", "TerminalText", "Verdicts",
+                "Basics", "Chaos", "ClusterModel", "Clusters", "Diagnostics", "Disks", "EtcdAPI",
+                "Faults", "LabPlatform", "Launchers", "Platform", "Supervision", "TerminalText",
+                "Verdicts", "YAMLFiles",
             ]
         ),
         edge(
             "Lab/Runner/Runs",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "EtcdAPI",
-                "EtcdClient", "Faults", "GRPCTransport", "Histories", "HTTP", "LabPlatform",
-                "Platform", "Reports", "Supervision", "TerminalText", "TLS", "Verdicts",
-                "WorkloadMessages", "Workloads", nioHTTP,
+                "EtcdClient", "Experiments", "Faults", "GRPCTransport", "Histories", "HTTP",
+                "LabPlatform", "Launchers", "Platform", "Reports", "Supervision", "TerminalText",
+                "TLS", "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
             ] + nio
         ),
         edge(
             "Lab/Runner/Simulations",
             [
-                "Basics", "Checkers", "Histories", "Platform", "Reports", "Runs", "Simulator",
-                "TerminalText", "Verdicts", "Workloads",
+                "Basics", "Checkers", "Experiments", "Histories", "Platform", "Reports", "Runs",
+                "RunSets", "Simulator", "TerminalText", "Verdicts", "Workloads",
             ]
         ),
 
-        // Executables: one file per subcommand, no logic.
+        // The shipped programs.
         .executableTarget(
             name: "tern",
             dependencies: [
-                "Basics", "Board", "Checkers", "ClusterCommands", "ClusterModel", "Clusters",
-                "Disks", "Faults", "Histories", "Platform", "Reports", "Runs", "Simulations",
-                "Simulator", "Supervision", "TLS", "Verdicts", "Workloads", arguments,
+                "Basics", "Board", "Checkers", "ClusterCommands", "ClusterImport", "ClusterModel",
+                "Clusters", "Diagnostics", "Disks", "Experiments", "Faults", "Histories",
+                "Launchers", "PKI", "Platform", "Reports", "Runs", "RunSets", "Simulations",
+                "Simulator", "Supervision", "TLS", "Verdicts", "Workloads", "YAMLFiles", arguments,
             ],
             path: "Sources/Lab/Runner/tern",
             swiftSettings: strict
@@ -372,9 +410,10 @@ let package = Package(
             dependencies: [
                 "Backends", "Basics", "Bolt", "Checkers", "CheckerSupport", "Clusters",
                 "DataDirectories", "EtcdAPI", "EtcdAPISupport", "EtcdClient", "EtcdServer",
-                "Faults", "GRPCTransport", "Histories", "MVCC", "MVCCSupport", "PeerTransport",
-                "Platform", "Raft", "ReplicaCore", "Reports", "Runs", "Simulator", "Storage",
-                "StoreBasics", "Supervision", "TestSupport", "TLS", "V2", "Verdicts", "X509Support",
+                "Experiments", "Faults", "GRPCTransport", "Histories", "MVCC", "MVCCSupport",
+                "PeerTransport", "Platform", "Raft", "ReplicaCore", "Reports", "Runs", "Simulator",
+                "Storage", "StoreBasics", "Supervision", "TestSupport", "TLS", "V2", "Verdicts",
+                "X509Support",
             ] + nio,
             path: "Tools/Fuzz",
             swiftSettings: strict
@@ -472,11 +511,14 @@ let package = Package(
         ),
         tests(
             "Lab/Runner/ClustersTests",
-            ["Basics", "ClusterModel", "Clusters", "Faults", "LabPlatform", "Platform"]
+            [
+                "Basics", "ClusterModel", "Clusters", "Faults", "LabPlatform", "Launchers",
+                "Platform", "YAMLFiles",
+            ]
         ),
         tests(
             "Lab/Runner/ChaosTests",
-            ["Chaos", "Clusters", "Faults", "LabPlatform", "Platform"] + nio
+            ["Chaos", "Clusters", "Faults", "LabPlatform", "Launchers", "Platform"] + nio
         ),
         tests(
             "Lab/Runner/ReportsTests",
@@ -484,22 +526,52 @@ let package = Package(
             exclude: ["Snapshots"]
         ),
         tests(
-            "Lab/Runner/LabTests",
+            "Lab/Runner/BoardTests",
             [
-                "Basics", "Board", "Checkers", "CheckerSupport", "ClusterCommands", "ClusterModel",
-                "Clusters", "Disks", "EtcdAPI", "Faults", "Histories", "LabPlatform", "Platform",
-                "Reports", "Runs", "Simulations", "Simulator", "Supervision", "Tracing", "Verdicts",
-                "WorkloadMessages", "Workloads",
+                "Board", "Checkers", "Clusters", "Faults", "Histories", "Launchers", "Runs",
+                "Supervision", "Verdicts",
+            ]
+        ),
+        tests(
+            "Lab/Runner/SimulationsTests",
+            [
+                "Checkers", "Experiments", "Faults", "Histories", "Reports", "Runs", "Simulations",
+                "Simulator", "Verdicts",
+            ]
+        ),
+        tests("Lab/Runner/ClusterCommandsTests", ["ClusterCommands", "Faults"]),
+        tests(
+            "Lab/Runner/SupervisionTests",
+            [
+                "Basics", "ClusterCommands", "ClusterModel", "Clusters", "Faults", "LabPlatform",
+                "Launchers", "Platform", "Supervision",
+            ]
+        ),
+        tests("Lab/Runner/LaunchersTests", ["Clusters", "Launchers", "Platform"]),
+        tests(
+            "Lab/Runner/ExperimentsTests",
+            [
+                "Basics", "ClusterCommands", "ClusterModel", "Clusters", "Experiments", "Faults",
+                "Platform", "Runs", "Verdicts", "Workloads", "YAMLFiles",
+            ]
+        ),
+        tests(
+            "Lab/Runner/RunsTests",
+            [
+                "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Disks",
+                "EtcdAPI", "Experiments", "Faults", "Histories", "LabPlatform", "Launchers",
+                "Platform", "Reports", "Runs", "RunSets", "Simulator", "Supervision", "Tracing",
+                "Verdicts", "WorkloadMessages", "Workloads",
             ]
         ),
         tests(
             "Lab/SimulatorTests",
             [
-                "Basics", "Checkers", "Faults", "Histories", "Platform", "Simulator", "Storage",
-                "Verdicts", "Workloads",
+                "Basics", "Checkers", "CheckerSupport", "Faults", "Histories", "Platform",
+                "Simulator", "Storage", "Verdicts", "Workloads",
             ]
         ),
         tests("Client/TernctlTests", ["Platform"]),
-        tests("Lab/Runner/ToolTests", ["LabPlatform", "Platform"], exclude: ["Seeds"]),
+        tests("Lab/Runner/ternTests", ["LabPlatform", "Platform"], exclude: ["Seeds"]),
     ]
 )

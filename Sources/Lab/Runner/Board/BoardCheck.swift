@@ -1,3 +1,4 @@
+import Experiments
 import Checkers
 import Faults
 package import Histories

@@ -1,7 +1,8 @@
+import Clusters
+import Launchers
 import Basics
 import ClusterCommands
 import ClusterModel
-import Clusters
 import Disks
 import Faults
 import Platform

@@ -1,5 +1,5 @@
+import Experiments
 import ClusterModel
-import Clusters
 import Faults
 import Histories
 import Platform

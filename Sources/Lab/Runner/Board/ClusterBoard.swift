@@ -1,6 +1,5 @@
 import ClusterCommands
 import ClusterModel
-import Clusters
 import Faults
 import Platform
 package import Supervision

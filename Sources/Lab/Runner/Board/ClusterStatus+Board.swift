@@ -1,7 +1,7 @@
+import Launchers
 import Basics
 import ClusterCommands
 import ClusterModel
-import Clusters
 import Faults
 import Supervision
 import Verdicts

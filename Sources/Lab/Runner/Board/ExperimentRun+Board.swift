@@ -1,3 +1,4 @@
+import Experiments
 import ClusterCommands
 package import Reports
 import Runs

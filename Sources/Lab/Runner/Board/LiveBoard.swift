@@ -1,3 +1,6 @@
+import Launchers
+import Runs
+import Experiments
 import Basics
 import ClusterCommands
 import ClusterModel
@@ -8,7 +11,6 @@ import HTTP
 import Histories
 import Platform
 import Reports
-import Runs
 import Supervision
 import Verdicts
 

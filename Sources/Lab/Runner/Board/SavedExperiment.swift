@@ -1,9 +1,10 @@
+import Clusters
+import YAMLFiles
+import Experiments
 import Basics
 import ClusterModel
-import Clusters
 import Faults
 import Platform
-import Runs
 
 /// Writes the experiments that the board saves into the working directory; it never replaces a file.
 enum SavedExperiment {

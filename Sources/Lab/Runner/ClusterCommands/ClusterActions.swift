@@ -1,5 +1,5 @@
+import Launchers
 import Chaos
-import Clusters
 package import Faults
 import Platform
 package import Supervision

@@ -1,5 +1,6 @@
-import ClusterModel
 import Clusters
+import Launchers
+import ClusterModel
 import Faults
 import LabPlatform
 import Platform

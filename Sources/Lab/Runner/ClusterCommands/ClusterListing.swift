@@ -1,4 +1,3 @@
-import Clusters
 package import Supervision
 
 package struct ClusterListing: Codable, Hashable, Sendable {

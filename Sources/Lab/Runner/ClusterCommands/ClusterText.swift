@@ -1,3 +1,5 @@
+import Launchers
+import YAMLFiles
 import Basics
 package import ClusterModel
 import Clusters

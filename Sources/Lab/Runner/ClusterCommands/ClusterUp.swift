@@ -1,3 +1,5 @@
+import Launchers
+import Diagnostics
 import Basics
 import ClusterModel
 import Clusters

@@ -1,5 +1,5 @@
-package import ClusterModel
 import Clusters
+package import ClusterModel
 package import Faults
 import Glibc
 import Platform

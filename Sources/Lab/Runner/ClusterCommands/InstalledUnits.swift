@@ -1,3 +1,4 @@
+import Launchers
 package import ClusterModel
 package import Clusters
 import Platform

@@ -1,5 +1,6 @@
-import ClusterModel
 import Clusters
+import Launchers
+import ClusterModel
 package import Faults
 import Supervision
 
@@ -22,7 +23,7 @@ extension ClusterDirectory {
         let clients = fault.targets.compactMap(number)
         guard !clients.isEmpty else { return nil }
         let wider = fault.with(topology: .between(widened(one), widened(other), oneWay: oneWay))
-        let addresses = clients.map { "\(ClusterNetwork.address(ofClient: $0)) (c\($0))" }
+        let addresses = clients.map { "\(NamespaceAddress.client($0)) (c\($0))" }
         return "note: this fault affects only the lab's clients that connect from"
             + " \(addresses.joined(separator: ", ")), not ternctl, etcdctl or other clients. To affect"
             + " all clients, use @clients: tern \(wider)"

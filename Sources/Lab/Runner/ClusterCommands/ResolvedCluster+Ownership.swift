@@ -1,3 +1,5 @@
+import Diagnostics
+import Launchers
 import ClusterModel
 import Clusters
 import Platform

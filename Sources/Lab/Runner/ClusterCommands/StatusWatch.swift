@@ -1,4 +1,4 @@
-import Clusters
+import Launchers
 import Platform
 package import Supervision
 import TerminalText

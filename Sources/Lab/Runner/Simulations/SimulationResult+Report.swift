@@ -1,9 +1,10 @@
+import Runs
+package import Experiments
 import Basics
 import Checkers
 package import Histories
 import Platform
 package import Reports
-package import Runs
 package import Simulator
 package import Verdicts
 import Workloads

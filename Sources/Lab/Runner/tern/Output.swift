@@ -1,6 +1,5 @@
 import ArgumentParser
 import ClusterCommands
-import Clusters
 import Glibc
 import Platform
 

@@ -1,7 +1,8 @@
+import YAMLFiles
+import Experiments
 import ArgumentParser
 import Basics
 import Clusters
-import Runs
 
 struct SchemaCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,5 +1,5 @@
 import Chaos
-import Clusters
+import Launchers
 import Faults
 import Glibc
 import Platform

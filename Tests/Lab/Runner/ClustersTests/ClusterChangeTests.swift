@@ -1,3 +1,5 @@
+import Launchers
+import YAMLFiles
 import ClusterModel
 import Clusters
 import Platform

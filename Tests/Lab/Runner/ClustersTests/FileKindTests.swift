@@ -1,3 +1,4 @@
+import YAMLFiles
 import Clusters
 import Testing
 

@@ -1,3 +1,4 @@
+import YAMLFiles
 import Basics
 import Clusters
 import Platform

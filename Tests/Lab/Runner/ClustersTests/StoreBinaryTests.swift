@@ -1,3 +1,4 @@
+import YAMLFiles
 import ClusterModel
 import Clusters
 import Platform

@@ -1,3 +1,4 @@
+import YAMLFiles
 import Faults
 import Basics
 import Clusters

@@ -1,4 +1,4 @@
-import Clusters
+import Launchers
 import Disks
 package import Faults
 import LabPlatform

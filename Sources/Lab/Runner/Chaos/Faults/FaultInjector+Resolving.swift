@@ -1,6 +1,7 @@
+import Clusters
+import Launchers
 import Basics
 import ClusterModel
-import Clusters
 package import Faults
 import LabPlatform
 import Platform

@@ -1,6 +1,6 @@
+package import Launchers
 import Basics
 package import ClusterModel
-package import Clusters
 package import Faults
 import Platform
 

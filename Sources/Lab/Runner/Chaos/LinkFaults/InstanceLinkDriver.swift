@@ -1,4 +1,4 @@
-import Clusters
+import Launchers
 import Faults
 
 /// Cuts instances of the user's programs off from members, at the instances' own proxies.

@@ -1,5 +1,4 @@
 import Basics
-import Clusters
 package import Faults
 
 /// A driver of link faults that can also reset its links.

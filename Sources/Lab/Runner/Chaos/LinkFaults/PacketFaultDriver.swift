@@ -1,6 +1,6 @@
+package import Launchers
 import Basics
 import ClusterModel
-package import Clusters
 package import Faults
 
 /// Drops packets with nftables rules, or resets connections, between hosts or network namespaces.

@@ -1,5 +1,5 @@
+import Launchers
 import ClusterModel
-import Clusters
 import Faults
 
 /// A network whose link faults are nftables rules: several hosts, or the namespaces of one.

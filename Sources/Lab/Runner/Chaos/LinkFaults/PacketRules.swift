@@ -1,6 +1,7 @@
+import Clusters
+import Launchers
 import Basics
 import ClusterModel
-import Clusters
 import Faults
 
 /// The translation of links between hosts or network namespaces into packet matches.
@@ -66,7 +67,7 @@ struct PacketRules {
     func addresses(inNamespaceOf end: LinkEnd) -> [String] {
         switch end {
         case .member(let name): self.cluster[name].map { [$0.host] } ?? []
-        case .client(let number): [ClusterNetwork.address(ofClient: number)]
+        case .client(let number): [NamespaceAddress.client(number)]
         case .clients: [ClusterNetwork.hubAddress, ClusterNetwork.clientAddresses]
         }
     }

@@ -1,6 +1,6 @@
+package import Launchers
 package import ClusterModel
 import Basics
-package import Clusters
 package import Faults
 package import LabPlatform
 import Platform

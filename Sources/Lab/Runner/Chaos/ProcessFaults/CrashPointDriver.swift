@@ -1,5 +1,5 @@
+import Launchers
 import Basics
-import Clusters
 package import Faults
 import LabPlatform
 import Platform

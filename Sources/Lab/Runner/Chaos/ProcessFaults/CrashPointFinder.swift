@@ -1,5 +1,5 @@
+import Launchers
 import ClusterModel
-import Clusters
 import Disks
 import Faults
 import Platform

@@ -1,4 +1,4 @@
-import Clusters
+import Launchers
 import Faults
 
 /// Kills, stops, freezes or restarts member processes through their units.

@@ -1,5 +1,4 @@
 import Basics
-import Clusters
 import Platform
 
 /// Finds experiments by file or by name.

@@ -1,3 +1,4 @@
+package import YAMLFiles
 import Basics
 package import ClusterModel
 import Faults
@@ -43,7 +44,7 @@ package enum ClusterDescription {
     static let unitForm = YAMLText("the name of a service", pattern: "[A-Za-z0-9][A-Za-z0-9:_.@-]*")
 
     static let port = YAMLShape.integer(1...65_535)
-    static let environment = YAMLShape.table(keys: Self.variableNameForm, .scalar)
+    package static let environment = YAMLShape.table(keys: Self.variableNameForm, .scalar)
     static let flags = YAMLShape.table(keys: Self.flagNameForm, .scalar)
 
     package static let cluster = FileKeys<ClusterSpec, ResolvedCluster>(

@@ -1,3 +1,4 @@
+package import YAMLFiles
 package import Basics
 package import ClusterModel
 import Platform

@@ -1,9 +1,10 @@
+package import YAMLFiles
 import Basics
 import ClusterModel
 
 extension ClusterSpec {
     /// The flags that Tern derives, and the key of the file that changes each.
-    static let derivedFlags: [(flag: String, key: String)] = [
+    package static let derivedFlags: [(flag: String, key: String)] = [
         ("name", "members[].name"),
         ("data-dir", "members[].dataDirectory"),
         ("listen-client-urls", "members[].urls.listenClient"),

@@ -1,3 +1,4 @@
+package import YAMLFiles
 import Basics
 import ClusterModel
 

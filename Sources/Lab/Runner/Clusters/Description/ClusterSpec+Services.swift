@@ -1,3 +1,4 @@
+import YAMLFiles
 import Basics
 package import ClusterModel
 import Faults

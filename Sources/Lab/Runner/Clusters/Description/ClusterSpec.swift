@@ -1,3 +1,4 @@
+import YAMLFiles
 package import Basics
 package import ClusterModel
 

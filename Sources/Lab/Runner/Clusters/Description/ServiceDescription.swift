@@ -1,10 +1,11 @@
+package import YAMLFiles
 import Faults
 import Basics
 package import ClusterModel
 
 /// The keys that a cluster's dependencies and an experiment's programs share.
 package enum ServiceDescription {
-    static let words = YAMLShape.list(.scalar, count: 1...10_000)
+    package static let words = YAMLShape.list(.scalar, count: 1...10_000)
     static let dependency = Self.service(isDependency: true)
 
     package static func service(isDependency: Bool) -> FileKeys<Service, Service> {

@@ -1,3 +1,4 @@
+import PKI
 import Basics
 package import ClusterModel
 import Platform
@@ -24,7 +25,7 @@ package struct KubernetesSecrets {
         return settings
     }
 
-    func pair(_ name: String) -> TLSSettings.Pair {
+    package func pair(_ name: String) -> TLSSettings.Pair {
         .init(certificate: "\(self.path)/\(name).crt", key: "\(self.path)/\(name).key")
     }
 

@@ -73,7 +73,7 @@ extension ResolvedCluster {
         return flags.compactMap { name, value in value.map { ServerFlag(name, $0) } }
     }
 
-    func checkComponentsAreInstalled() throws(ClustersError) {
+    package func checkComponentsAreInstalled() throws(ClustersError) {
         guard let missing = self.components.first(where: { Executables.find($0.command[0]) == nil })
         else { return }
         throw ClustersError(

@@ -5,7 +5,7 @@ import Tracing
 
 extension Capability {
     /// The reason why this machine lacks it; nil if the machine is no obstacle.
-    var obstacleOnThisMachine: String? {
+    package var obstacleOnThisMachine: String? {
         switch self {
         case .syncCalls, .fileCalls: DiskInterception.obstacle
         case .clocks: ProcessClock.obstacle

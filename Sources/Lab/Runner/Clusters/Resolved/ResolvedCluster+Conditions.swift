@@ -1,3 +1,4 @@
+import YAMLFiles
 package import ClusterModel
 import Faults
 import Platform

@@ -66,7 +66,7 @@ extension ResolvedCluster {
 extension ResolvedMember {
     /// The URL at which the lab reaches its process, past the link faults of this machine.
     package var directClientURL: MemberURL {
-        if let address = self.networkNumber.map(ClusterNetwork.managementAddress(ofMember:)) {
+        if let address = self.networkNumber.map(NamespaceAddress.management) {
             return MemberURL(self.listenClientURL.scheme, address, self.listenClientURL.port)
         }
         return self.isLocal ? self.listenClientURL : self.advertiseClientURL

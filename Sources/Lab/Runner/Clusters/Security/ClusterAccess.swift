@@ -88,7 +88,7 @@ package struct ClusterAccess: Sendable {
         }
     }
 
-    static func contexts(
+    package static func contexts(
         of cluster: ResolvedCluster
     ) throws(ClustersError) -> [String: TLSContext] {
         var contexts: [String: TLSContext] = [:]

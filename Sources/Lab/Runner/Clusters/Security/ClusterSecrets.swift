@@ -1,7 +1,8 @@
+import PKI
 import Basics
 package import ClusterModel
 import Platform
-import TLS
+package import TLS
 
 /// What the lab makes for `tls: auto` and `users: auto`; it lives as long as the cluster's data.
 ///
@@ -23,7 +24,7 @@ package struct ClusterSecrets: Sendable {
 
     package var passwordFile: String { "\(self.path)/root.password" }
 
-    var authority: String { self.pair("ca").certificate }
+    package var authority: String { self.pair("ca").certificate }
 
     /// What the lab's clients show and trust.
     var client: ClientFiles {
@@ -32,7 +33,9 @@ package struct ClusterSecrets: Sendable {
     }
 
     /// What a member shows to clients and peers.
-    func pair(of member: ResolvedMember) -> TLSSettings.Pair { self.pair(Self.stem(member)) }
+    package func pair(of member: ResolvedMember) -> TLSSettings.Pair {
+        self.pair(Self.stem(member))
+    }
 
     /// Makes everything for a start; members' certificates anew, since their URLs may have changed.
     package func prepare() throws {

@@ -1,10 +1,11 @@
+import YAMLFiles
 import Basics
 import ClusterModel
 
 /// What a file's `tls`, `users` and `client` cannot be true with.
 extension ClusterSpec {
     /// The flags that `tls: auto` sets, or that would undo those.
-    static let automaticFlags = MemberPort.allCases.flatMap { port in
+    package static let automaticFlags = MemberPort.allCases.flatMap { port in
         [
             "cert-file", "key-file", "trusted-ca-file", "client-cert-auth", "auto-tls",
             "client-cert-file", "client-key-file",

@@ -8,7 +8,7 @@ package enum MemberPort: String, Sendable, CaseIterable {
     case peer
 
     /// The name that a flag of TLS has for this port.
-    func flag(_ name: String) -> String { self == .peer ? "peer-\(name)" : name }
+    package func flag(_ name: String) -> String { self == .peer ? "peer-\(name)" : name }
 }
 
 extension ResolvedMember {
@@ -34,7 +34,7 @@ extension ResolvedMember {
     }
 
     /// Whether the member's own flags have the port ask for certificates.
-    func demandsCertificate(_ port: MemberPort) -> Bool {
+    package func demandsCertificate(_ port: MemberPort) -> Bool {
         self.isSecure(port) && !self.signsItself(port)
             && (self.isOn(port.flag("client-cert-auth"))
                 || self.setting(port.flag("trusted-ca-file"))?.isEmpty == false)

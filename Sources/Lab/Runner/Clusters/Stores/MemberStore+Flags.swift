@@ -14,7 +14,7 @@ extension MemberStore {
     ]
 
     /// The flags that became feature gates.
-    static let gates = [
+    package static let gates = [
         "experimental-compact-hash-check-enabled": "CompactHashCheck",
         "experimental-enable-lease-checkpoint": "LeaseCheckpoint",
         "experimental-enable-lease-checkpoint-persist": "LeaseCheckpointPersist",

@@ -39,7 +39,7 @@ package struct StoreBinary: Sendable, Hashable {
         }
 
         /// Whether ternd is here, and no etcd is here or asked for.
-        var hasOnlyOwnStore: Bool {
+        package var hasOnlyOwnStore: Bool {
             func has(_ kind: StoreKind) -> Bool {
                 (try? StoreBinary.locate(kind, asWritten: nil, in: self)) != nil
             }
@@ -163,7 +163,7 @@ package struct StoreBinary: Sendable, Hashable {
     }
 
     /// `path`, made absolute and free of `.` and `..`.
-    static func absolute(_ path: String, in directory: String? = nil) -> String {
+    package static func absolute(_ path: String, in directory: String? = nil) -> String {
         let whole = path.hasPrefix("/") ? path : directory.map { "\($0)/\(path)" } ?? path
         // Fails only when the working directory is gone, and then nothing relative means anything.
         return (try? Files.absolute(whole)) ?? whole
@@ -198,7 +198,7 @@ package struct StoreBinary: Sendable, Hashable {
     /// The version in `etcd Version: 3.4.23`; nil when another program speaks.
     ///
     /// ternd answers as the etcd it stands for, and names itself where etcd names its commit.
-    static func version(inOutput output: String, of kind: StoreKind) -> String? {
+    package static func version(inOutput output: String, of kind: StoreKind) -> String? {
         let lines = output.split(separator: "\n")
         let line = lines.first ?? ""
         let name = "etcd Version: "

@@ -103,7 +103,7 @@ extension UnitFile {
         return zeroIsEver && span == .zero ? nil : span
     }
 
-    func environment() throws(UnitFileError) -> [EnvironmentVariable] {
+    package func environment() throws(UnitFileError) -> [EnvironmentVariable] {
         var variables: [EnvironmentVariable] = []
         for value in self.values("Environment", in: "Service") {
             for word in try self.words(of: value, in: "Environment") {
@@ -140,7 +140,7 @@ extension UnitFile {
         return try [executable] + self.expanding(Array(words.dropFirst()), environment: environment)
     }
 
-    func expanding(
+    package func expanding(
         _ words: [String],
         environment: [EnvironmentVariable]
     ) throws(UnitFileError) -> [String] {

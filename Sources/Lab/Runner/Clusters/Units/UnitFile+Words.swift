@@ -1,7 +1,7 @@
 extension UnitFile {
     /// Splits a value into words as systemd does: at whitespace, with quotes and backslash escapes
     /// undone, and specifiers replaced afterwards.
-    func words(of value: String, in directive: String) throws(UnitFileError) -> [String] {
+    package func words(of value: String, in directive: String) throws(UnitFileError) -> [String] {
         var splitter = WordSplitter(value)
         var words: [String] = []
         do throws(WordSplitter.Failure) {

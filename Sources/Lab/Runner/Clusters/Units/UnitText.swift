@@ -1,3 +1,5 @@
+import YAMLFiles
+
 /// Writes values so that systemd reads them back unchanged (systemd.syntax(7), systemd.service(5)).
 package enum UnitText {
     /// A value that is one word of a command line: `%` and `$` doubled, quoted when needed.

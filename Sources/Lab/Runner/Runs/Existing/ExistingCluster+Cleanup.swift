@@ -1,3 +1,4 @@
+import Experiments
 import Clusters
 import EtcdAPI
 import EtcdClient

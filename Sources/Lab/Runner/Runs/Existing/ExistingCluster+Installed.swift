@@ -1,3 +1,4 @@
+import Experiments
 import Basics
 import ClusterModel
 import Clusters

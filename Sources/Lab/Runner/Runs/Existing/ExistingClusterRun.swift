@@ -1,6 +1,7 @@
+import Clusters
+package import Experiments
 package import ClusterCommands
 package import ClusterModel
-import Clusters
 import EtcdClient
 import Faults
 import Histories

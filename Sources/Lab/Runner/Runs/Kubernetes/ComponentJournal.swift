@@ -1,5 +1,5 @@
+import Launchers
 import ClusterModel
-import Clusters
 import Verdicts
 
 /// Records the exits and restarts of Kubernetes components, and the controller-manager's lease.

@@ -1,3 +1,4 @@
+import Experiments
 import Histories
 import LabPlatform
 import Verdicts

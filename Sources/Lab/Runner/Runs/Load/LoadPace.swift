@@ -1,4 +1,5 @@
 import Clusters
+import Launchers
 
 /// When a client of the load begins operations, in nanoseconds of the run's clock.
 package struct LoadPace: Sendable, Hashable {
@@ -25,6 +26,6 @@ package struct LoadPace: Sendable, Hashable {
 
     /// The address that a client connects from: 127.1.0.1 for number 0.
     package static func address(of number: Int) -> String {
-        ClusterNetwork.address(ofClient: number + 1)
+        NamespaceAddress.client(number + 1)
     }
 }

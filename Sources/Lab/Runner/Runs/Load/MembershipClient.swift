@@ -1,3 +1,5 @@
+import Launchers
+import Experiments
 import Checkers
 import LabPlatform
 import Workloads

@@ -1,3 +1,4 @@
+package import Experiments
 import Basics
 import Faults
 package import Reports

@@ -10,7 +10,7 @@ package final class ProgressPrinter: Sendable {
     private let isTerminal: Bool
     private let isDrawn = Mutex(false)
 
-    init() {
+    package init() {
         self.isTerminal = isatty(2) == 1 && ProcessInfo.processInfo.environment["TERM"] != "dumb"
     }
 
@@ -27,7 +27,7 @@ package final class ProgressPrinter: Sendable {
     }
 
     /// Replaces the line on a terminal, and does nothing elsewhere.
-    func redraw(_ line: String) {
+    package func redraw(_ line: String) {
         guard self.isTerminal else { return }
         Self.write("\r\u{1B}[K" + line)
         self.isDrawn.withLock { $0 = true }
@@ -39,7 +39,7 @@ package final class ProgressPrinter: Sendable {
         Self.write(Screen.errors.prose(message) + "\n")
     }
 
-    func clear() {
+    package func clear() {
         let wasDrawn = self.isDrawn.withLock { drawn in
             defer { drawn = false }
             return drawn

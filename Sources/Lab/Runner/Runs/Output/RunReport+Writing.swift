@@ -1,3 +1,4 @@
+package import Experiments
 import Platform
 package import Reports
 import Verdicts

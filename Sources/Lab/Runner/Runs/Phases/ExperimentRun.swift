@@ -1,8 +1,10 @@
+import Clusters
+import Launchers
+package import Experiments
 import Glibc
 import Basics
 import ClusterCommands
 import ClusterModel
-import Clusters
 import Faults
 import Platform
 package import Reports

@@ -1,5 +1,6 @@
+import Experiments
+import Launchers
 import Checkers
-import Clusters
 import Faults
 import Histories
 import LabPlatform

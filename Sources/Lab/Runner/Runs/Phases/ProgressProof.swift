@@ -1,3 +1,4 @@
+import Experiments
 import EtcdAPI
 import Histories
 import LabPlatform

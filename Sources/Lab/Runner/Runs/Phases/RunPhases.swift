@@ -1,5 +1,6 @@
-import Checkers
+import Experiments
 import Clusters
+import Checkers
 import ClusterModel
 import Faults
 import Histories

@@ -1,10 +1,11 @@
+import Clusters
+package import Experiments
 import Checkers
 import Basics
 package import ClusterModel
-import Clusters
 import Faults
 import Foundation
-import Histories
+package import Histories
 import Platform
 import Reports
 package import Verdicts
@@ -25,7 +26,7 @@ package struct RunSession: Sendable {
         var store: String
         var security: String
         /// The header fields of the store flags.
-        var settings: [LabEvent.Field] = []
+        package var settings: [LabEvent.Field] = []
         /// The command that repeats the run.
         var command: String
         /// The key prefix of a run in a store that has other clients.

@@ -1,3 +1,5 @@
+import Experiments
+import Launchers
 import Checkers
 import Platform
 import ClusterCommands

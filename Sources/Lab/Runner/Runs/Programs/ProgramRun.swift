@@ -1,6 +1,7 @@
+import Launchers
+import Experiments
 import Checkers
 import ClusterModel
-import Clusters
 import Faults
 import LabPlatform
 import Platform

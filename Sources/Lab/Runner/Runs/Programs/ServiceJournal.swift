@@ -1,3 +1,5 @@
+import Experiments
+import Launchers
 import Checkers
 import ClusterModel
 import Clusters

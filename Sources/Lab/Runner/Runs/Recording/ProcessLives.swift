@@ -1,4 +1,4 @@
-package import Clusters
+package import Launchers
 package import Supervision
 package import Verdicts
 

@@ -1,6 +1,8 @@
+import Launchers
+import Clusters
+import Experiments
 import Basics
 import ClusterModel
-import Clusters
 import Foundation
 import HTTP
 import NIOCore

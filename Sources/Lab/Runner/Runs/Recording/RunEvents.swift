@@ -1,6 +1,7 @@
+import Clusters
+import Launchers
 import Checkers
 import ClusterModel
-import Clusters
 import Faults
 import Histories
 import Supervision

@@ -1,5 +1,5 @@
+package import Launchers
 package import ClusterModel
-package import Clusters
 package import Faults
 package import Platform
 

@@ -1,6 +1,6 @@
+package import Launchers
 import Basics
 package import ClusterModel
-package import Clusters
 package import Faults
 
 /// What a supervisor is asked, one JSON object on one line.

@@ -1,3 +1,5 @@
+import YAMLFiles
+import Launchers
 import Basics
 package import ClusterModel
 import Clusters

@@ -1,3 +1,5 @@
+import YAMLFiles
+import Launchers
 import Chaos
 import ClusterModel
 import Clusters

@@ -1,5 +1,5 @@
+import Launchers
 import ClusterModel
-import Clusters
 import EtcdAPI
 import EtcdClient
 import Faults

@@ -1,5 +1,6 @@
-import ClusterModel
 import Clusters
+import Launchers
+import ClusterModel
 import Platform
 
 /// The members' directories, on whichever host they are.

@@ -1,5 +1,6 @@
+import Launchers
+import YAMLFiles
 import ClusterModel
-import Clusters
 import EtcdAPI
 import EtcdClient
 import Faults

@@ -1,6 +1,6 @@
+import Launchers
 import Chaos
 import ClusterModel
-import Clusters
 import EtcdAPI
 import EtcdClient
 import Faults

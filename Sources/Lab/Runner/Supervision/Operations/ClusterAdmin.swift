@@ -1,6 +1,7 @@
+import Clusters
+import Launchers
 import Chaos
 import ClusterModel
-import Clusters
 import EtcdAPI
 package import EtcdClient
 import Faults

@@ -1,7 +1,8 @@
+import Clusters
+import Launchers
 import Platform
 import Chaos
 import ClusterModel
-import Clusters
 import Faults
 
 /// Runs a cluster operation as a fault. Its probe is the result that the operation waited for.

@@ -1,5 +1,6 @@
+import Launchers
+import YAMLFiles
 import ClusterModel
-import Clusters
 
 /// Follows the snapshot that a member receives, by the size of its snapshot directory.
 struct TransferProgress {

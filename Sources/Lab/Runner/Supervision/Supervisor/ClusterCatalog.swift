@@ -1,5 +1,4 @@
 import Basics
-import Clusters
 import Platform
 
 /// The clusters of this user on this machine, by name.

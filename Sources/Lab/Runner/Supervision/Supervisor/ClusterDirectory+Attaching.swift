@@ -1,5 +1,5 @@
+import Launchers
 import ClusterModel
-import Clusters
 import LabPlatform
 import Platform
 

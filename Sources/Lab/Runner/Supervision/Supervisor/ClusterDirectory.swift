@@ -1,3 +1,4 @@
+import Launchers
 package import ClusterModel
 import Clusters
 import FoundationEssentials

@@ -1,4 +1,3 @@
-import Clusters
 import EtcdAPI
 import EtcdClient
 

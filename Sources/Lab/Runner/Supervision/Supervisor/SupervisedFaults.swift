@@ -1,6 +1,7 @@
+import Clusters
+import Launchers
 import Chaos
 import ClusterModel
-package import Clusters
 import Faults
 import LabPlatform
 import Platform

@@ -1,3 +1,4 @@
+import Launchers
 import Faults
 import Chaos
 import ClusterModel

@@ -1,5 +1,5 @@
+import Launchers
 import ClusterModel
-import Clusters
 import Faults
 import FoundationEssentials
 import Platform

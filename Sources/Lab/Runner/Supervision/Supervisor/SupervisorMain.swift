@@ -1,6 +1,6 @@
+import Launchers
 import Basics
 import ClusterModel
-import Clusters
 import LabPlatform
 import Platform
 

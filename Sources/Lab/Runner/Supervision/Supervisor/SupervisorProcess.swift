@@ -1,3 +1,4 @@
+import Launchers
 import ClusterModel
 package import Clusters
 package import Platform

@@ -1,9 +1,9 @@
+import Clusters
 import Platform
 import ArgumentParser
 import Basics
 import ClusterCommands
 import ClusterModel
-import Clusters
 import Supervision
 
 /// Which cluster a command that names members acts on.

@@ -1,4 +1,4 @@
-import Clusters
+import Launchers
 import ClusterCommands
 import ArgumentParser
 import Glibc

@@ -1,6 +1,6 @@
+import ClusterImport
 import ArgumentParser
 import ClusterCommands
-import Clusters
 
 struct ImportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,3 +1,4 @@
+import PKI
 import ArgumentParser
 import Basics
 import Clusters

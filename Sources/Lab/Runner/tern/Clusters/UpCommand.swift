@@ -1,7 +1,6 @@
 import ArgumentParser
 import ClusterCommands
 import ClusterModel
-import Clusters
 import Faults
 import Supervision
 

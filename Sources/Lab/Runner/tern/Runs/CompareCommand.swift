@@ -1,6 +1,6 @@
+import RunSets
 import ArgumentParser
 import Reports
-import Runs
 
 struct CompareCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

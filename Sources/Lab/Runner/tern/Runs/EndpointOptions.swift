@@ -1,5 +1,5 @@
+import YAMLFiles
 import ArgumentParser
-import Clusters
 import Glibc
 import Platform
 import Runs

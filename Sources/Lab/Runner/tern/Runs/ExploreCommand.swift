@@ -1,8 +1,8 @@
+import RunSets
 import ArgumentParser
 import ClusterModel
 import Faults
 import Platform
-import Runs
 
 struct ExploreCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

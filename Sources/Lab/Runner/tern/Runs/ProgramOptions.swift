@@ -1,6 +1,6 @@
+import Experiments
 import ArgumentParser
 import Faults
-import Runs
 
 /// The user's program in a run.
 struct ProgramOptions: ParsableArguments {

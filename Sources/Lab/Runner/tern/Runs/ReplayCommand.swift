@@ -1,7 +1,7 @@
+import Experiments
+import RunSets
 import ArgumentParser
 import ClusterModel
-import Clusters
-import Runs
 
 struct ReplayCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

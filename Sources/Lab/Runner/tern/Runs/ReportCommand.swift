@@ -1,9 +1,11 @@
+import Runs
+import RunSets
+import Experiments
 import ArgumentParser
 import ClusterCommands
 import Foundation
 import Platform
 import Reports
-import Runs
 import Verdicts
 
 struct ReportCommand: ParsableCommand {

@@ -1,8 +1,9 @@
+import Experiments
+import RunSets
 import ArgumentParser
 import Board
 import ClusterCommands
 import ClusterModel
-import Clusters
 import Faults
 import Platform
 import Reports

@@ -1,7 +1,8 @@
+import Experiments
+import RunSets
 import ArgumentParser
 import ClusterCommands
 import Reports
-import Runs
 import Verdicts
 
 /// The options that make a set of runs.

@@ -1,8 +1,9 @@
+import RunSets
+import Experiments
 import ArgumentParser
 import ClusterCommands
 import Clusters
 import Faults
-import Runs
 
 struct ShrinkCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

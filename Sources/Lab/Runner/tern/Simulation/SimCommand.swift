@@ -1,7 +1,7 @@
+import Experiments
 import ArgumentParser
 import Glibc
 import Platform
-import Runs
 import Simulations
 import Simulator
 import Verdicts

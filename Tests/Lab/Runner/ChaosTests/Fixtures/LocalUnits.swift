@@ -1,3 +1,4 @@
+import Launchers
 import Clusters
 import LabPlatform
 import Platform

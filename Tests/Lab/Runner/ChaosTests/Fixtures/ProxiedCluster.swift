@@ -1,3 +1,4 @@
+import Launchers
 import Chaos
 import Clusters
 import Foundation

@@ -1,3 +1,5 @@
+import Experiments
+import Workloads
 import Basics
 import ClusterModel
 import Clusters
@@ -76,3 +78,11 @@ struct APITarget: LoadTarget {
 }
 
 extension APIClient: LoadGateway {}
+
+extension RunSupervision {
+    /// The apiservers if the workload needs them, and otherwise the members.
+    package func loadTarget() async throws -> any LoadTarget {
+        self.session.experiment.workload.kind.needsAPIServers
+            ? try await APITarget(self) : self.roster
+    }
+}

@@ -1,6 +1,6 @@
+import Clusters
 import Basics
 import ClusterModel
-import Clusters
 package import Faults
 import Platform
 

@@ -1,3 +1,4 @@
+import Launchers
 import GRPCTransport
 import Basics
 import Chaos

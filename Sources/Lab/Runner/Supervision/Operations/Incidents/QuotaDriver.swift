@@ -1,6 +1,8 @@
+import Clusters
+import Launchers
+import YAMLFiles
 import Chaos
 import ClusterModel
-import Clusters
 import EtcdAPI
 import EtcdClient
 import Faults

@@ -1,0 +1,45 @@
+package import YAMLFiles
+import Basics
+package import ClusterModel
+import Clusters
+
+extension Experiment {
+    /// A store flag for all members, which overrides the cluster file.
+    package struct Flag: Sendable, Hashable {
+        package var name: String
+        /// The run's seed chooses one of these.
+        package var values: [String]
+        /// Its place in the experiment file, for errors.
+        var position: SourcePosition?
+
+        package init(_ name: String, values: [String], position: SourcePosition? = nil) {
+            self.name = name
+            self.values = values
+            self.position = position
+        }
+
+        /// Each name has its own random stream, so a change to one flag shifts no other choice.
+        package func chosen(seed: UInt64) -> ServerFlag {
+            var random = SeededRandom(seed: self.name.utf8.reduce(seed) { $0 &* 31 &+ UInt64($1) })
+            return ServerFlag(self.name, self.values[random.below(self.values.count)])
+        }
+    }
+
+    mutating func readFlags(_ value: YAMLValue?) {
+        self.flags = (value?.entries ?? []).compactMap { entry in
+            let values = (entry.value.isList ? entry.value.items : [entry.value]).compactMap(
+                \.scalarText
+            )
+            return values.isEmpty ? nil : Flag(entry.key, values: values, position: entry.position)
+        }
+    }
+
+    func applyingFlags(to cluster: ClusterSpec, seed: UInt64) throws(YAMLError) -> ClusterSpec {
+        let cluster = self.flags.reduce(cluster) {
+            $0.setting($1.chosen(seed: seed), from: $1.position)
+        }
+        let problems = self.flags.isEmpty ? [] : cluster.contradictions()
+        guard problems.isEmpty else { throw YAMLError(problems) }
+        return cluster
+    }
+}

@@ -1,0 +1,75 @@
+import Verdicts
+import Checkers
+import ClusterModel
+import Clusters
+import Faults
+package import Histories
+
+extension ClusterSpec {
+    /// The header fields for the store flags, automatic compaction, and the Raft timing if all members share it.
+    package var headerFields: [LabEvent.Field] {
+        var flags: [String: String] = [:]
+        // Only numbers and truth values, because other variables may be secrets.
+        for variable in self.store.environment
+        where variable.name.hasPrefix("ETCD_")
+            && variable.value.wholeMatch(of: /[\d.]+[a-z]{0,2}|true|false/) != nil
+            && !variable.name.contains(/PASSWORD|TOKEN$/)
+        {
+            flags[variable.name.dropFirst(5).lowercased().replacing("_", with: "-")] =
+                variable.value
+        }
+        for flag in self.store.flags(for: self.store.kind) { flags[flag.name] = flag.value }
+        for member in self.members {
+            for flag in member.flags { flags["\(member.name):\(flag.name)"] = flag.value }
+        }
+        var fields = flags.sorted { $0.key < $1.key }.map {
+            LabEvent.Field(HeaderKey.flagPrefix + $0.key, $0.value)
+        }
+        func settings(_ name: String) -> [String?] {
+            let variable = ResolvedMember.variable(for: name)
+            return self.members.map { member -> String? in
+                let flag = flags["\(member.name):\(name)"] ?? flags[name]
+                return flag
+                    ?? (self.store.environment + member.environment).last { $0.name == variable }?
+                    .value
+            }
+        }
+        fields.append(
+            Compactions.field(retentions: settings(Compactions.retentionFlag).compactMap(\.self))
+        )
+        for (name, standard) in [("heartbeat-interval", "100"), ("election-timeout", "1000")] {
+            let values = settings(name).map { $0 ?? standard }
+            if Set(values).count == 1 { fields.append(.init(name, values[0])) }
+        }
+        return fields
+    }
+}
+
+extension ResolvedCluster {
+    /// The header fields for its zones, conditions and initial data.
+    package var headerFields: [LabEvent.Field] {
+        let zones = self.members.compactMap { member in member.zone.map { "\(member.name)=\($0)" } }
+        return HeaderKey.fields([
+            .zones: zones.headerValue, .conditions: self.conditionsText, .data: self.data?.text,
+            .privateData: self.hasPrivateData ? "yes" : nil,
+            .kubernetes: self.kubernetes.map {
+                "\($0.topology.rawValue) etcd, \(Figures.quantity($0.ports.count, "apiserver"))"
+            },
+            .components: self.componentNames.headerValue,
+            .controllerLease: self.kubernetes?.controllerLease,
+        ])
+    }
+}
+
+extension ControlPlane {
+    /// The duration of the controller-manager's lease and its retry period, in nanoseconds.
+    fileprivate var controllerLease: String? {
+        let times = [("leader-elect-lease-duration", "15s"), ("leader-elect-retry-period", "2s")]
+            .compactMap { name, standard in
+                try? SpanText.parse(
+                    self.controllerManagerFlags.last { $0.name == name }?.value ?? standard
+                )
+            }
+        return times.count == 2 ? "\(times[0]) \(times[1])" : nil
+    }
+}

@@ -1,0 +1,14 @@
+import Clusters
+import Launchers
+import ClusterModel
+
+extension RunPlan.Options {
+    /// Executes this command again inside a new hub if the cluster has `links: netns`, so that the run's
+    /// clients reach the members.
+    ///
+    /// It must precede all output and files. A hub serves one cluster, so the process can make only one run.
+    package func enterNetwork() throws {
+        var copy = self
+        if try copy.experimentAndCluster().1.links == .netns { try NetworkHub.enter() }
+    }
+}

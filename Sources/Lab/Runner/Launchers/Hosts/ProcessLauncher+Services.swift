@@ -1,0 +1,190 @@
+package import Clusters
+import HTTP
+import TLS
+import NIOCore
+import NIOPosix
+import Basics
+package import ClusterModel
+import Glibc
+import LabPlatform
+import Platform
+import Synchronization
+
+/// What a service has and a member has not: a readiness check, lines for the lab, and children that clean up.
+extension ProcessLauncher {
+    /// The time between a signal and SIGKILL.
+    private static let grace = Duration.seconds(10)
+
+    /// Adds a service; its own variables override `environment`.
+    ///
+    /// Its unit is never written to a file, because the environment may hold secrets.
+    package func install(
+        _ service: Service,
+        environment: [String: String],
+        forwardsLines: Bool = false
+    ) throws {
+        let service = try service.located()
+        let text = """
+            [Unit]
+            StartLimitBurst=0
+            [Service]
+            ExecStart=/bin/false
+            Restart=\(service.restart.rawValue)
+            RestartSec=1
+            TimeoutStartSec=0
+            """
+        var own = try MemberService(
+            member: service.name,
+            unitName: "\(service.name).service",
+            text: text
+        )
+        own.unit.arguments = service.command
+        own.unit.workingDirectory = service.directory
+        own.unit.environment =
+            environment.filter { $0.key != InitialData.passwordVariable }.map {
+                EnvironmentVariable($0, $1)
+            } + service.environment
+        own.unit.timeoutStop = Self.grace
+        try self.install(own)
+        self.members[service.name]?.readiness = service.readiness
+        self.members[service.name]?.forwardsLines = forwardsLines
+    }
+
+    /// Adds a service that has a rendered unit.
+    package func install(_ service: Service, unit: UnitRenderer.Unit) throws {
+        try self.install(MemberService(member: service.name, unitName: unit.name, text: unit.text))
+        self.members[service.name]?.readiness = service.readiness
+    }
+
+    package func wasReady(_ name: String) -> Bool { self.members[name]?.wasReady ?? false }
+
+    /// The pipe for both streams of a service, which keeps their lines in order; nil for a member.
+    func output(ofService managed: Managed) throws -> ServiceOutput? {
+        guard let readiness = managed.readiness else { return nil }
+        let (name, forwardsLines) = (managed.service.member, managed.forwardsLines)
+        return try ServiceOutput(log: managed.log, awaiting: readiness.output) { line in
+            // One line past the limit tells the run that the rest is missing.
+            guard forwardsLines,
+                line.drop(while: { $0.isWhitespace || $0 == "\u{FEFF}" }).prefix(5).lowercased()
+                    == "tern:",
+                self.lines.add(1, ordering: .relaxed).oldValue <= Service.linesMax
+            else { return }
+            self.broadcast.send(MemberEvent(.status, member: name, pid: nil, detail: line))
+        }
+    }
+
+    func watch(
+        _ readiness: Service.Readiness,
+        of name: String,
+        _ child: ChildProcess,
+        plan: ProcessPlan,
+        output: ServiceOutput
+    ) {
+        guard readiness.hasConditions else { return self.becomeReady(name) }
+        Task {
+            while self.members[name]?.child === child {
+                if readiness.output == nil || output.hasAwaitedText,
+                    await Self.succeeds(readiness.command, like: plan),
+                    await Self.isReady(port: readiness.port),
+                    self.members[name]?.child === child
+                {
+                    return self.becomeReady(name)
+                }
+                try? await Task.sleep(for: .milliseconds(100))
+            }
+        }
+    }
+
+    private static func isReady(port: Int?) async -> Bool {
+        guard let port else { return true }
+        var settings = TLSSettings()
+        settings.verifiesServers = false
+        let response = try? await HTTPClient.get(
+            MemberURL(.https, "127.0.0.1", port),
+            path: "/readyz",
+            tls: TLSContext(settings),
+            timeout: .seconds(5),
+            on: MultiThreadedEventLoopGroup.singleton.any()
+        ).get()
+        return response?.status == 200
+    }
+
+    private static func succeeds(_ command: [String], like service: ProcessPlan) async -> Bool {
+        guard let program = command.first else { return true }
+        let plan = ProcessPlan(
+            program,
+            Array(command.dropFirst()),
+            environment: service.environment,
+            workingDirectory: service.workingDirectory
+        )
+        guard let check = try? await ChildProcess.start(plan) else { return false }
+        await pollUntil(within: Self.grace) { check.exitStatus != nil }
+        check.signalGroup(SIGKILL)
+        return await check.wait() == .exited(0)
+    }
+
+    /// Signals a service's processes, and returns when its exit is recorded.
+    func end(service name: String, _ child: ChildProcess, with signal: Int32) async {
+        self.members[name]?.isSignalled = true
+        for signal in [signal, SIGKILL] where child.exitStatus == nil {
+            self.broadcast.send(MemberEvent(signal: signal, to: name, pid: child.pid))
+            self.members[name]?.tree?.signal(signal)
+            self.members[name]?.tree?.signal(SIGCONT)
+            await pollUntil(within: Self.grace, every: .milliseconds(2)) { child.exitStatus != nil }
+        }
+        await self.untilForgotten(name, child)
+    }
+
+    /// Kills what a process that has exited leaves behind, as `KillMode=control-group` does.
+    ///
+    /// A service that ends by itself may be a setup job, whose daemons stay.
+    func endDescendants(of name: String, _ child: ChildProcess, _ tree: ProcessTree) async {
+        if let managed = self.members[name], managed.isService {
+            guard managed.isSignalled || managed.pausedChild === child else {
+                child.signalGroup(SIGKILL)
+                return
+            }
+            // A shell exits at SIGTERM before its children have cleaned up.
+            if managed.isSignalled {
+                await pollUntil(within: Self.grace) { tree.processes.isEmpty }
+            }
+        }
+        tree.signal(SIGKILL)
+    }
+
+    /// Waits for the last lines of a service that has exited.
+    func drain(_ name: String, _ output: ServiceOutput) async {
+        // A daemon may keep the pipe open.
+        await pollUntil(within: .seconds(2), every: .milliseconds(2)) { output.isDrained }
+        // A setup job may print its text and exit at once.
+        if output.hasAwaitedText, self.members[name]?.readiness?.command == [] {
+            self.members[name]?.wasReady = true
+        }
+    }
+}
+
+extension Service {
+    /// A command of this service with the path of its executable.
+    private func locating(_ command: [String]) throws(ClustersError) -> [String] {
+        guard let name = command.first else { return [] }
+        let isRelative = name.contains("/") && !name.hasPrefix("/")
+        guard let path = Executables.find(isRelative ? "\(self.directory)/\(name)" : name),
+            Files.isFile(path), Files.isDirectory(self.directory)
+        else {
+            throw ClustersError(
+                "cannot run \"\(name)\" in \(self.directory)",
+                "there is no such executable file; check its path and its permissions",
+                exitCode: 64
+            )
+        }
+        return [StoreBinary.absolute(path)] + command.dropFirst()
+    }
+
+    /// The same service with absolute paths of its executables; throws if one is missing.
+    package func located() throws(ClustersError) -> Service {
+        var service = self
+        service.command = try self.locating(self.command)
+        service.readiness.command = try self.locating(self.readiness.command)
+        return service
+    }
+}

@@ -1,0 +1,415 @@
+import Clusters
+import ClusterModel
+package import Disks
+import Glibc
+package import LabPlatform
+import Platform
+import Synchronization
+
+/// Runs the members of one cluster as children of this process, by their rendered units.
+///
+/// It does what a service manager would: readiness by notification, restart policy, start limit,
+/// orderly stop with a deadline, logs. What it cannot do is listed in `unsupportedDirectives`.
+/// Every method may be called at any time; a member that is just being executed is waited for.
+package actor ProcessLauncher {
+    struct Managed {
+        var service: MemberService
+        let log: MemberLog
+        var namespace: NetworkNamespace?
+        /// A directory to create before each start.
+        var ownDirectory: String?
+        /// The readiness check of a service; nil for a member.
+        var readiness: Service.Readiness?
+        /// Whether the lab has asked the current process of a service to end.
+        var isSignalled = false
+        /// Whether its `tern:` lines become events.
+        var forwardsLines = false
+        /// Whether any of its processes has been ready.
+        var wasReady = false
+        var state = MemberState.stopped
+        var child: ChildProcess?
+        /// `child` with its descendants.
+        var tree: ProcessTree?
+        /// Its disk and the directories on it, if the lab intercepts its calls.
+        var storage: (disk: MemberDisk, directories: [String])?
+        /// The process that a pause has signalled, even if it has not stopped yet.
+        var pausedChild: ChildProcess?
+        /// The number of the lab's own short stops of the process that are in progress.
+        var suspensions = 0
+        var stateBeforePause = MemberState.running
+        /// Keeps a member down that would otherwise be restarted.
+        var isHeld = false
+        /// The execution under way, which every other command waits for.
+        var launching: Task<Void, any Error>?
+        /// The wait for the end of `child`, which enters that end here.
+        var watching: Task<Void, Never>?
+        /// The wait for `RestartSec=` under way.
+        var restarting: Task<Void, Never>?
+        /// When it was started lately, for the start limit; monotonic nanoseconds.
+        var recentStarts: [Int64] = []
+        var startedAt: Int64?
+        var restarts = 0
+        /// Whether its latest start is due to `Restart=`.
+        var isRestarting = false
+        var lastExit: String?
+        var statusText: String?
+
+        var isService: Bool { self.readiness != nil }
+    }
+
+    var members: [String: Managed] = [:]
+    /// The members' network namespaces; nil for other links.
+    package internal(set) var network: ClusterNetwork?
+    /// The members' names, in order of installation.
+    private var names: [String] = []
+    nonisolated let broadcast = Broadcast<MemberEvent>()
+    /// The number of `tern:` lines that the services have printed.
+    nonisolated let lines = Atomic(0)
+    private let notifyDirectory: String
+    /// A descriptor of that directory, which gives its sockets short paths.
+    private var notifyDescriptor: Int32?
+    private let logDirectory: String
+    private let masksTokens: Bool
+    private var notifySockets: [String: NotifySocket] = [:]
+    private let guardian: Guardian?
+    private var isEnded = false
+
+    /// A launcher without units.
+    ///
+    /// - Parameters:
+    ///   - logDirectory: Where each member's output goes, to a file `NAME.log`.
+    ///   - runtimeDirectory: Where the notify sockets are.
+    ///   - guardian: Whom to tell about the members' process groups.
+    ///   - masksTokens: Whether what looks like a user's token is kept out of the logs.
+    /// - Throws: `PlatformError` when a directory cannot be created.
+    package init(
+        logDirectory: String,
+        runtimeDirectory: String,
+        guardian: Guardian? = nil,
+        masksTokens: Bool = false
+    ) throws {
+        try Files.makeDirectories(logDirectory)
+        try Files.makeDirectories(runtimeDirectory)
+        self.notifyDirectory = runtimeDirectory
+        self.logDirectory = logDirectory
+        self.guardian = guardian
+        self.masksTokens = masksTokens
+    }
+
+    package func install(_ service: MemberService) throws {
+        guard self.members[service.member] == nil else {
+            self.members[service.member]?.service = service
+            return
+        }
+        let path = "\(self.logDirectory)/\(service.member).log"
+        let log = try MemberLog(path: path, masksTokens: self.masksTokens)
+        self.members[service.member] = Managed(service: service, log: log)
+        self.names.append(service.member)
+    }
+
+    package func uninstall(_ member: String) async throws {
+        guard self.members[member] != nil else { return }
+        try await self.destroy(member)
+        self.notifySockets.removeValue(forKey: member)?.close()
+        self.members[member] = nil
+        self.names.removeAll { $0 == member }
+    }
+
+    package var unsupportedDirectives: [String] {
+        Set(self.members.values.flatMap(\.service.unsupported)).sorted()
+    }
+
+    package nonisolated func events() -> AsyncStream<MemberEvent> {
+        self.broadcast.listen(buffering: 2 * Service.linesMax)
+    }
+
+    /// All members as they are now, in the order of the cluster file.
+    package func snapshots() -> [MemberSnapshot] {
+        self.names.compactMap { self.members[$0].map { Self.snapshot($0) } }
+    }
+
+    package func snapshot(of name: String) throws -> MemberSnapshot {
+        Self.snapshot(try self.managed(name))
+    }
+
+    package func disk(of name: String) -> MemberDisk? { self.members[name]?.storage?.disk }
+
+    package func logPath(of name: String) throws -> String {
+        try self.managed(name).log.path
+    }
+
+    /// Starts a member; one that has a process already is left alone.
+    ///
+    /// Returns once the program is being executed: a first member is not ready before a quorum is
+    /// there, so whoever waited here for that would wait for ever.
+    package func start(_ name: String) async throws {
+        try await self.settle(name)
+        guard try !self.managed(name).state.hasProcess else { return }
+        self.members[name]?.restarting?.cancel()
+        self.members[name]?.isHeld = false
+        self.members[name]?.isRestarting = false
+        // Asking in person begins a new count; the limit is against loops.
+        self.members[name]?.recentStarts = []
+        try await self.launch(name)
+    }
+
+    /// Waits until a member is in one of the given states; throws when the time is over.
+    package func wait(
+        for name: String,
+        toBe states: Set<MemberState>,
+        within limit: Duration
+    ) async throws {
+        if try await pollUntil(
+            within: limit,
+            every: .milliseconds(5),
+            { states.contains(try self.managed(name).state) }
+        ) {
+            return
+        }
+        let wanted = states.map(\.rawValue).sorted().joined(separator: " or ")
+        throw LaunchError.timedOut(name, wanted)
+    }
+
+    func managed(_ name: String) throws -> Managed {
+        guard let managed = self.members[name] else {
+            throw LaunchError.unknownMember(name, known: self.names)
+        }
+        return managed
+    }
+
+    /// Waits until the member is not in the middle of being executed.
+    func settle(_ name: String) async throws {
+        _ = await (try self.managed(name)).launching?.result
+    }
+
+    func tell(_ kind: MemberEvent.Kind, _ name: String, detail: String? = nil) {
+        let pid = self.members[name]?.child?.pid
+        self.broadcast.send(MemberEvent(kind, member: name, pid: pid, detail: detail))
+    }
+
+    private static func snapshot(_ managed: Managed) -> MemberSnapshot {
+        MemberSnapshot(
+            member: managed.service.member,
+            state: managed.state,
+            process: managed.child?.identity,
+            startedAt: managed.child == nil ? nil : managed.startedAt,
+            restarts: managed.restarts,
+            lastExit: managed.lastExit,
+            statusText: managed.child == nil ? nil : managed.statusText,
+            isHeld: managed.isHeld
+        )
+    }
+}
+
+extension ProcessLauncher {
+    private func launch(_ name: String) async throws {
+        guard !self.isEnded else { return }
+        let task = Task { try await self.execute(name) }
+        self.members[name]?.launching = task
+        self.members[name]?.state = .starting
+        defer { self.members[name]?.launching = nil }
+        do {
+            try await task.value
+        } catch {
+            self.members[name]?.state = .failed
+            self.members[name]?.lastExit = "\(error)"
+            self.tell(.failed, name, detail: "\(error)")
+            throw error
+        }
+    }
+
+    private func execute(_ name: String) async throws {
+        let managed = try self.managed(name)
+        let now = MonotonicClock.now()
+        self.members[name]?.recentStarts.append(now)
+        self.members[name]?.startedAt = now
+        self.members[name]?.statusText = nil
+        let logOffset = Files.size(managed.log.path)
+        self.members[name]?.isSignalled = false
+        if let directory = managed.ownDirectory { try Files.makeDirectories(directory) }
+        let output = try self.output(ofService: managed)
+        let input = try output?.input ?? managed.log.openInput()
+        defer { close(input) }
+        let id = [0, 1].map { _ in String(UInt64.random(in: 1 << 60 ... .max), radix: 16) }.joined()
+        var plan = try self.plan(managed.service, output: input)
+        plan.environment?[ProcessTree.variable] = id
+        let child =
+            if let (disk, directories) = managed.storage {
+                try await disk.start(plan, directories: directories)
+            } else {
+                try await ChildProcess.start(plan)
+            }
+        self.guardian?.watch(group: child.pid)
+        if managed.namespace != nil { await NetworkNamespace.awaitProgram(of: child) }
+        let tree = ProcessTree(child.identity, id: id, guardian: self.guardian)
+        self.members[name]?.child = child
+        self.members[name]?.tree = tree
+        let detail = managed.isRestarting ? "restart \(managed.restarts)" : nil
+        var started = MemberEvent(.started, member: name, pid: child.pid, detail: detail)
+        started.logOffset = logOffset
+        // Its first lines may have been sent already.
+        if managed.isService { started.time = now }
+        self.broadcast.send(started)
+        if let output, let readiness = managed.readiness {
+            // A readiness check is not one of the service's processes.
+            plan.environment?[ProcessTree.variable] = nil
+            self.watch(readiness, of: name, child, plan: plan, output: output)
+        } else if managed.service.unit.type != .notify {
+            self.becomeReady(name)
+        }
+        self.members[name]?.watching = Task {
+            let exit = await child.wait()
+            managed.storage?.disk.processEnded()
+            await self.endDescendants(of: name, child, tree)
+            if let output { await self.drain(name, output) }
+            self.ended(name, child, exit)
+        }
+        Task { await self.watchForFreezes(name, child) }
+        if let limit = managed.service.unit.timeoutStart { self.expectReady(name, child, limit) }
+    }
+
+    /// Ends a process that does not become ready in time; its restart policy then decides.
+    private func expectReady(_ name: String, _ child: ChildProcess, _ limit: Duration) {
+        Task {
+            try? await Task.sleep(for: limit)
+            guard let managed = self.members[name], managed.child === child,
+                managed.state == .starting
+            else { return }
+            managed.tree?.signal(SIGKILL)
+        }
+    }
+
+    private func plan(_ service: MemberService, output: Int32) throws -> ProcessPlan {
+        let unit = service.unit
+        var environment: [String: String] = [:]
+        for variable in unit.environment { environment[variable.name] = variable.value }
+        if unit.type == .notify {
+            environment["NOTIFY_SOCKET"] = try self.notifySocket(service.member).address
+        }
+        if environment["PATH"] == nil {
+            environment["PATH"] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+        }
+        let directory = unit.workingDirectory.flatMap { path in
+            unit.mayLackWorkingDirectory && !Files.isDirectory(path) ? nil : path
+        }
+        var plan = ProcessPlan(
+            unit.arguments.first ?? "",
+            Array(unit.arguments.dropFirst()),
+            environment: environment,
+            workingDirectory: directory
+        )
+        plan.standardOutput = .descriptor(output)
+        plan.standardError = .descriptor(output)
+        plan.openFilesMax = unit.openFilesMax.map { UInt64($0) }
+        guard let namespace = self.members[service.member]?.namespace else { return plan }
+        guard let program = Executables.find(plan.executable) else {
+            throw PlatformError("executing", plan.executable, code: ENOENT)
+        }
+        plan.executable = program
+        return namespace.placing(plan)
+    }
+
+    private func notifySocket(_ name: String) throws -> NotifySocket {
+        if let socket = self.notifySockets[name] { return socket }
+        var path = "\(self.notifyDirectory)/\(name).notify"
+        // An abstract address does not reach into another network namespace.
+        if self.network != nil, path.utf8.count > UnixAddress.pathBytesMax {
+            let directory = try self.notifyDescriptor ?? Files.openDirectory(self.notifyDirectory)
+            self.notifyDescriptor = directory
+            path = "/proc/\(getpid())/fd/\(directory)/\(name).notify"
+        }
+        let isShort = path.utf8.count <= UnixAddress.pathBytesMax
+        let address = isShort ? path : "@tern/\(getpid())/\(MonotonicClock.now())/\(name)"
+        let socket = try NotifySocket(address: address) { notification in
+            Task { await self.hear(name, notification) }
+        }
+        self.notifySockets[name] = socket
+        return socket
+    }
+
+    /// Takes a notification as `NotifyAccess=main` does: only from the member's own process.
+    private func hear(_ name: String, _ notification: Notification) async {
+        // The program may speak before its start has come back from the spawning thread.
+        try? await self.settle(name)
+        guard let child = self.members[name]?.child, child.pid == notification.sender else {
+            return
+        }
+        if let status = notification.status {
+            self.members[name]?.statusText = status
+            self.tell(.status, name, detail: status)
+        }
+        if notification.isReady { self.becomeReady(name) }
+    }
+
+    func becomeReady(_ name: String) {
+        self.members[name]?.wasReady = true
+        self.members[name]?.storage?.disk.bootstrapped()
+        switch self.members[name]?.state {
+        case .starting:
+            self.members[name]?.state = .running
+            self.tell(.ready, name)
+        case .paused:
+            self.members[name]?.stateBeforePause = .running
+            self.tell(.ready, name)
+        default:
+            break
+        }
+    }
+
+    private func ended(_ name: String, _ child: ChildProcess, _ exit: ProcessExit) {
+        self.guardian?.forget(group: child.pid)
+        guard let managed = self.members[name], managed.child === child else { return }
+        self.members[name]?.lastExit = exit.description
+        self.members[name]?.child = nil
+        self.members[name]?.tree = nil
+        self.broadcast.send(MemberEvent(exit: exit, of: name, pid: child.pid))
+        if managed.state == .stopping {
+            self.members[name]?.state = .stopped
+        } else if managed.isHeld || self.isEnded || !managed.service.unit.restart.applies(to: exit)
+        {
+            self.members[name]?.state = exit.isClean ? .stopped : .failed
+            self.tell(.failed, name, detail: managed.isHeld ? "held down" : exit.description)
+        } else {
+            self.scheduleRestart(name, managed)
+        }
+    }
+
+    private func scheduleRestart(_ name: String, _ managed: Managed) {
+        let unit = managed.service.unit
+        if let limit = unit.startLimit {
+            let window = MonotonicClock.now() - limit.interval.nanoseconds
+            let recent = managed.recentStarts.filter { $0 > window }
+            self.members[name]?.recentStarts = recent
+            guard recent.count < limit.burst else {
+                self.members[name]?.state = .failed
+                let times = "\(recent.count) starts within \(limit.interval)"
+                self.tell(.failed, name, detail: "start limit reached: \(times)")
+                return
+            }
+        }
+        self.members[name]?.state = .waiting
+        self.tell(.waiting, name)
+        self.members[name]?.restarting = Task {
+            guard (try? await Task.sleep(for: unit.restartDelay)) != nil else { return }
+            await self.restartAfterDelay(name)
+        }
+    }
+
+    private func restartAfterDelay(_ name: String) async {
+        guard self.members[name]?.state == .waiting, !Task.isCancelled else { return }
+        self.members[name]?.restarts += 1
+        self.members[name]?.isRestarting = true
+        // A failure has been told as an event; there is nobody to throw at.
+        try? await self.launch(name)
+    }
+
+    /// Ends every member and starts none again; with `isOrderly` false at once, by SIGKILL.
+    package func end(isOrderly: Bool, leader: String? = nil) async {
+        self.isEnded = true
+        await self.stopAll(self.names, isOrderly: isOrderly, leader: leader)
+        for socket in self.notifySockets.values { socket.close() }
+        self.notifySockets = [:]
+        if let directory = self.notifyDescriptor.take() { close(directory) }
+        self.broadcast.finish()
+    }
+}

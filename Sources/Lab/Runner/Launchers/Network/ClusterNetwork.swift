@@ -1,0 +1,98 @@
+import Clusters
+package import ClusterModel
+
+/// The network of a cluster with `links: netns`: a bridge in the hub, and a namespace for each member.
+///
+///     127.1.0.N       client cN of a run, in the hub
+///     127.2.0.N       member N, for its peers and clients
+///     127.3.0.N       member N, for the supervisor; no fault matches this address
+///     127.3.255.254   the bridge, and so all other clients
+///
+/// They are loopback addresses, so a client outside the hub cannot reach another machine by mistake.
+package actor ClusterNetwork {
+    package static let hubAddress = "127.3.255.254"
+    package static let clientAddresses = "127.1.0.0/16"
+
+    package private(set) var cluster: ResolvedCluster
+    private let hub: NetworkNamespace
+    /// By member number.
+    ///
+    /// A removed member keeps its namespace, since active faults have rules there.
+    private var namespaces: [Int: NetworkNamespace] = [:]
+
+    init(_ cluster: ResolvedCluster) async throws {
+        guard NetworkHub.isInside else {
+            throw ClustersError(
+                "links: netns",
+                "the supervisor has no network namespace of its own"
+            )
+        }
+        self.cluster = cluster
+        self.hub = try NetworkNamespace()
+        try await self.hub.shell.run(Self.hubSetup, for: "creating the members' bridge")
+    }
+
+    /// Adopts a changed roster, and connects its new members.
+    func follow(_ cluster: ResolvedCluster) async throws {
+        for member in cluster.members {
+            guard let number = member.networkNumber, self.namespaces[number] == nil else {
+                continue
+            }
+            let namespace = try NetworkNamespace.create()
+            let goal = "connecting \(member.name) to the bridge"
+            try await self.hub.shell.run(
+                "ip link add member\(number) master hub up type veth"
+                    + " peer name eth0 \(Self.singlePackets) netns \(namespace.path)",
+                for: goal
+            )
+            try await namespace.shell.run(Self.memberSetup(number), for: goal)
+            self.namespaces[number] = namespace
+        }
+        self.cluster = cluster
+    }
+
+    /// A member's namespace, or with nil the hub.
+    package func namespace(of member: ResolvedMember?) throws -> NetworkNamespace {
+        guard let member else { return self.hub }
+        guard let namespace = member.networkNumber.flatMap({ self.namespaces[$0] }) else {
+            throw ClustersError("links: netns", "\(member.name) has no network namespace")
+        }
+        return namespace
+    }
+
+    package func packetFilter(of member: ResolvedMember?) throws -> PacketFilter {
+        PacketFilter(shell: try self.namespace(of: member).shell, token: "fault")
+    }
+
+    /// A number for a new member, whose addresses no rule of an active fault can match.
+    package var unusedNumber: Int { (self.namespaces.keys.max() ?? 0) + 1 }
+
+    /// With segmentation offload, a rule would drop up to 64 KiB as one packet.
+    private static let singlePackets = "gso_max_segs 1"
+
+    /// Without a MAC address of its own, a bridge changes it as ports are added.
+    static var hubSetup: String {
+        self.setup([
+            "address add 127.0.0.1/15 dev lo",
+            "link add hub address 02:00:00:00:00:01 \(self.singlePackets) up type bridge",
+            "address add \(self.hubAddress)/15 dev hub scope global",
+        ])
+    }
+
+    private static func memberSetup(_ number: Int) -> String {
+        self.setup([
+            "address add 127.0.0.1/16 dev lo",
+            "link set eth0 up",
+            "address add \(NamespaceAddress.member(number))/15 dev eth0 scope global",
+            "address add \(NamespaceAddress.management(number))/32 dev eth0 scope global",
+            "route add \(self.clientAddresses) via \(self.hubAddress)",
+        ])
+    }
+
+    /// A script that frees 127.0.0.0/8 for other interfaces, and then runs commands of `ip`.
+    private static func setup(_ commands: [String]) -> String {
+        let all = ["link set lo up", "address delete 127.0.0.1/8 dev lo"] + commands
+        return "echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet\n"
+            + all.map { "ip \($0)" }.joined(separator: "\n")
+    }
+}

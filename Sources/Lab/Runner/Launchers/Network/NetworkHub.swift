@@ -1,0 +1,124 @@
+import Clusters
+import CNamespaces
+import Glibc
+import Platform
+
+/// The network namespace of the bridge, the supervisor and the clients of a cluster with `links: netns`.
+///
+/// A process with threads cannot change its user namespace, so programs get there by an exec.
+package enum NetworkHub {
+    /// Holds the identity of a namespace that the lab has created.
+    ///
+    /// No other is ever configured.
+    private static let variable = "TERN_NETWORK_HUB"
+    private static let packages: KeyValuePairs = [
+        "unshare": "util-linux", "nsenter": "util-linux", "ip": "iproute2", "ss": "iproute2",
+        "nft": "nftables",
+    ]
+
+    /// Whether this process is in a hub that it or its parent has created.
+    package static var isInside: Bool {
+        Environment.get(self.variable).map { $0 == self.identity(of: "self") } ?? false
+    }
+
+    /// The words that run a command in a new hub.
+    package static var creation: [String] {
+        let script = """
+            \(ShellWord.quoted(self.program("ip"))) link set lo up || exit 3
+            export \(self.variable)="$(stat -c %i /proc/self/net/dev)"
+            exec "$@"
+            """
+        let user = self.isPrivileged ? [] : ["--user", "--map-current-user", "--keep-caps"]
+        return [self.program("unshare"), "--net"] + user + ["/bin/sh", "-c", script, "sh"]
+    }
+
+    /// The words that run a command in a supervisor's hub; none if this process is there.
+    package static func entry(toSupervisor pid: Int32) -> [String] {
+        guard self.identity(of: "\(pid)") != self.identity(of: "self") else { return [] }
+        let user = self.isPrivileged ? [] : ["--user", "--preserve-credentials"]
+        return [self.program("nsenter"), "--target", "\(pid)", "--net"] + user + ["--"]
+    }
+
+    /// Executes this process's command again in a new hub, unless it is in one.
+    package static func enter() throws {
+        guard !self.isInside else { return }
+        try self.check()
+        let words = self.creation + [try Executables.current()]
+        tern_keep_death_signal()
+        throw OwnArguments.become(words.map { Array($0.utf8) } + OwnArguments.all.dropFirst())
+    }
+
+    static func check() throws(ClustersError) {
+        guard !self.isInside, let (reason, remedy) = self.obstacle else { return }
+        throw ClustersError("links: netns", "\(reason); \(remedy)")
+    }
+
+    /// The reason why this machine cannot provide the namespaces; nil if a trial succeeds.
+    package static let obstacle: (reason: String, remedy: String)? = {
+        for (name, source) in Self.packages where !Self.program(name).contains("/") {
+            return ("the program \(name) is missing", "install \(source)")
+        }
+        let rule =
+            "add table inet t; add chain inet t c; add rule inet t c numgen random mod 2 < 1 counter"
+        let trial = [
+            "set -e", "echo created", ClusterNetwork.hubSetup, "ip link add type veth",
+            "nft '\(rule)'", "echo configured",
+        ]
+        let script = HostShell(host: nil, isUser: false).preamble + trial.joined(separator: "\n")
+        let words = Self.creation + ["/bin/sh", "-c", script]
+        let output = (try? BriefCommand.output(of: words[0], Array(words.dropFirst()))) ?? ""
+        let lines = output.split(separator: "\n")
+        if lines.last == "configured" { return nil }
+        let cause = lines.first { $0 != "created" } ?? "no output"
+        return lines.contains("created")
+            ? (
+                "a network namespace cannot be configured (\(cause))",
+                "load the kernel modules bridge, veth, nf_tables and nft_numgen, and mount /proc/sys writable"
+            )
+            : (
+                "a network namespace cannot be created (\(cause))",
+                Self.creationRemedy
+            )
+    }()
+
+    /// The setting of this system that would allow new namespaces.
+    package static var creationRemedy: String {
+        let settings = [
+            ("user.max_user_namespaces", "0", "1000"), ("user.max_net_namespaces", "0", "1000"),
+            ("kernel.apparmor_restrict_unprivileged_userns", "1", "0"),
+            ("kernel.unprivileged_userns_clone", "0", "1"),
+        ]
+        for (name, forbidding, allowing) in settings {
+            let value = try? Files.readText("/proc/sys/" + name.replacing(".", with: "/"))
+            if value == forbidding + "\n" {
+                return "run sysctl \(name)=\(allowing) as root on the host"
+            }
+        }
+        return (geteuid() == 0 ? "" : "run as root; ")
+            + "a container needs the capabilities SYS_ADMIN and NET_ADMIN"
+    }
+
+    /// The path of a program, also in the directories that only root has on its PATH; its name if it is missing.
+    static func program(_ name: String) -> String {
+        Executables.find(name) ?? Executables.find(name, path: "/usr/local/sbin:/usr/sbin:/sbin")
+            ?? name
+    }
+
+    /// Whether this process has CAP_NET_ADMIN and CAP_SYS_ADMIN.
+    ///
+    /// It then needs no user namespace, in which root would lose its access to other users' files.
+    private static var isPrivileged: Bool {
+        let needed: UInt64 = 1 << 12 | 1 << 21
+        let line = (try? Files.readText("/proc/self/status"))?.split(separator: "\n")
+            .first { $0.hasPrefix("CapEff:") }
+        return (line.flatMap { UInt64($0.suffix(16), radix: 16) } ?? 0) & needed == needed
+    }
+
+    /// Identifies a process's network namespace by the inode of one of its files.
+    ///
+    /// A client in the hub has fewer capabilities than the supervisor, and may not read its `ns/net`.
+    private static func identity(of process: String) -> String? {
+        var status = stat()
+        return stat("/proc/\(process)/net/dev", &status) == 0 ? "\(status.st_ino)" : nil
+    }
+}

@@ -1,0 +1,240 @@
+package import Clusters
+package import ClusterModel
+import Platform
+import TLS
+
+/// Puts a cluster's units, certificates and binaries on one host, and takes them away again.
+package struct UnitInstaller: Sendable {
+    private let cluster: ResolvedCluster
+    package let shell: HostShell
+    /// The host's members whose units the lab renders.
+    private let members: [ResolvedMember]
+
+    package init(_ cluster: ResolvedCluster, on shell: HostShell) {
+        self.cluster = cluster
+        self.shell = shell
+        self.members = cluster.members.filter { $0.remoteHost == shell.host && $0.unit == nil }
+    }
+
+    /// The names of the units on this host.
+    package var units: [String] {
+        guard !self.cluster.hasForeignUnits else { return [] }
+        return self.members.map(self.cluster.unitName(of:))
+            + [self.cluster.targetName, self.cluster.sliceName]
+    }
+
+    package func path(of unit: String) -> String {
+        "\(self.shell.unitDirectory(isPersistent: self.cluster.isInstalled == true))/\(unit)"
+    }
+
+    /// A file of this machine that belongs on the host.
+    package struct File: Hashable, Sendable {
+        var source: String
+        var path: String
+        var mode: String
+        var owner: String?
+        /// The content, so that a changed file differs; empty for a program.
+        var content: [UInt8] = []
+    }
+
+    /// The members' binaries and certificates, and then the units that `directory` holds.
+    package func files(from directory: String) throws -> [File] {
+        func small(
+            _ source: String,
+            _ path: String,
+            mode: String = "644",
+            owner: String? = nil
+        ) throws -> File {
+            let content = try Files.read(source, bytesMax: Files.smallFileBytesMax)
+            return File(source: source, path: path, mode: mode, owner: owner, content: content)
+        }
+        let secrets = ClusterSecrets(self.cluster)
+        var files: [File] = []
+        for member in self.members where !member.isLocal {
+            if self.cluster.copiesBinary == true { files.append(self.program(of: member)) }
+            guard self.cluster.tls != nil else { continue }
+            let pair = secrets.pair(of: member)
+            for file in [secrets.authority, pair.certificate] {
+                files.append(try small(file, self.cluster.path(ofSecret: file, for: member)))
+            }
+            let key = self.cluster.path(ofSecret: pair.key, for: member)
+            files.append(try small(pair.key, key, mode: "600", owner: self.cluster.systemd.owner))
+        }
+        return try files + self.units.map { try small("\(directory)/\($0)", self.path(of: $0)) }
+    }
+
+    private func program(of member: ResolvedMember) -> File {
+        let binary = self.cluster.store(of: member).binary
+        return File(source: binary, path: self.cluster.executable(of: member), mode: "755")
+    }
+
+    /// Copies files to the host; a program that is already there only with `replacesPrograms`.
+    ///
+    /// The manager must reload afterwards.
+    package func install(_ files: [File], replacesPrograms: Bool = true) async throws {
+        for file in files {
+            guard file.content.isEmpty else {
+                try await self.copy(file)
+                continue
+            }
+            if !replacesPrograms, try await self.shell.exists(file.path) { continue }
+            try await self.copy(program: file)
+        }
+    }
+
+    func copyProgram(of member: ResolvedMember, isTrial: Bool) async throws {
+        var file = self.program(of: member)
+        guard isTrial else { return try await self.copy(program: file) }
+        file.path += ".trial"
+        let result = await Task { [file] in try await self.copy(program: file) }.result
+        try await self.shell.remove(file.path)
+        try result.get()
+    }
+
+    /// Makes installed units start at boot.
+    package func enable() async throws {
+        guard !self.units.isEmpty else { return }
+        let script =
+            "systemctl $manager daemon-reload\nsystemctl $manager enable --quiet \(self.cluster.targetName)"
+        try await self.shell.run(script, for: "enabling \(self.cluster.targetName)")
+    }
+
+    /// A unified diff from the installed file to a rendered unit; empty if they differ in comments at most.
+    package func diff(to unit: UnitRenderer.Unit) async throws -> String {
+        let path = self.path(of: unit.name)
+        let label = self.shell.host.map { "\($0):\(path)" } ?? path
+        let diff = ["diff", "-uN", "-I", "^#", "--label", label, "--label", "rendered", path, "-"]
+        let script =
+            "printf %s \(ShellWord.quoted(unit.text)) | \(ShellWord.line(diff)) || [ $? = 1 ]"
+        return try await self.shell.run(script, for: "comparing \(path)")
+    }
+
+    private func copy(_ file: File) async throws {
+        let path = file.path
+        let (target, fresh) = (ShellWord.quoted(path), ShellWord.quoted("\(path).new"))
+        try await self.shell.run(
+            """
+            (umask 022; mkdir -p \(ShellWord.quoted(Files.parent(of: path))))
+            (umask 077; cat >\(fresh))
+            [ "$(wc -c <\(fresh))" -eq \(Files.size(file.source) ?? 0) ]
+            chmod \(file.mode) \(fresh)
+            \(file.owner.map { "chown \(ShellWord.quoted($0)) \(fresh)" } ?? "")
+            mv -f \(fresh) \(target)
+            """,
+            input: file.source,
+            for: "writing \(path)",
+            within: HostShell.longLimit
+        )
+    }
+
+    /// Copies a program unless the host has it, and checks that it runs there.
+    private func copy(program file: File) async throws {
+        let own = try await LocalFiles().run("sha256sum", [file.source]).drop { $0 == "\\" }.prefix(
+            64
+        )
+        let theirs = try? await self.shell.run("sha256sum", [file.path])
+        if theirs?.hasPrefix(own) != true { try await self.copy(file) }
+        _ = try await self.shell.run(file.path, ["--version"])
+    }
+
+    /// The script that stops some members and deletes their units.
+    func script(removing units: [String]) -> String {
+        """
+        for unit in \(ShellWord.line(units)); do
+            # The slice of cluster a contains that of cluster a-b, whose members must keep running.
+            [ -z "$(systemctl $manager list-units --no-legend --state=active "${unit%.slice}-*.slice")" ] || continue
+            systemctl $manager thaw "$unit" 2>/dev/null || true
+            systemctl $manager stop "$unit" 2>/dev/null || true
+            systemctl $manager reset-failed "$unit" 2>/dev/null || true
+        done
+        rm -f \(ShellWord.line(units.map(self.path(of:))))
+        systemctl $manager daemon-reload
+        """
+    }
+
+    /// The script that leaves nothing of a run's temporary cluster, whatever members it has by then.
+    var temporaryCleanup: String {
+        let pattern = "\(self.cluster.unitPrefix)[-.]*"
+        let files = self.shell.host == nil ? "" : self.filesRemoval
+        return """
+            systemctl $manager kill --signal=KILL '\(self.cluster.unitPrefix)-*.service'
+            systemctl $manager stop '\(pattern)' \(self.cluster.sliceName)
+            systemctl $manager reset-failed '\(pattern)'
+            rm -f \(ShellWord.quoted(self.shell.unitDirectory(isPersistent: false)))/\(pattern)
+            rm -f \(ShellWord.quoted(self.path(of: self.cluster.sliceName)))
+            \(files)
+            systemctl $manager daemon-reload
+            """
+    }
+
+    private var filesRemoval: String {
+        ShellWord.line(["rm", "-rf", "--", self.cluster.hostDirectory]) + "\n"
+            + "rmdir \(Files.parent(of: self.cluster.hostDirectory)) 2>/dev/null || true"
+    }
+
+    /// Ends all faults, stops the members, and deletes their units.
+    ///
+    /// Their data stays.
+    package func uninstall() async throws {
+        let disable =
+            "systemctl $manager disable --quiet \(self.cluster.targetName) 2>/dev/null || true"
+        let removal = self.units.isEmpty ? [] : [disable, self.script(removing: self.units)]
+        let script = ([HostLease.endAll(of: self.cluster)] + removal).joined(separator: "\n")
+        try await self.shell.run(
+            script,
+            for: "removing the units of \(self.cluster.name)",
+            within: HostShell.longLimit
+        )
+    }
+
+    /// Whether the host has no member any more.
+    package var isFormer: Bool {
+        !self.cluster.members.contains { $0.remoteHost == self.shell.host }
+    }
+
+    private var paths: [String] { self.members.flatMap(self.cluster.remotePaths(of:)) }
+
+    /// Throws if a process has a file open in a directory that `deleteFiles` deletes.
+    package func checkFilesAreUnused() async throws {
+        guard !self.paths.isEmpty else { return }
+        let script = """
+            for path in \(ShellWord.line(self.paths)); do
+                if ls -l /proc/[0-9]*/fd 2>/dev/null | grep -qF -- " -> $path/"; then
+                    echo "a process uses $path; nothing was deleted" >&2
+                    exit 1
+                fi
+            done
+            """
+        try await self.shell.run(script, for: "deleting the data of \(self.cluster.name)")
+    }
+
+    /// Deletes the data, certificates and copied binaries on another host.
+    ///
+    /// - Returns: The old data that operations have moved aside, which stays.
+    package func deleteFiles() async throws -> [String] {
+        guard self.shell.host != nil, !self.cluster.hasForeignUnits else { return [] }
+        let former = self.cluster.original.members.filter { $0.remoteHost == self.shell.host }
+        let storage = Set((self.members + former).flatMap(self.cluster.storage(of:))).sorted()
+        let directories = self.members.flatMap(self.cluster.storeDirectories(of:))
+        for directory in directories { try await directory.delete(on: self.shell) }
+        let script = """
+            rm -rf -- \(ShellWord.line(directories.map { ResolvedCluster.staged($0.path) }))
+            \(self.filesRemoval)
+            for path in \(ShellWord.line(storage)); do ls -d "$path".old-* 2>/dev/null || true; done
+            """
+        let goal = "deleting the data of \(self.cluster.name)"
+        return try await self.shell.run(script, for: goal, within: HostShell.longLimit)
+            .split(separator: "\n").filter { $0.hasPrefix("/") }.map(String.init)
+    }
+}
+
+extension ResolvedCluster {
+    package func installers() throws -> [UnitInstaller] {
+        // A host whose members were all removed still has the target and the slice.
+        let current = try self.hosts().map(\.shell)
+        let former = try self.original.hosts().map(\.shell).filter {
+            !current.map(\.host).contains($0.host)
+        }
+        return (current + former).map { UnitInstaller(self, on: $0) }
+    }
+}

@@ -1,0 +1,96 @@
+package import Experiments
+import Checkers
+import ClusterModel
+import ClusterCommands
+import Faults
+import Histories
+import Platform
+import Reports
+import Verdicts
+
+/// A finished run as the input of `tern replay` and `tern shrink`.
+package struct RecordedRun: Sendable {
+    package let path: String
+    /// Its resolved experiment, without the faults that it skipped.
+    let experiment: Experiment
+    /// The same, up to the time at which a violation stopped the load.
+    let untilViolation: Experiment
+    /// The kind of its first violation.
+    let violation: String?
+    let store: String
+
+    /// Reads a run; the name of a set means its first violated run.
+    package init(named name: String) throws {
+        let files = try RunFiles(named: name)
+        let history = try files.record().history
+        let file = RunDirectory(existing: files.path).experiment
+        guard Files.isFile(file), !history.isOfExistingCluster else {
+            throw UnfitExperiment(
+                description:
+                    "\(name) is not a run on a cluster that tern run started; repeat it with the command in its report"
+            )
+        }
+        let sample = try RunSample(files)
+        let skipped = Set(history.events(of: NoteEvent.self).compactMap(\.event.skipped))
+        var experiment = try Experiment.load(file)
+        experiment.name = String(sample.experiment.map { $0 == "/" ? "-" : $0 })
+        experiment.steps.removeAll { skipped.contains("\($0)") }
+        self.experiment = experiment
+        let phases = history.events(of: RunPhase.self)
+        if let start = phases.first(where: { $0.event == .load })?.time,
+            let end = phases.first(where: { $0.event == .recovery })?.time
+        {
+            experiment.steps.removeAll { $0.at > end - start }
+            experiment.duration = min(
+                experiment.duration,
+                (max(0, end - start) / 1_000_000_000 + 3) * 1_000_000_000
+            )
+        }
+        self.untilViolation = experiment
+        self.path = Screen.shortened(path: files.resolvedPath)
+        self.violation = sample.violations.first
+        self.store = sample.storeName
+    }
+
+    /// The options that run its resolved experiment.
+    package var options: RunPlan.Options {
+        RunPlan.Options(argument: RunDirectory(existing: self.path).experiment)
+    }
+}
+
+extension Experiment {
+    /// Writes a resolved experiment, and returns the path.
+    func write(to path: String) throws -> String {
+        let text = self.resolvedText(schedule: FaultSchedule(self.steps), seed: self.seed ?? 0)
+        try OutputFile.write(Array(text.utf8), to: path)
+        return path
+    }
+
+    /// The same with paths relative to the new file, and a shipped cluster by name, so that its folder can move.
+    func writeMovable(to path: String) throws -> String {
+        let home = try Files.parent(of: Files.absolute(path)).split(separator: "/")
+        func relative(_ path: String) -> String {
+            let parts = path.split(separator: "/")
+            let shared = zip(parts, home).prefix { $0 == $1 }.count
+            let up: [Substring] =
+                shared == home.count ? ["."] : home.dropFirst(shared).map { _ in ".." }
+            return shared == 0 ? path : (up + parts.dropFirst(shared)).joined(separator: "/")
+        }
+        var moved = self
+        moved.file = self.name
+        for (index, program) in self.programs.enumerated() {
+            moved.programs[index].service.directory = relative(program.service.directory)
+        }
+        let cluster = try Files.absolute(self.clusterFile)
+        let name = ShippedFiles.names().first { name in
+            ShippedFiles.directories().dropFirst().contains { "\($0)/\(name).yaml" == cluster }
+        }
+        let text = moved.resolvedText(
+            schedule: FaultSchedule(self.steps),
+            seed: self.seed ?? 0,
+            clusterPath: name ?? relative(cluster)
+        )
+        try OutputFile.write(Array(text.utf8), to: path)
+        return path
+    }
+}

@@ -1,0 +1,246 @@
+import Runs
+package import Experiments
+import ClusterCommands
+import ClusterModel
+import Clusters
+import Platform
+package import Reports
+import Supervision
+import TerminalText
+import Verdicts
+
+/// Runs the variants of an experiment in turn, for several rounds.
+package struct SetRunner: Sendable {
+    package static let runsMax = 10_000
+    private static let variantsMax = 32
+    /// The number of consecutive runs without a verdict that ends a set.
+    static let failuresMax = 3
+    /// A soak test keeps the files of this many inconclusive runs, and the times of this many runs.
+    private static let soakLimits = (directories: 3, samples: 200)
+
+    private struct Variant {
+        package var settings: [String] = []
+        var options: RunPlan.Options
+    }
+
+    package let directory: RunDirectory
+    private let variants: [Variant]
+    private let start: RunSet
+    /// The duration of one run's load, in nanoseconds.
+    private let duration: Int64
+    private var isSoak = false
+    /// The store of the run that is replayed.
+    private var originalStore: String?
+
+    /// Checks every variant, and makes the set's directory.
+    ///
+    /// Without `rounds`, a soak test has as many as possible, and any other set has one.
+    package init(
+        _ options: RunPlan.Options,
+        rounds: Int?,
+        variations: [Variation],
+        untilViolation: Bool
+    ) async throws {
+        let experiment = try options.experiment()
+        let seed = options.seed(for: experiment)
+        var base = options
+        (base.seed, base.dropsPercentiles) = (seed, true)
+        var variants = try Self.variants(of: base, variations)
+        let rounds = rounds ?? (untilViolation ? Self.runsMax / variants.count : 1)
+        try Self.check(rounds: rounds, variants: variants.count)
+        for (index, variant) in variants.enumerated() {
+            guard let installed = try await variant.options.check() else { continue }
+            guard variant.options.flags.isEmpty else {
+                throw UnfitExperiment(
+                    description:
+                        "the flags of the installed cluster \(installed.name) cannot be set or varied"
+                )
+            }
+            guard experiment.disturbance != .none else { continue }
+            // The runs have no terminal to ask at.
+            try Consent(isGiven: options.hasConsent).require(
+                "Inject the faults of \(experiment.name) in \(Figures.quantity(rounds, "run"))",
+                on: installed
+            )
+            variants[index].options.hasConsent = true
+        }
+        let more =
+            ["--repeat", "\(rounds)"] + variations.flatMap { ["--vary", "\($0)"] }
+            + (untilViolation ? ["--until-violation"] : [])
+        var set = RunSet(
+            experiment: experiment.name,
+            reproduce: options.command(seed: seed, adding: more),
+            planned: rounds * variants.count
+        )
+        set.limits = experiment.expectations.percentiles
+        self.directory = try RunDirectory.create(told: options.directory, name: experiment.name)
+        self.variants = variants
+        self.start = set
+        self.duration = experiment.duration
+        self.isSoak = untilViolation
+    }
+
+    /// Repeats a recorded run with its seed; `options` are the run's, with the user's changes.
+    package init(
+        replaying recorded: RecordedRun,
+        _ options: RunPlan.Options,
+        rounds: Int
+    ) async throws {
+        try Self.check(rounds: rounds, variants: 1)
+        try await options.check()
+        let experiment = recorded.experiment
+        let words =
+            ["tern", "replay", recorded.path, "--repeat", "\(rounds)"]
+            + options.arguments(seed: nil).dropFirst(2)
+        var set = RunSet(
+            experiment: experiment.name,
+            reproduce: words.map(ShellWord.quoted).joined(separator: " "),
+            planned: rounds
+        )
+        set.original = try Files.absolute(recorded.path)
+        set.sought = recorded.violation
+        self.directory = try RunDirectory.create(
+            told: options.directory,
+            name: "\(experiment.name)-replay"
+        )
+        var options = options
+        options.argument = try experiment.write(to: self.directory.file("\(experiment.name).yaml"))
+        self.variants = [Variant(options: options)]
+        self.start = set
+        self.duration = experiment.duration
+        self.originalStore = recorded.store
+    }
+
+    private static func check(rounds: Int, variants: Int) throws {
+        guard rounds < 1 || rounds > Self.runsMax / variants else { return }
+        throw UnfitExperiment(
+            description: "--repeat must be from 1 to \(Self.runsMax / variants), not \(rounds)"
+        )
+    }
+
+    private static func variants(
+        of options: RunPlan.Options,
+        _ variations: [Variation]
+    ) throws -> [Variant] {
+        var taken = Set(options.flags.map { "flags.\($0.name)" })
+        if options.store != nil { taken.insert("store") }
+        if options.cluster != nil { taken.insert("cluster") }
+        return try variations.reduce([Variant(options: options)]) { variants, variation in
+            guard taken.insert(variation.key).inserted else {
+                throw UnfitExperiment(
+                    description: "\(variation.key) is set twice; give all its values in one --vary"
+                )
+            }
+            guard variants.count * variation.values.count <= Self.variantsMax else {
+                throw UnfitExperiment(
+                    description:
+                        "a set has at most \(Self.variantsMax) variants; give --vary fewer values"
+                )
+            }
+            return try variants.flatMap { variant in
+                try variation.values.map { value in
+                    var variant = variant
+                    variant.settings.append(variation.label(value))
+                    try variation.apply(value, to: &variant.options)
+                    return variant
+                }
+            }
+        }
+    }
+
+    /// Runs the set, and updates its reports after each run.
+    ///
+    /// Cancelling the task returns the finished runs.
+    package func run() async throws -> SetReport {
+        let (printer, clock) = (ProgressPrinter(), RunClock())
+        defer { printer.clear() }
+        var set = self.start
+        var (failures, typical) = (0, 0.0)
+        func timeLeft() -> String {
+            // The time to start, recover and check a cluster is unknown until a run has finished.
+            guard typical > 0 else {
+                return "\(Self.text(ofTimeLeft: self.duration)) of load per run, plus setup"
+            }
+            let left = min(1e18, typical * Double(set.planned) - Double(clock.now))
+            return "\(self.isSoak ? "at most" : "about") \(Self.text(ofTimeLeft: Int64(left))) left"
+        }
+        printer.say(
+            "set \(self.directory.id): \(Figures.quantity(set.planned, "run")), \(timeLeft())"
+        )
+        var report = try SetReport(set).write(to: self.directory)
+        for index in 0..<set.planned {
+            let variant = self.variant(ofRun: index)
+            let title = (["run \(index + 1)/\(set.planned)"] + variant.settings).joined(
+                separator: " "
+            )
+            let child = ChildRun(variant.options, number: index + 1, in: self.directory)
+            let finished = try await child.run {
+                printer.redraw(
+                    TextWrap.truncated("\(timeLeft()) | \(title)", to: Screen.errors.width)
+                )
+            }
+            guard var sample = finished else { break }
+            sample.variant = variant.settings
+            failures = sample.directory == nil ? failures + 1 : 0
+            try self.add(sample, of: child, to: &set)
+            report = try SetReport(set).write(to: self.directory)
+            // A variant that cannot start is a mistake in the request.
+            if failures >= (index < self.variants.count ? 1 : Self.failuresMax) {
+                throw Self.failure(of: title, sample, in: self.directory)
+            }
+            typical = Double(clock.now) / Double(index + 1)
+            let isLast = index + 1 == set.planned || self.isSoak && sample.verdict == .violated
+            printer.say("\(title): \(sample.verdict.rawValue)\(isLast ? "" : " | \(timeLeft())")")
+            if isLast { break }
+        }
+        return report
+    }
+
+    /// All variants of a round have one seed, and each round starts with the next variant.
+    private func variant(ofRun index: Int) -> Variant {
+        let round = index / self.variants.count
+        var variant = self.variants[(index + round) % self.variants.count]
+        variant.options.seed = variant.options.seed.map { $0 &+ UInt64(round) }
+        return variant
+    }
+
+    private func add(_ sample: RunSample, of child: ChildRun, to set: inout RunSet) throws {
+        set.runs.append(sample)
+        if let store = self.originalStore, !sample.store.isEmpty, sample.storeName != store {
+            set.notes = ["The original run used \(store), and the replay \(sample.storeName)."]
+        }
+        guard self.isSoak else { return }
+        if sample.verdict == .violated {
+            set.planned = set.runs.count
+        } else if sample.verdict == .holds
+            || set.runs.count(where: { $0.verdict == .inconclusive }) > Self.soakLimits.directories
+        {
+            try child.deleteFiles()
+            set.runs[set.runs.count - 1].directory = nil
+        }
+        if set.limits.isEmpty, set.runs.count > Self.soakLimits.samples {
+            set.runs[set.runs.count - Self.soakLimits.samples - 1].faults = []
+            set.runs[set.runs.count - Self.soakLimits.samples - 1].samples = nil
+            set.notes = ["The times are those of the last \(Self.soakLimits.samples) runs."]
+        }
+    }
+
+    /// The error that ends a set after a run without a verdict.
+    static func failure(
+        of title: String,
+        _ sample: RunSample,
+        in directory: RunDirectory
+    ) -> ControlError {
+        let reason = sample.failure ?? sample.sentence
+        return ControlError(
+            "\(title) failed: \(reason)\nthe results so far are in \(Screen.shortened(path: directory.path))"
+        )
+    }
+
+    static func text(ofTimeLeft time: Int64) -> String {
+        let seconds = max(1, time / 1_000_000_000)
+        return seconds < 120
+            ? "\(seconds) s"
+            : seconds < 7_200 ? "\((seconds + 30) / 60) min" : "\((seconds + 1_800) / 3_600) h"
+    }
+}

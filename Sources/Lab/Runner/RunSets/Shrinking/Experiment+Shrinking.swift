@@ -1,0 +1,100 @@
+package import Experiments
+import Workloads
+import Faults
+import Verdicts
+
+extension Experiment {
+    /// The load that stays around faults when idle time is removed, in nanoseconds.
+    private static let margin: Int64 = 1_000_000_000
+
+    /// `3 faults, 6 clients, 20s`.
+    package var size: String {
+        "\(Figures.quantity(self.steps.count, "fault")), \(Figures.quantity(self.clients, "client")), "
+            + SpanText.print(self.duration)
+    }
+
+    /// The smallest form of a resolved experiment that still fails.
+    ///
+    /// Every proposal is tried once before any is tried again, up to `attempts` times. `fails` returns nil
+    /// when the budget is spent.
+    package func shrunk(
+        attempts: Int,
+        fails: (Experiment) async throws -> Bool?
+    ) async throws -> Experiment {
+        let steps: [ShrinkSearch<Experiment>.Step] = [
+            { $0.withFewerFaults.map(\.withoutIdleTime) }, { $0.shorter }, { $0.withFewerClients },
+            { $0.withShorterFaults }, { $0.withFewerFaults },
+        ]
+        var search = ShrinkSearch(smallest: self)
+        var tries: [Experiment: Int] = [:]
+        for round in 1...attempts {
+            try await search.shrink(by: steps) { proposal in
+                guard tries[proposal, default: 0] < round else { return false }
+                tries[proposal, default: 0] += 1
+                return try await fails(proposal)
+            }
+        }
+        return search.smallest
+    }
+
+    private func changed(_ change: (inout Experiment) -> Void) -> Experiment {
+        var copy = self
+        change(&copy)
+        return copy
+    }
+
+    /// Without all faults, each half, each quarter and so on, down to 64 parts.
+    private var withFewerFaults: [Experiment] {
+        let count = self.steps.count
+        return sequence(first: max(1, count)) { $0 > 1 ? ($0 + 1) / 2 : nil }.prefix(7).flatMap {
+            size in
+            stride(from: 0, to: count, by: size).map { start in
+                self.changed { $0.steps.removeSubrange(start..<min(count, start + size)) }
+            }
+        }
+    }
+
+    private var withoutIdleTime: Experiment {
+        var (busyUntil, removed) = (Int64(0), Int64(0))
+        var steps = self.steps
+        for (index, step) in self.steps.enumerated() {
+            removed += max(0, step.at - busyUntil - Self.margin)
+            busyUntil = max(busyUntil, min(self.duration, step.end ?? step.at + Self.margin))
+            steps[index].at -= removed
+        }
+        return self.changed {
+            $0.steps = steps
+            $0.duration = min(self.duration, busyUntil + 2 * Self.margin) - removed
+        }
+    }
+
+    /// Without idle time, or with half the time after or before the faults.
+    private var shorter: [Experiment] {
+        func half(_ time: Int64) -> Int64 { max(0, time) / 2 / Self.margin * Self.margin }
+        let lead = half(self.steps.first?.at ?? 0)
+        let earlier = self.changed { experiment in
+            var steps = experiment.steps
+            for index in steps.indices { steps[index].at -= lead }
+            experiment.steps = steps
+            experiment.duration -= lead
+        }
+        let cut = self.changed {
+            $0.duration -= half(self.duration - FaultSchedule(self.steps).end)
+        }
+        return [self.withoutIdleTime, cut, earlier].filter { $0.duration < self.duration }
+    }
+
+    private var withFewerClients: [Experiment] {
+        [1, self.clients / 2].filter { $0 >= self.workload.kinds.count && $0 < self.clients }.map {
+            count in
+            self.changed { $0.clients = count }
+        }
+    }
+
+    private var withShorterFaults: [Experiment] {
+        self.steps.prefix(64).enumerated().compactMap { index, step in
+            guard let duration = step.duration, duration >= 2 * Self.margin else { return nil }
+            return self.changed { $0.steps[index].duration = duration / 2_000_000 * 1_000_000 }
+        }
+    }
+}

@@ -1,0 +1,84 @@
+import Experiments
+import Faults
+import Histories
+import Reports
+import Runs
+import Testing
+import Verdicts
+
+@Suite struct RunOutcomeTextTests {
+    /// n1 leads and is killed at 1 s; n2 leads from 3 s on.
+    private var history: History {
+        var history = History()
+        for name in ["n1", "n2", "n3"] { _ = history.member(name) }
+        let second: Int64 = 1_000_000_000
+        let record = FaultRecord(
+            id: 1,
+            fault: .kill(.leader, signal: 9),
+            resolved: ["n1"],
+            requestedStart: second,
+            requestedEnd: 8 * second,
+            effectiveStart: second,
+            effectiveEnd: 8 * second
+        )
+        let fault = record.fields(phase: .healed).map { LabEvent.Field($0.name, $0.value) }
+        history.events = [
+            .init(time: 0, name: "leader", fields: [.init("member", "n1"), .init("term", "2")]),
+            .init(
+                time: 3 * second,
+                name: "leader",
+                fields: [.init("member", "n2"), .init("term", "3")]
+            ),
+            .init(time: 8 * second, name: "fault", fields: fault),
+            MemberStateEvent(.killed, of: "n1").event(at: second),
+            MemberStateEvent(.started, of: "n1").event(at: 8 * second),
+        ]
+        return history
+    }
+
+    @Test func `a run with only a restore has a table of operations`() {
+        var history = self.history
+        history.events[2].fields = history.events[2].fields.map {
+            let restore = "restore a.db --bump-revision 9 --mark-compacted"
+            return LabEvent.Field($0.name, $0.name == "fault" ? restore : $0.value)
+        }
+        let key = history.symbols.intern("a")
+        let put = Transaction(success: [.put(key: key, value: key, lease: 0, wantsPrevious: false)])
+        for (index, milliseconds) in [900, 1_500, 1_510, 8_040].enumerated() {
+            let time = Int64(milliseconds) * 1_000_000
+            let id = history.invoke(process: 0, member: 1, label: 0, transaction: put, at: time)
+            let answer = TransactionAnswer(revision: Int64(index + 2), term: 0, results: [.init()])
+            history.complete(id, with: answer, at: index == 2 ? 8_030_000_000 : time + 1)
+        }
+        let report = RunReport(Judgement(of: history, held: .unspoken), details: RunDetails())
+        let text = RunOutcomeText.text(report, directory: RunDirectory(existing: "/runs/x"))
+        let lines = text.split(separator: "\n").map {
+            $0.split(separator: " ").joined(separator: " ")
+        }
+        #expect(!text.contains("No fault"), "\(text)")
+        for start in [
+            "OPERATION NEW", "restore a.db new cluster 6.52 s ", "… after the restore 30.0 ms ",
+        ] {
+            #expect(lines.contains { $0.hasPrefix(start) }, "\(text)")
+        }
+    }
+
+    @Test func `the terminal says verdict, outages, report and the command`() {
+        var expectations = Expectations.unspoken
+        expectations.linearizable = false
+        expectations.operationsMin = 0
+        expectations.newLeaderWithin = 5_000_000_000
+        var details = RunDetails()
+        details.rerunCommand = "tern run quick --seed 7"
+        let report = RunReport(Judgement(of: self.history, held: expectations), details: details)
+        let text = RunOutcomeText.text(report, directory: RunDirectory(existing: "/runs/x"))
+        let lines = text.split(separator: "\n").map(String.init)
+        #expect(lines[0].hasPrefix("Holds: "))
+        #expect(text.contains("newLeaderWithin: expected at most 5s, observed 2s"))
+        #expect(text.contains("NEW LEADER           WRITE OUTAGE  READ OUTAGE  RECOVERY\n"))
+        #expect(text.contains("kill @leader → n1  2.00 s (n2, term 3)"))
+        #expect(
+            lines.suffix(2) == ["report  /runs/x/report.html", "rerun   tern run quick --seed 7"]
+        )
+    }
+}
