@@ -284,17 +284,21 @@ let package = Package(
             ] + nio
         ),
         edge(
-            "Lab/Runner/Reports",
-            ["Basics", "Checkers", "Faults", "Histories", "TerminalText", "Verdicts"],
+            "Lab/Runner/Documents",
+            ["TerminalText", "Verdicts"],
             resources: ["report.css", "report.js", "timeline.js"].map { .embedInCode("HTML/\($0)") }
+        ),
+        edge(
+            "Lab/Runner/Reports",
+            ["Basics", "Checkers", "Documents", "Faults", "Histories", "TerminalText", "Verdicts"]
         ),
         edge(
             "Lab/Runner/Board",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Disks",
-                "EtcdAPI", "Experiments", "Faults", "Histories", "HTTP", "Launchers", "Platform",
-                "Reports", "Runs", "Supervision", "Verdicts", "WorkloadMessages", "Workloads",
-                "YAMLFiles", nioHTTP,
+                "Documents", "EtcdAPI", "Experiments", "Faults", "Histories", "HTTP", "Launchers",
+                "Platform", "Reports", "Runs", "Supervision", "Verdicts", "WorkloadMessages",
+                "Workloads", "YAMLFiles", nioHTTP,
             ] + nio,
             resources: [
                 "index.html", "board.css", "board.js", "actions.js", "catalog.js", "dom.js",
@@ -320,10 +324,10 @@ let package = Package(
         edge(
             "Lab/Runner/Runs",
             [
-                "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "EtcdAPI",
-                "EtcdClient", "Experiments", "Faults", "GRPCTransport", "Histories", "HTTP",
-                "LabPlatform", "Launchers", "Platform", "Reports", "Supervision", "TerminalText",
-                "TLS", "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
+                "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Documents",
+                "EtcdAPI", "EtcdClient", "Experiments", "Faults", "GRPCTransport", "Histories",
+                "HTTP", "LabPlatform", "Launchers", "Platform", "Reports", "Supervision",
+                "TerminalText", "TLS", "Verdicts", "WorkloadMessages", "Workloads", nioHTTP,
             ] + nio
         ),
         edge(

@@ -22,7 +22,9 @@ package enum ToolLookup {
         let home = environment["HOME"] ?? "/root"
         let cache = environment["XDG_CACHE_HOME"].flatMap { $0.isEmpty ? nil : $0 }
         let path = (environment["PATH"] ?? "").split(separator: ":").map(String.init)
-        let places = path + ["\(cache ?? "\(home)/.cache")/tern/etcd/usr/bin"]
+        let places =
+            path
+            + ["etcd/usr/bin", "kubernetes/bin"].map { "\(cache ?? "\(home)/.cache")/tern/\($0)" }
         for place in places where FileManager.default.isExecutableFile(atPath: "\(place)/\(name)") {
             return "\(place)/\(name)"
         }

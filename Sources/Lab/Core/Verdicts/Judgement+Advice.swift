@@ -16,10 +16,8 @@ extension Judgement {
         }
         if self.status == .violated {
             let canShrink = self.course.faults.count > 1 && !history.isOfExistingCluster
-            return causes + [
-                Self.reportAdvice
-                    + (canShrink ? " tern shrink finds the faults that it needs." : "")
-            ]
+            return causes + [Self.reportAdvice]
+                + (canShrink ? ["tern shrink finds the faults that the violation needs."] : [])
         }
         guard causes.isEmpty else { return causes }
         if self.course.faults.contains(where: { $0.outcome != .effective && !$0.isOperation })

@@ -3,20 +3,17 @@ import Faults
 import Histories
 
 extension Judgement {
-    /// The verdict in one sentence, the word first.
-    package var sentence: String {
-        switch self.status {
-        case .violated: "Violated: \(self.reason)"
-        case .inconclusive: "Inconclusive: \(self.reason)"
-        case .holds: "Holds: \(self.reason)"
-        }
-    }
+    /// The verdict in one line, the word first.
+    package var sentence: String { "\(self.status.word): \(self.reason)" }
 
-    /// The verdict without its word: what was kept, what was broken, or what is in doubt.
-    package var reason: String {
+    /// The verdict without its word.
+    package var reason: String { self.reasons.joined(separator: " ") }
+
+    /// The sentences of `reason`; only a run that holds has more than one.
+    package var reasons: [String] {
         switch self.status {
-        case .violated: self.violation
-        case .inconclusive: self.doubt
+        case .violated: [self.violation]
+        case .inconclusive: [self.doubt]
         case .holds: self.success
         }
     }
@@ -86,7 +83,7 @@ extension Judgement {
         return parts.isEmpty ? "" : "The run \(parts.joined(separator: " and "))."
     }
 
-    private var success: String {
+    private var success: [String] {
         let count = self.results.count(where: \.isApplicable)
         let operations = Figures.quantity(
             self.course.history.operations.count { !$0.isCanary },
@@ -111,7 +108,6 @@ extension Judgement {
         return [met, faults, completed, exits, self.omissions, self.restores.summary].filter {
             !$0.isEmpty
         }
-        .joined(separator: " ")
     }
 }
 

@@ -55,14 +55,17 @@ package struct OnlineCheck: Sendable {
                 && FaultStateEvent(event)?.record.isRestore == true
     }
 
-    /// Checks watches, leases and permissions, at a cost that grows with the whole history.
-    package func checkGuarantees(_ history: History) -> Violation? {
+    /// Checks what `checkOrder` leaves out, at a cost that grows with the whole history.
+    ///
+    /// Those are watches, leases and permissions. Beside other clients, `checkOrder` also finds some violations
+    /// only every few thousand operations.
+    package func judge(_ history: History) -> CheckOutcome {
         let isWanted =
             self.expectations.watch && !history.watches.isEmpty
             || self.expectations.lease && !history.leaseCalls.isEmpty
-            || self.expectations.users && history.hasUsers
-        guard isWanted else { return nil }
-        return Judgement(of: history, held: self.expectations, effort: .brief).outcome.violations
-            .first
+            || self.expectations.users && history.hasUsers || history.hasForeignWrites
+        return isWanted
+            ? Judgement(of: history, held: self.expectations, effort: .brief).outcome
+            : CheckOutcome()
     }
 }

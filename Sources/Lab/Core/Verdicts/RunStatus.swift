@@ -6,6 +6,8 @@ package enum RunStatus: String, Sendable, Codable, CaseIterable {
     /// Neither could be shown.
     case inconclusive
 
+    package var word: String { self.rawValue.prefix(1).uppercased() + self.rawValue.dropFirst() }
+
     package var exitCode: Int32 {
         switch self {
         case .holds: 0

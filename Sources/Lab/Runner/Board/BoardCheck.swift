@@ -7,62 +7,67 @@ import Runs
 import Supervision
 import Verdicts
 
-/// Checks the history of the board's workload while it grows, and tells its `RunBoard` the result.
-///
-/// Beside other clients, `OnlineCheck` finds some violations only every few thousand operations, which
-/// takes minutes at this rate. The whole history is therefore judged too, as often as its cost allows.
-struct BoardCheck: Sendable {
-    static let pace = SideWork(pauseMin: .milliseconds(500))
-
+/// Tells the online check of the board's workload how much of the history belongs to the board's cluster.
+actor BoardCheck {
     private let session: RunSession
     private let client: ControlClient
     private let supervisor: ProcessIdentity
-    private var tail: HistoryTail
-    private var online: OnlineCheck
-    private var judgementDue = ContinuousClock.now
-    /// The last time on the recording's clock at which the cluster is known to have been the same.
-    private var confirmed = Int64.min
-
     /// The IDs of faults that had failed before the load began; they never get an end.
     private let failedEarlier: Set<Int>
+    /// The last time on the recording's clock at which the cluster is known to have been the same.
+    private var confirmedUntil = Int64.min
+    private var hasLoadEnded = false
 
     init(_ session: RunSession, client: ControlClient, supervisor: ProcessIdentity) async {
         self.failedEarlier = Set(((try? await client.faults()) ?? []).filter(\.isStuck).map(\.id))
         self.session = session
         self.client = client
         self.supervisor = supervisor
-        self.tail = HistoryTail(path: session.directory.history)
-        self.online = OnlineCheck(held: session.experiment.held)
     }
 
-    mutating func check(isLast: Bool) async {
-        let (board, clock) = (self.session.board, self.session.recorder.clock)
-        let now = clock.now
+    /// Checks until the task is cancelled and then once more, and tells the session's `RunBoard` the results.
+    func run() async {
+        let board = self.session.board
+        var sweeper = RunSweeper(
+            path: self.session.directory.history,
+            held: self.session.experiment.held
+        ) { await self.confirmed($0) }
         do {
-            while try self.tail.readPart() { await Task.yield() }
+            let violation = try await sweeper.run { board.checked(until: $0, doubt: $1?.sentence) }
+            if let violation { return board.violated(violation) }
+            self.hasLoadEnded = true
+            // The cancellation must not end the requests to the supervisor.
+            let last = try await Task { [sweeper] in
+                var sweeper = sweeper
+                return try await sweeper.finish()
+            }.value
+            last.violation.map(board.violated)
+            if board.snapshot.checkProblem == nil {
+                board.checked(until: self.confirmedUntil, doubt: last.doubt?.sentence)
+            }
         } catch {
             board.stopChecking("\(error)")
-            return board.stopLoad()
+            board.stopLoad()
         }
-        var history = self.tail.history
+    }
+
+    private func confirmed(_ history: History) async -> History? {
+        let (board, clock) = (self.session.board, self.session.recorder.clock)
+        let now = clock.now
         // Asked afterwards, the supervisor knows every restore that may have affected this history.
         let faults = await self.faults()
-        if faults != nil {
-            self.confirmed = now
-        } else {
-            guard isLast else { return }
-            // Its events arrive in order, so every restore before the last of them is known too.
-            let last = history.events.last { $0.name == MemberStateEvent.eventName }?.time ?? .min
-            self.confirmed = max(self.confirmed, last)
-            history = history.asKnown(at: self.confirmed)
-        }
+        guard faults != nil || self.hasLoadEnded else { return nil }
+        // Its events arrive in order, so every restore before the last of them is known too.
+        let lastEvent = history.events(of: MemberStateEvent.self).last?.time ?? .min
+        self.confirmedUntil = max(self.confirmedUntil, faults == nil ? lastEvent : now)
         // The backup may be older than the history, so nothing tells which writes a restore keeps.
         let known = (faults ?? board.snapshot.faults).filter { !self.failedEarlier.contains($0.id) }
         guard !known.contains(where: { $0.isRestore && $0.end ?? .max > clock.origin }) else {
             board.stopChecking("a restore ended the workload; switch it on again")
-            return board.stopLoad()
+            board.stopLoad()
+            return nil
         }
-        await self.judge(history, isLast: isLast)
+        return faults == nil ? history.asKnown(at: self.confirmedUntil) : history
     }
 
     /// Nil unless the recording's own supervisor answers.
@@ -76,25 +81,6 @@ struct BoardCheck: Sendable {
             return nil
         }
         return faults
-    }
-
-    private mutating func judge(_ history: History, isLast: Bool) async {
-        var early: Violation?
-        if !isLast {
-            (self.online, early) = await SideWork.compute { [online = self.online] in
-                var online = online
-                let finding = online.checkOrder(history)
-                return (online, finding)
-            }
-        }
-        guard isLast || early != nil || .now >= self.judgementDue else { return }
-        let held = self.session.experiment.held
-        let (outcome, due) = await Self.pace.paced {
-            Judgement(of: history, held: held, effort: .brief).outcome
-        }
-        self.judgementDue = due
-        if let finding = outcome.violations.first ?? early { self.session.board.violated(finding) }
-        self.session.board.checked(until: self.confirmed, doubt: outcome.undecided.first?.sentence)
     }
 }
 

@@ -81,26 +81,19 @@ struct BoardRecording: Sendable {
             target: target,
             recorder: session.recorder
         )
-        let initial = await BoardCheck(
+        let check = await BoardCheck(
             session,
             client: self.supervision.client,
             supervisor: self.supervisor
         )
-        let checking = Task {
-            var check = initial
-            while (try? await Task.sleep(for: BoardCheck.pace.pauseMin)) != nil {
-                await check.check(isLast: false)
-            }
-            return check
-        }
+        let checking = Task { await check.run() }
         let start = session.recorder.clock.now
         await load.run(from: start, to: start + session.experiment.duration, board: session.board)
         session.enter(.idle)
-        checking.cancel()
         await load.shutdown()
+        checking.cancel()
+        await checking.value
         await target.cleanUp(session) {}
-        var check = await checking.value
-        await check.check(isLast: true)
     }
 
     /// Ends the recording, and deletes it unless it has a violation; returns the path of its report then.

@@ -1,3 +1,4 @@
+import Documents
 import Checkers
 import Faults
 import Verdicts

@@ -176,7 +176,7 @@ private struct RandomRun {
             var check = OnlineCheck(held: ModelRun.expectations)
             for history in RandomRun(seed: seed).prefixes {
                 #expect(check.checkOrder(history) == nil, "seed \(seed)")
-                #expect(check.checkGuarantees(history) == nil, "seed \(seed)")
+                #expect(check.judge(history).violations.first == nil, "seed \(seed)")
             }
         }
     }

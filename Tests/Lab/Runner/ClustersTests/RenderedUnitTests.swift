@@ -45,7 +45,10 @@ import Testing
             source += "    package static let \(constant) = #\"\"\"\n"
             source += lines.joined(separator: "\n") + "\n        \"\"\"#\n"
         }
-        try Snapshot.expect("Sources/Lab/Runner/Clusters/Units/UnitTemplates.swift", source + "}\n")
+        try Snapshot.expect(
+            "Sources/Lab/Runner/Clusters/Generated/UnitTemplates.swift",
+            source + "}\n"
+        )
     }
 
     @Test func `the units of the controllers are the committed ones`() throws {

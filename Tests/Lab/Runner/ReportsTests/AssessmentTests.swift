@@ -117,7 +117,7 @@ import Verdicts
                 "The cluster held 1 election without a fault.",
             ]
         )
-        #expect(report.figureTables.last?.rows.last == ["manager", "not held", "1", "0", "1"])
+        #expect(report.text(as: .markdown).contains(#/manager +\| not held +\| 1 +\| 0 +\| 1/#))
         #expect(
             report.boardJSON.contains("lost the lease")
                 && report.boardJSON.contains("after its first 5 s")

@@ -36,7 +36,7 @@ import Verdicts
         let text = RunReport(
             history: SmallRun.history(),
             outcome: CheckOutcome(
-                undecided: ["# one", "  - two", "3. three", "4 four"].map {
+                undecided: ["zero", "# one", "  - two", "3. three", "4 four"].map {
                     Undecided(.unspecified, $0)
                 }
             ),

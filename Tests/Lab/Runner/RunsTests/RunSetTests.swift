@@ -29,7 +29,8 @@ extension Shell {
 
 @Suite(.serialized) struct RunSetTests {
     private static let brief =
-        "rate: 15\nclients: 1\nflags: {heartbeat-interval: 20, election-timeout: 200}\n"
+        "workload: {weights: {cas: 0, cas-revision: 0, delete: 0, list: 0, txn: 0}}\n"
+        + "rate: 15\nclients: 1\nflags: {heartbeat-interval: 20, election-timeout: 200}\n"
 
     private func latestSet(_ shell: Shell) throws -> RunSet {
         try #require(try RunSet.named(shell.latest.path)).set

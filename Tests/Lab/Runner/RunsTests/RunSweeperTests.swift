@@ -95,13 +95,15 @@ import Workloads
         let temporary = try TemporaryDirectory()
         let path = "\(temporary.path)/history.jsonl"
         try Files.writeAtomically(Array(start.utf8), to: path)
-        var sweeper = RunSweeper(path: path, held: .unspoken) {
-            if Files.size(path) == start.utf8.count {
-                let descriptor = try Files.openForAppending(path)
+        let restore = try Fault(parsing: "restore backup.db")
+        var sweeper = RunSweeper(path: path, held: .unspoken) { history in
+            if Files.size(path) == start.utf8.count,
+                let descriptor = try? Files.openForAppending(path)
+            {
                 defer { Files.close(descriptor) }
-                try Files.write(Array(rest.utf8), to: descriptor, path: path)
+                try? Files.write(Array(rest.utf8), to: descriptor, path: path)
             }
-            return [.restore]
+            return history.hasEvents(of: [restore]) ? history : nil
         }
         #expect(try await sweeper.run()?.witness == [2, 3])
         withExtendedLifetime(temporary) {}
@@ -118,7 +120,7 @@ import Workloads
         for start in stride(from: 0, to: file.count, by: step) {
             try reader.feed(Array(file[start..<min(start + step, file.count)]))
             #expect(check.checkOrder(reader.history) == nil)
-            #expect(check.checkGuarantees(reader.history) == nil)
+            #expect(check.judge(reader.history).violations.first == nil)
         }
     }
 

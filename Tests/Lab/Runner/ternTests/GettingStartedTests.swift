@@ -82,7 +82,7 @@ import Testing
                 if Files.isFile("\(BuiltTool.repository())/\(script.0)") { continue }
                 return "\(script.0) does not exist"
             }
-            guard let result = try await self.run(command, in: shell) else { return nil }
+            let result = try await self.run(command, in: shell)
             guard result.status == step.exitCode else {
                 return "\(command) exited with \(result.status):\n\(result.output)\(result.errors)"
             }
@@ -94,30 +94,16 @@ import Testing
             .map { "\(step.commands) did not print \"\($0)\":\n\(output)" }
     }
 
-    /// Runs a command, up to three times while its verdict is Inconclusive.
-    ///
-    /// Returns nil if the verdict stays Inconclusive and a run reported that the machine was too busy.
-    private func run(_ command: String, in shell: Shell) async throws -> ToolResult? {
+    private func run(_ command: String, in shell: Shell) async throws -> ToolResult {
         var environment = shell.environment
         environment["PATH"] = Files.parent(of: try BuiltTool.path("tern")) + ":/usr/bin:/bin"
-        var inconclusive: [ToolResult] = []
-        for _ in 0..<3 {
-            let result = try await BuiltTool.run(
-                "/bin/sh",
-                ["-c", command],
-                environment: environment,
-                directory: shell.scratch.path,
-                limit: .seconds(300)
-            )
-            guard result.status == 2, result.output.hasPrefix("Inconclusive: ") else {
-                return result
-            }
-            inconclusive.append(result)
-        }
-        let wasBusy = inconclusive.contains {
-            $0.output.contains(/The test harness delayed|this machine was busy/)
-        }
-        return wasBusy ? nil : inconclusive.last
+        return try await BuiltTool.run(
+            "/bin/sh",
+            ["-c", command],
+            environment: environment,
+            directory: shell.scratch.path,
+            limit: .seconds(300)
+        )
     }
 
     /// The start of a line that does not depend on timing, as a violation and a resolved target do.

@@ -1,3 +1,4 @@
+import Documents
 import Verdicts
 
 /// A picture over time: lanes below each other, names at the left, one axis.

@@ -1,3 +1,4 @@
+import Documents
 import Verdicts
 
 /// The samples of one measure as dots, with a row for each fault and variant.
@@ -30,13 +31,13 @@ struct StripPlot {
         )
         for (fault, rows) in zip(faults, groups) where rows.contains(where: { $0 != nil }) {
             self.shapes +=
-                "<text class=\"fault-name\" x=\"0\" y=\"\(self.y + 16)\">\(HTMLReport.text(fault, limit: 60))</text>"
+                "<text class=\"fault-name\" x=\"0\" y=\"\(self.y + 16)\">\(HTMLPage.text(fault, limit: 60))</text>"
             self.y += 22
             for (index, times) in rows.enumerated() {
                 guard let times else { continue }
                 if variants.count > 1 {
                     self.shapes +=
-                        "<text x=\"\(self.x(0))\" y=\"\(self.y + 11)\">\(HTMLReport.text(variants[index].name, limit: 80))</text>"
+                        "<text x=\"\(self.x(0))\" y=\"\(self.y + 11)\">\(HTMLPage.text(variants[index].name, limit: 80))</text>"
                     self.y += 14
                 }
                 self.row(index, times, bounds[index])

@@ -38,22 +38,3 @@ package struct SearchFinding: Sendable, Codable {
                 : " Reproduced in \(self.reproduced) of \(Figures.quantity(self.replays, "replay")).")
     }
 }
-
-extension RunSet {
-    /// The verdict of a search, which tolerates one inconclusive run in ten; nil for any other set.
-    var searchStatus: RunStatus? {
-        guard self.findings != nil else { return nil }
-        if self.runs.contains(where: { $0.verdict == .violated }) { return .violated }
-        // A hang is a finding without a violation.
-        if self.findings?.isEmpty == false { return .inconclusive }
-        return self.runs.count < max(1, self.planned)
-            || self.runs.count { $0.verdict == .inconclusive } * 10 > self.runs.count
-            ? .inconclusive : .holds
-    }
-
-    /// The findings without a known issue come first.
-    var sortedFindings: [SearchFinding] {
-        let all = self.findings ?? []
-        return all.filter { $0.issue == nil } + all.filter { $0.issue != nil }
-    }
-}

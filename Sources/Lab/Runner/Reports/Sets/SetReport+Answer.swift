@@ -5,7 +5,7 @@ import Verdicts
 extension SetReport {
     /// False for the search for a violation that has nothing to do with times.
     var showsTimes: Bool {
-        guard let kind = self.set.sought else { return self.set.findings == nil }
+        guard let kind = self.set.sought else { return true }
         return !self.set.isShrink
             && ["newLeaderWithin", "writeOutage", "failedRequests"].contains(where: kind.hasPrefix)
     }
@@ -35,7 +35,7 @@ extension SetReport {
 
     /// What restores cost, for each variant that had one.
     var rollbacks: [String] {
-        guard self.set.sought == nil, self.set.findings == nil else { return [] }
+        guard self.set.sought == nil else { return [] }
         return self.variants.compactMap { variant in
             let runs = self.set.runs.filter { $0.variant == variant.settings }
             let writes = runs.compactMap(\.rolledBackWrites)

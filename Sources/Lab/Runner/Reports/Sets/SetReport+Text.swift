@@ -1,5 +1,4 @@
 import Faults
-import Foundation
 import TerminalText
 import Verdicts
 
@@ -8,19 +7,6 @@ extension SetReport {
         "(n): only n samples were observed, and the others may be slower."
     /// The most faults of a variant, and the most failed runs, in a summary.
     static let linesMax = 12
-
-    package func text(as form: ReportForm) throws -> String {
-        switch form {
-        case .html: return SetPage(report: self).document()
-        case .markdown: return self.markdown
-        case .junit: return self.junit
-        case .json:
-            let encoder = JSONEncoder()
-            encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-            return String(decoding: try encoder.encode(Document(report: self)), as: UTF8.self)
-                + "\n"
-        }
-    }
 
     /// The lines of the tables for a terminal; empty if nothing was measured.
     package var table: [String] {
@@ -70,14 +56,6 @@ extension SetReport {
 
     /// The text below the table: notes, differences, expectations and failed runs.
     package var remarks: [String] {
-        guard self.set.findings == nil else {
-            let undecided = self.set.runs.filter { $0.verdict == .inconclusive }.prefix(5).map {
-                ($0.directory.map { "\($0): " } ?? "") + $0.sentence
-            }
-            return self.set.sortedFindings.flatMap {
-                [$0.title, "  \($0.sentence)", "  \($0.counts)", "  \($0.directory)"]
-            } + self.set.notes + Array(undecided)
-        }
         let captions =
             (self.overviewRows.isEmpty ? [] : [self.overviewCaption])
             + (self.timedVariants.isEmpty ? [] : [Self.caption])
@@ -109,7 +87,7 @@ extension SetReport {
             }
         )
         blocks.append(
-            self.runsByVerdict.filter {
+            self.set.runsByVerdict.filter {
                 $0.run.verdict != .holds || $0.run.remarks?.isEmpty == false
             }.prefix(Self.linesMax).flatMap {
                 ["run \($0.number): \($0.run.sentence)"] + ($0.run.remarks ?? []).map { "  \($0)" }
@@ -126,15 +104,6 @@ extension SetReport {
             + (isCut
                 ? ["Rare faults and faults without these times are only in \(RunSet.fileName)."]
                 : [])
-    }
-
-    /// The runs with their numbers, the violated ones first.
-    var runsByVerdict: [(number: Int, run: RunSample)] {
-        [RunStatus.violated, .inconclusive, .holds].flatMap { status in
-            self.set.runs.enumerated().filter { $1.verdict == status }.map {
-                (number: $0 + 1, run: $1)
-            }
-        }
     }
 
     /// The significant differences of each pair of variants, with a line for each fault.
@@ -165,76 +134,6 @@ extension SetReport {
         return
             "For single faults, the samples support a difference in \(count == 0 ? "none" : "\(count)") of "
             + "\(Figures.quantity(self.comparisons.count, "comparison")). \(advice)"
-    }
-
-    /// An indented code block, in which users' text stays text.
-    private var markdown: String {
-        let lines =
-            [self.sentence, ""] + self.table + [""] + self.remarks + ["", self.set.reproduce]
-        let block = lines.joined(separator: "\n").split(
-            omittingEmptySubsequences: false,
-            whereSeparator: \.isNewline
-        )
-        return "## \(HTMLReport.word(self.status))\n\n"
-            + block.map { $0.isEmpty ? "\n" : "    \($0)\n" }.joined()
-    }
-
-    private var junit: String {
-        func result(_ status: RunStatus, _ text: String) -> JUnitDocument.Result {
-            status == .holds ? .passed : status == .violated ? .failure(text) : .error(text)
-        }
-        guard self.set.findings == nil else {
-            let cases = self.set.sortedFindings.map {
-                ($0.title, result(.violated, "\($0.sentence) \($0.counts) See \($0.directory)."))
-            }
-            return JUnitDocument(
-                experiment: self.set.experiment,
-                duration: 0,
-                suites: [
-                    (
-                        "findings",
-                        cases.isEmpty ? [("search", result(self.status, self.reason))] : cases
-                    )
-                ]
-            ).text
-        }
-        var suites = self.variants.map { variant in
-            let runs = self.set.runs.enumerated().filter { $1.variant == variant.settings }.map {
-                ("run \($0 + 1)", result($1.verdict, "\($1.sentence)\nReproduce: \($1.reproduce)"))
-            }
-            let limits = variant.expectations.map {
-                ("\($0.name) \($0.expected)", JUnitDocument.Result($0, failure: $0.statement))
-            }
-            return (variant.name, runs + limits)
-        }
-        if !self.isComplete, self.status != .violated {
-            suites.append(("set", [("complete", .error(self.reason))]))
-        }
-        return JUnitDocument(experiment: self.set.experiment, duration: 0, suites: suites).text
-    }
-
-    /// `set.json`: the set's own fields, and the results that follow from them.
-    private struct Document: Encodable {
-        enum Key: CodingKey {
-            case verdict, exitCode, sentence, variants, comparisons, advantages, returned
-        }
-
-        let report: SetReport
-
-        func encode(to encoder: any Encoder) throws {
-            let set = self.report.set
-            try set.encode(to: encoder)
-            var container = encoder.container(keyedBy: Key.self)
-            try container.encode(self.report.status, forKey: .verdict)
-            try container.encode(self.report.status.exitCode, forKey: .exitCode)
-            try container.encode(self.report.sentence, forKey: .sentence)
-            try container.encode(self.report.variants, forKey: .variants)
-            try container.encode(self.report.comparisons, forKey: .comparisons)
-            try container.encode(self.report.overview.advantages, forKey: .advantages)
-            let returned = set.sought.map { kind in set.runs.count { $0.violations.contains(kind) }
-            }
-            try container.encodeIfPresent(returned, forKey: .returned)
-        }
     }
 }
 

@@ -2,7 +2,7 @@ import Faults
 package import Verdicts
 
 /// The statistics and the verdict of a set of runs.
-package struct SetReport: Sendable {
+package struct SetReport: SetResult {
     /// The distribution of one measure, in nanoseconds.
     package struct Distribution: Sendable, Encodable {
         package let count: Int
@@ -180,24 +180,17 @@ package struct SetReport: Sendable {
         }
     }
 
-    var isComplete: Bool { self.set.runs.count >= max(1, self.set.planned) }
-
     package var status: RunStatus {
-        self.set.searchStatus
-            ?? (self.set.runs.map(\.verdict) + self.variants.flatMap(\.expectations).map(\.status))
-            .reduce(self.isComplete ? .holds : .inconclusive) { $0.combined(with: $1) }
+        let all = self.set.runs.map(\.verdict) + self.variants.flatMap(\.expectations).map(\.status)
+        return all.reduce(self.set.isComplete ? .holds : .inconclusive) { $0.combined(with: $1) }
     }
 
-    package var sentence: String { "\(HTMLReport.word(self.status)): \(self.reason)" }
-
     /// The comparison comes first, unless a run or a limit did not hold.
-    var reasons: [String] {
+    package var reasons: [String] {
         let answer = Array(self.answers.prefix(1))
         return (self.status == .holds ? answer + [self.outcome] : [self.outcome] + answer)
             + self.rollbacks
     }
-
-    var reason: String { self.reasons.joined(separator: " ") }
 
     private var outcome: String {
         let runs = self.set.runs
@@ -207,13 +200,6 @@ package struct SetReport: Sendable {
                 "With \(variant.name), \($0.statement)"
             }
         }.prefix(1).map(\.self)
-        if let findings = self.set.findings {
-            sentences.append(
-                findings.isEmpty
-                    ? "The search has no finding."
-                    : "The search has \(Figures.quantity(findings.count, "distinct finding")), \(findings.count { $0.issue != nil }) with the symptom of a known issue."
-            )
-        }
         if let kind = self.set.sought {
             let count = runs.count { $0.violations.contains(kind) }
             if self.set.isShrink {
@@ -222,23 +208,12 @@ package struct SetReport: Sendable {
             }
             sentences.append("The violation \(kind) returned in \(count) of \(total).")
         }
-        let others = [RunStatus.violated, .inconclusive].map { status in
-            let count = runs.count { $0.verdict == status }
-            return count == 0
-                ? "" : ", \(Figures.count(count)) \(count == 1 ? "was" : "were") \(status.rawValue)"
-        }
-        sentences.append(
-            "\(Figures.count(runs.count { $0.verdict == .holds })) of \(total) held\(others.joined())."
-        )
         if self.set.planned > runs.count {
-            sentences.insert(
-                self.set.findings != nil
-                    ? "It is unfinished."
-                    : "The set ended before run \(runs.count + 1) of \(Figures.count(self.set.planned)) finished.",
-                at: sentences.count - 1
+            sentences.append(
+                "The set ended before run \(runs.count + 1) of \(Figures.count(self.set.planned)) finished."
             )
         }
-        return sentences.joined(separator: " ")
+        return (sentences + [self.set.tally]).joined(separator: " ")
     }
 
     /// The limits of the table's figures.

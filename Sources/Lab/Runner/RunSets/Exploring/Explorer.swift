@@ -45,7 +45,7 @@ package struct Explorer: Sendable {
     }
 
     /// Updates the reports after each run; cancelling the task returns the results so far.
-    package func run() async throws -> SetReport {
+    package func run() async throws -> any SetResult {
         var set = try await self.search()
         for (index, finding) in (set.findings ?? []).enumerated() {
             let folder = FindingFolder(finding, in: self.directory)
@@ -56,9 +56,9 @@ package struct Explorer: Sendable {
                     self.printer
                 )
             } catch { set.notes.append("\(finding.directory) could not be shrunk: \(error)") }
-            try SetReport(set).write(to: self.directory)
+            try set.report.write(to: self.directory)
         }
-        return try SetReport(set).write(to: self.directory)
+        return try set.report.write(to: self.directory)
     }
 
     private func search() async throws -> RunSet {
@@ -104,7 +104,7 @@ package struct Explorer: Sendable {
                 }
                 start()
                 set.planned = started
-                try SetReport(set).write(to: self.directory)
+                try set.report.write(to: self.directory)
                 let left =
                     self.limits.time.map { " | \(SetRunner.text(ofTimeLeft: $0 - clock.now)) left" }
                     ?? ""

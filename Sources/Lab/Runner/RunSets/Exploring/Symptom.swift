@@ -2,7 +2,7 @@ import Checkers
 import Faults
 import Histories
 import Reports
-import Verdicts
+package import Verdicts
 
 /// A failure of a run, reduced to the features by which a search groups its findings.
 package struct Symptom: Sendable {
@@ -27,7 +27,7 @@ package struct Symptom: Sendable {
         Self.all(in: try RunFiles(path: path).report().judgement)
     }
 
-    private static func all(in judgement: Judgement) -> [Symptom] {
+    package static func all(in judgement: Judgement) -> [Symptom] {
         let findings = judgement.outcome.violations
         var symptoms = findings.filter { $0.kind == .memberCrash }.prefix(1).map {
             Symptom(

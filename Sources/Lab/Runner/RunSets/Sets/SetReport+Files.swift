@@ -5,16 +5,18 @@ import Platform
 package import Reports
 import Verdicts
 
-extension SetReport {
+extension SetResult {
     @discardableResult
-    package func write(to directory: RunDirectory) throws -> SetReport {
+    package func write(to directory: RunDirectory) throws -> Self {
         for form in ReportForm.allCases {
             let name = form == .json ? RunSet.fileName : form.fileName
             try Files.writeAtomically(Array(self.text(as: form).utf8), to: directory.file(name))
         }
         return self
     }
+}
 
+extension SetReport {
     /// Compares recorded runs and sets, and writes the reports to `out` or to a new directory.
     package static func comparing(
         _ names: [String],
@@ -36,7 +38,7 @@ extension SetReport {
                 continue
             }
             sets.insert(name)
-            let report = SetReport(set)
+            let report = set.report
             if report.status != .holds { notes.append("The set \(name) was \(report.sentence)") }
             for run in set.runs where !run.experiment.isEmpty {
                 runs.append(

@@ -12,16 +12,16 @@ import Workloads
 struct RunPhases: Sendable {
     private let session: RunSession
     private let target: any LoadTarget
-    /// These three are nil if the lab knows only the cluster's endpoints.
+    /// These are nil if the lab knows only the cluster's endpoints.
     private let supervision: RunSupervision?
-    private let nemesis: NemesisDriver?
+    private let healer: FaultHealer?
     private let programs: ProgramRun?
 
     init(_ session: RunSession, on target: any LoadTarget, under supervision: RunSupervision?) {
         self.session = session
         self.target = target
         self.supervision = supervision
-        self.nemesis = supervision.map(NemesisDriver.init)
+        self.healer = supervision.map(FaultHealer.init)
         self.programs = supervision.map {
             ProgramRun(session: session, client: $0.client, journal: $0.events.services)
         }
@@ -50,7 +50,7 @@ struct RunPhases: Sendable {
             }
             defer { membership.cancel() }
             try await self.target.guarding(session) {
-                try await session.work(load, canary, self.nemesis)
+                try await session.work(load, canary, self.supervision.map(ScheduleRunner.init))
             }
             membership.cancel()
             try await self.close(canary)
@@ -62,7 +62,7 @@ struct RunPhases: Sendable {
             await canary?.stop(cancelling: true)
             await load.shutdown()
             // The keys can be deleted only with a quorum.
-            await self.target.cleanUp(session) { if !succeeded { await self.nemesis?.healAll() } }
+            await self.target.cleanUp(session) { if !succeeded { await self.healer?.healAll() } }
         }
     }
 
@@ -85,7 +85,7 @@ struct RunPhases: Sendable {
         session.enter(.recovery)
         if session.board.snapshot.commands > 0 {
             // A fault from the board may be waiting for this heal, and must not land after the last one.
-            await self.nemesis?.healAll()
+            await self.healer?.healAll()
             while session.board.snapshot.commands > 0 {
                 try await Task.sleep(for: .milliseconds(20))
             }
@@ -94,7 +94,7 @@ struct RunPhases: Sendable {
         if let cluster = try self.supervision?.directory.cluster() {
             try self.supervision?.roster.follow(cluster)
         }
-        let isHealed = await self.nemesis?.healAll()
+        let isHealed = await self.healer?.healAll()
         await canary?.beginRecovery()
         let finale = RunFinale(target: self.target, session: session)
         // The members behind apiservers must recover and agree too.
@@ -106,9 +106,9 @@ struct RunPhases: Sendable {
             }
         }
         // The store is not held to a recovery that the lab prevents.
-        if let nemesis = self.nemesis, isHealed == true {
-            if let members { try await self.awaitRecovery(members, nemesis) }
-            try await self.awaitRecovery(finale, nemesis)
+        if let healer = self.healer, isHealed == true {
+            if let members { try await self.awaitRecovery(members, healer) }
+            try await self.awaitRecovery(finale, healer)
         }
         // The owner of a cluster may leave members down.
         let needsOnlyOne = self.supervision == nil
@@ -129,11 +129,11 @@ struct RunPhases: Sendable {
         try Task.checkCancellation()
     }
 
-    private func awaitRecovery(_ finale: RunFinale, _ nemesis: NemesisDriver) async throws {
-        let silent = try await finale.awaitRecovery(hasFailed: nemesis.hasFailed)
+    private func awaitRecovery(_ finale: RunFinale, _ healer: FaultHealer) async throws {
+        let silent = try await finale.awaitRecovery(hasFailed: healer.hasFailed)
         guard !silent.isEmpty else { return }
         var failed: [String] = []
-        for member in silent where await nemesis.hasFailed(member) { failed.append(member) }
+        for member in silent where await healer.hasFailed(member) { failed.append(member) }
         let reason =
             failed.isEmpty
             ? "no linearizable read succeeded through \(silent.joined(separator: ", ")) within \(finale.recoveryMax / 1_000_000_000) s after all faults were healed"

@@ -1,3 +1,4 @@
+import Supervision
 import Clusters
 package import Experiments
 import Checkers
@@ -132,6 +133,12 @@ package struct RunSession: Sendable {
         self.printer.say("note: \(sentence)")
     }
 
+    /// Records a reason for an Inconclusive verdict, and prints it.
+    func doubt(_ reason: Undecided.Reason, _ sentence: String) {
+        self.recorder.doubt(reason, sentence)
+        self.printer.say(sentence)
+    }
+
     /// Records `body`, then reads the run back from its directory, checks it and writes its reports.
     ///
     /// Cancelling the task throws `Interrupted`.
@@ -172,27 +179,23 @@ package struct RunSession: Sendable {
     func work(
         _ load: LoadGenerator,
         _ canary: CanaryClient?,
-        _ nemesis: NemesisDriver?
+        _ schedule: ScheduleRunner?
     ) async throws {
         await load.prepare()
         self.enter(.load)
         await canary?.start()
         let start = self.recorder.clock.now
         let end =
-            nemesis != nil && self.experiment.isSequential
+            schedule != nil && self.experiment.isSequential
             ? Int64.max : start + self.experiment.duration
         let watching = [
-            Task {
-                await self.checkMeanwhile {
-                    try await nemesis?.faults().map(\.fault.kind) ?? []
-                }
-            },
+            Task { await self.checkMeanwhile(under: schedule?.client) },
             Task { await self.showProgress(from: start) },
         ]
         defer { for task in watching { task.cancel() } }
         await withDiscardingTaskGroup { group in
             group.addTask { await load.run(from: start, to: end, board: self.board) }
-            group.addTask { await nemesis?.run(from: start) }
+            group.addTask { await schedule?.run(from: start) }
         }
         self.recorder.record(LoadEndEvent(), at: min(end, self.recorder.clock.now))
         // The final heal must not be what ends an outage.
@@ -202,16 +205,16 @@ package struct RunSession: Sendable {
     }
 
     /// Ends the load at the first violation: what comes after it shows nothing more.
-    private func checkMeanwhile(
-        _ faultsBegun: @escaping @Sendable () async throws -> [FaultKind]
-    ) async {
-        var sweeper = RunSweeper(
-            path: self.directory.history,
-            held: self.experiment.held,
-            faultsBegun: faultsBegun
-        )
+    private func checkMeanwhile(under supervisor: ControlClient?) async {
+        // Asked after the file was read, the supervisor knows of every fault that has affected it.
+        var sweeper = RunSweeper(path: self.directory.history, held: self.experiment.held) {
+            history in
+            guard let supervisor else { return history }
+            let begun = try? await supervisor.faults().map(\.fault)
+            return begun.map(history.hasEvents) == true ? history : nil
+        }
         do {
-            let violation = try await sweeper.run { self.board.checked(until: $0) }
+            let violation = try await sweeper.run { time, _ in self.board.checked(until: time) }
             guard let violation else { return }
             self.board.violated(violation)
             let sentence = "the load stops because of a violation: \(violation.sentence)"

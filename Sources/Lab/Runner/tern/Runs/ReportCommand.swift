@@ -35,7 +35,7 @@ struct ReportCommand: ParsableCommand {
     @OptionGroup var options: OutputOptions
 
     /// Regenerates the reports of a set from its samples.
-    private func run(_ report: SetReport, in directory: RunDirectory) throws {
+    private func run(_ report: any SetResult, in directory: RunDirectory) throws {
         switch self.out {
         case nil where self.format == .html:
             throw try self.options.output.show(report.write(to: directory), in: directory)
@@ -47,7 +47,7 @@ struct ReportCommand: ParsableCommand {
 
     func run() throws {
         if let (set, path) = try RunSet.named(self.directory) {
-            return try self.run(SetReport(set), in: RunDirectory(existing: path))
+            return try self.run(set.report, in: RunDirectory(existing: path))
         }
         let files = try RunFiles(named: self.directory)
         let report = try files.report()

@@ -44,7 +44,7 @@ extension OutputOptions {
 
 extension OutputFormat {
     /// Prints a set's result, and returns its exit code.
-    func show(_ report: SetReport, in directory: RunDirectory) throws -> ExitCode {
+    func show(_ report: any SetResult, in directory: RunDirectory) throws -> ExitCode {
         let blocks = [
             [Screen.output.prose(report.sentence)], report.table,
             report.remarks.map(Screen.output.prose),

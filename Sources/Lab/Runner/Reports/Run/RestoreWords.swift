@@ -1,3 +1,4 @@
+import Documents
 import Faults
 import Histories
 import Verdicts
@@ -7,17 +8,25 @@ struct RestoreWords {
     let outcome: RestoreOutcome
     let report: RunReport
 
-    static let watcherLead =
-        "These watchers had passed the backup's revision and continued without a compaction error."
-    static let watcherHeads = [
-        "Watcher", "Keys", "Member", "Revision reached", "Events rolled back", "Revisions skipped",
-    ]
-
-    var title: String {
-        "Restore at \(self.report.clock.moment(self.outcome.time))"
+    func section(number: Int) -> Section? {
+        let heads = [
+            "Watcher", "Keys", "Member", "Revision reached", "Events rolled back",
+            "Revisions skipped",
+        ]
+        let caption =
+            "These watchers had passed the backup's revision and continued without a compaction error."
+        return Section(
+            "restore-\(number)",
+            "Restore at \(self.report.clock.moment(self.outcome.time))",
+            lead:
+                "The operations after a restore are checked against the state of the backup. The rollback itself is not a violation.",
+            .facts(self.facts),
+            .table(Table(heads, texts: self.watchers)),
+            .caption(self.outcome.silentWatchers.isEmpty ? "" : caption)
+        )
     }
 
-    var facts: [ReportFacts.Fact] {
+    private var facts: [Fact] {
         let restore = self.outcome.restore
         let options = [
             restore.bump > 0 ? "bumped by \(Figures.count(Int(restore.bump)))" : "no bump",
@@ -51,8 +60,8 @@ struct RestoreWords {
         ]
     }
 
-    /// One row under `watcherHeads` for each watcher that silently missed the rollback.
-    var watchers: [[String]] {
+    /// One row for each watcher that silently missed the rollback.
+    private var watchers: [[String]] {
         let history = self.report.history
         let text = OperationText(history: history)
         return self.outcome.silentWatchers.map { watcher in

@@ -1,3 +1,4 @@
+import Documents
 import Faults
 import Histories
 import TerminalText
@@ -5,12 +6,6 @@ import Verdicts
 
 /// What every form of a report says about the run as a whole.
 enum ReportFacts {
-    struct Fact {
-        var name: String
-        var value: String
-        var note = ""
-    }
-
     /// The main results.
     static func figures(of report: RunReport) -> [Fact] {
         let course = report.judgement.course
@@ -70,6 +65,7 @@ enum ReportFacts {
         }
         let hasTimeout = report.history[.clientTimeout] != nil
         return [
+            Fact(name: "title", value: details.title),
             Fact(name: "store", value: StoreName.text(details.store)),
             Fact(
                 name: "cluster",

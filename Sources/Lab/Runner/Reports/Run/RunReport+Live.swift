@@ -1,3 +1,4 @@
+import Documents
 package import Checkers
 import Basics
 import Faults
@@ -28,9 +29,18 @@ extension RunReport {
         // The board shows the IDs, which `tern heal` takes.
         var live = self
         live.faultNumbers = [:]
-        let page = HTMLReport(live)
+        let words = OutageWords(report: live)
+        func markup(_ sections: [Section?]) -> JSONText {
+            .string(sections.compactMap { $0.map(HTMLPage.markup) }.joined())
+        }
+        // Without faults, there is no outage table for its notes.
+        let remarks = self.judgement.remarks + (self.faults.isEmpty ? self.outageNotes : [])
+        let results = [
+            Section("remarks", "Remarks", .paragraphs(remarks)),
+            live.expectationsSection(isLive: true),
+        ]
         let isLoading = self.timeline.phases.last?.event == .load
-        let faults = self.clusterOutages.suffix(HTMLReport.rowLimit).map { outage -> JSONText in
+        let faults = self.clusterOutages.suffix(HTMLPage.rowLimit).map { outage -> JSONText in
             let fault = self.faults[outage.fault]
             // The history lacks the start of an older fault, and so its figures.
             let isWhole = fault.requestedStart >= 0
@@ -38,26 +48,26 @@ extension RunReport {
             let isLoaded = fault.requestedStart >= self.judgement.course.writes.load.lowerBound
             let hasWrites =
                 isWhole && isLoaded && (outage.writeOutage ?? outage.writeDowntime) != nil
-            let writes = page.words.gap(in: .write, of: outage).map {
+            let writes = words.gap(in: .write, of: outage).map {
                 isLoading ? $0.replacing(OutageWords.openMark, with: " so far") : $0
             }
             return .object([
                 ("id", .integer(fault.id)),
                 ("title", .string(OutageWords.title(fault))),
-                ("newLeader", .string(isWhole ? page.words.newLeader(outage) : "")),
+                ("newLeader", .string(isWhole ? words.newLeader(outage) : "")),
                 ("writeOutage", .string(hasWrites ? writes.joined(separator: ", ") : "")),
 
             ])
         }
         return JSONText.object([
-            ("timeline", .string(page.timeline(isLive: true))),
+            ("timeline", markup([live.timelineSection(isLive: true)])),
             ("data", .string(TimelineDrawing(live, isLive: true).data)),
-            ("witness", .string(page.violation(isLive: true))),
+            ("witness", markup([live.violationSection(isLive: true)])),
             ("members", .strings(self.timeline.members.map(\.name))),
             ("faults", .array(faults)),
             (
                 "results",
-                .string(page.remarks() + page.expectations(isLive: true) + page.figureTables())
+                markup(results + live.figureSections)
             ),
         ]).compact(.plain)
     }

@@ -1,3 +1,4 @@
+import Documents
 import Verdicts
 
 package enum ReportForm: String, Sendable, CaseIterable {
@@ -22,10 +23,13 @@ package enum ReportForm: String, Sendable, CaseIterable {
 extension RunReport {
     package func text(as form: ReportForm) -> String {
         switch form {
-        case .html: HTMLReport.text(self)
-        case .json: VerdictJSON.text(self)
-        case .markdown: SummaryMarkdown.text(self)
-        case .junit: JUnitXML.text(self)
+        case .html:
+            var document = self.document
+            document.timelineData = TimelineDrawing(self, isLive: false).data
+            return HTMLPage.text(of: document)
+        case .json: return VerdictJSON.text(self)
+        case .markdown: return Markdown.text(of: self.document)
+        case .junit: return JUnitXML.text(self)
         }
     }
 }

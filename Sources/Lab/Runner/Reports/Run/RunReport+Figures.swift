@@ -1,34 +1,22 @@
+import Documents
 import Histories
 import Faults
 import Verdicts
-
-/// A table of plain text that is the same in the terminal, in Markdown and in HTML.
-package struct FigureTable {
-    /// Its anchor in the page.
-    let id: String
-    let title: String
-    let lead: String
-    package let heads: [String]
-    /// The names of members that head further columns.
-    package var members: [String] = []
-    package let rows: [[String]]
-}
 
 extension RunReport {
     /// The most outages without a fault that a table lists.
     private static let outagesShown = 5
 
-    /// The tables that follow the table of faults, without the empty ones.
-    package var figureTables: [FigureTable] {
+    /// The tables that follow the table of faults.
+    var figureSections: [Section?] {
         let elections = self.judgement.course.vacancies.filter { $0.fault == nil }
         return [
             self.takeovers, self.table(of: elections), self.otherOutages(beside: elections),
             self.failures, self.components,
         ]
-        .filter { !$0.rows.isEmpty }
     }
 
-    private func table(of elections: [Election]) -> FigureTable {
+    private func table(of elections: [Election]) -> Section? {
         let course = self.judgement.course
         let rows = elections.map { election in
             let leader = election.newLeader.map {
@@ -41,17 +29,21 @@ extension RunReport {
                     )
                 }
         }
-        return FigureTable(
-            id: "elections",
-            title: self.faults.isEmpty ? "Elections" : "Elections without a fault",
+        return Section(
+            "elections",
+            self.faults.isEmpty ? "Elections" : "Elections without a fault",
             lead:
                 "No fault of the lab explains these elections. Each is timed from the end of the old leader's service.",
-            heads: ["Time", "Old leader", "New leader", "Write outage", "Read outage"],
-            rows: rows
+            .table(
+                Table(
+                    ["Time", "Old leader", "New leader", "Write outage", "Read outage"],
+                    texts: rows
+                )
+            )
         )
     }
 
-    private func otherOutages(beside elections: [Election]) -> FigureTable {
+    private func otherOutages(beside elections: [Election]) -> Section? {
         let course = self.judgement.course
         let all = [("writes", course.writes), ("reads", course.reads)].flatMap { name, answers in
             answers.outages.filter { $0.fault == nil && elections.overlapping($0.time).isEmpty }
@@ -66,17 +58,16 @@ extension RunReport {
         if all.count > rows.count {
             rows.append(["\(Figures.count(all.count - rows.count)) more in verdict.json", ""])
         }
-        return FigureTable(
-            id: "other-outages",
-            title: "Outages without a fault",
+        return Section(
+            "other-outages",
+            "Outages without a fault",
             lead:
                 "No fault of the lab and no election explains these outages. The longest is first.",
-            heads: ["Outage without a fault", "Length"],
-            rows: rows
+            .table(Table(["Outage without a fault", "Length"], texts: rows))
         )
     }
 
-    private var failures: FigureTable {
+    private var failures: Section? {
         let whole = self.judgement.course.failedRequests
         let members = whole.members.keys.filter { !$0.isEmpty }.sorted()
         let isAPI = self.judgement.course.isLoadOnAPI
@@ -90,53 +81,66 @@ extension RunReport {
                 periods.append(("… after its first 5 s", late))
             }
         }
-        return FigureTable(
-            id: "failed-requests",
-            title: "Failed requests",
+        return Section(
+            "failed-requests",
+            "Failed requests",
             lead:
                 "The share of requests that failed or timed out. An application with all endpoints skips those whose connection is down. Each of the lab's clients keeps to one \(isAPI ? "apiserver" : "member"), and a request that times out also stands for those that it could not send meanwhile.",
-            heads: ["Failed requests", "Application", "Clients"],
-            members: members,
-            rows: periods.filter { isAPI || $1.total.failed + $1.application.failed > 0 }.map {
-                title,
-                counts in
-                [title, counts.application.text, counts.total.text]
-                    + members.map { counts.members[$0]?.text ?? "-" }
-            }
+            .table(
+                Table(
+                    ["Failed requests", "Application", "Clients"],
+                    names: members,
+                    texts: periods.filter { isAPI || $1.total.failed + $1.application.failed > 0 }
+                        .map {
+                            title,
+                            counts in
+                            [title, counts.application.text, counts.total.text]
+                                + members.map { counts.members[$0]?.text ?? "-" }
+                        }
+                )
+            )
         )
     }
 
-    private var takeovers: FigureTable {
-        FigureTable(
-            id: "takeovers",
-            title: "Faults on the program",
+    private var takeovers: Section? {
+        Section(
+            "takeovers",
+            "Faults on the program",
             lead:
                 "A takeover lasts from the fault on the holder of a resource to the first action of another instance.",
-            heads: ["Fault on the program", "Takeover"],
-            rows: zip(self.faults, self.assessment.events).compactMap { fault, event in
-                event.takeover.map { [OutageWords.title(fault), $0.text] }
-            }
+            .table(
+                Table(
+                    ["Fault on the program", "Takeover"],
+                    texts: zip(self.faults, self.assessment.events).compactMap { fault, event in
+                        event.takeover.map { [OutageWords.title(fault), $0.text] }
+                    }
+                )
+            )
         )
     }
 
-    private var components: FigureTable {
-        FigureTable(
-            id: "components",
-            title: "Kubernetes components",
+    private var components: Section? {
+        Section(
+            "components",
+            "Kubernetes components",
             lead:
                 "A controller-manager exits when it cannot renew its lease. That is no violation.",
-            heads: ["Component", "Lease", "Leases lost", "Other exits", "Restarts"],
-            rows: self.assessment.components.map { component in
-                let lease = component.holdsLease.map {
-                    [
-                        $0 ? "held" : "not held",
-                        "\(component.count(.lostLease) + component.expiries.count)",
-                    ]
-                }
-                return [component.name] + (lease ?? ["-", "-"]) + [
-                    "\(component.count(.exited))", "\(component.count(.restarted))",
-                ]
-            }
+            .table(
+                Table(
+                    ["Component", "Lease", "Leases lost", "Other exits", "Restarts"],
+                    texts: self.assessment.components.map { component in
+                        let lease = component.holdsLease.map {
+                            [
+                                $0 ? "held" : "not held",
+                                "\(component.count(.lostLease) + component.expiries.count)",
+                            ]
+                        }
+                        return [component.name] + (lease ?? ["-", "-"]) + [
+                            "\(component.count(.exited))", "\(component.count(.restarted))",
+                        ]
+                    }
+                )
+            )
         )
     }
 

@@ -1,3 +1,4 @@
+import Documents
 import Checkers
 import Faults
 import Histories
@@ -5,18 +6,36 @@ import Verdicts
 
 /// The table with which a report opens: one row for each fault and operation.
 struct EventTable {
-    static let heads = ["Event", "Clients saw", "New leader", "Full redundancy", "Writes lost"]
-    static let caption =
+    private static let caption =
         "Full redundancy is the time from the heal, or from the start of a restart or an operation, until the"
         + " affected voters have caught up. The time to a new leader leaves out time without a quorum."
         + " Failed requests are those of an application that has all endpoints."
 
     let report: RunReport
 
-    var isEmpty: Bool { self.report.outages.isEmpty && self.report.assessment.notRun.isEmpty }
+    var section: Section? {
+        let rows =
+            self.report.outages.map { row in
+                let texts = self.cells(row)
+                return [Cell("\(row.fault + 1)", .num), Cell(texts[0], zoomingTo: row)]
+                    + texts.dropFirst().map { Cell($0) }
+            }
+            + self.report.assessment.notRun.map {
+                ["", $0.step, "not run: \($0.reason)", "-", "-", "-"].map { Cell($0, .soft) }
+            }
+        let heads = ["#", "Event", "Clients saw", "New leader", "Full redundancy", "Writes lost"]
+        let caption = [self.report.timesNote, Self.caption].compactMap(\.self).joined(
+            separator: " "
+        )
+        return Section(
+            "events",
+            "Events",
+            .table(Table(heads: heads, rows: rows, pageRowsMax: 30)),
+            .caption(caption)
+        )
+    }
 
-    /// The cells under `heads`.
-    func cells(_ row: FaultOutage) -> [String] {
+    private func cells(_ row: FaultOutage) -> [String] {
         let (fault, event) = (
             self.report.faults[row.fault], self.report.assessment.events[row.fault]
         )

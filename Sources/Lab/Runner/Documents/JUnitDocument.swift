@@ -1,8 +1,8 @@
-import Verdicts
+package import Verdicts
 
 /// Test cases as JUnit XML.
-struct JUnitDocument {
-    enum Result {
+package struct JUnitDocument {
+    package enum Result {
         case passed
         /// Passed, with the counts that the result rests on.
         case met(evidence: String)
@@ -11,14 +11,26 @@ struct JUnitDocument {
         case skipped(String)
     }
 
-    var experiment: String
+    package var experiment: String
     /// In nanoseconds.
-    var duration: Int64
-    var suites: [(String, [(String, Result)])]
+    package var duration: Int64
+    package var suites: [(String, [(String, Result)])]
     /// The output of the first suite.
-    var remarks: [String] = []
+    package var remarks: [String] = []
 
-    var text: String {
+    package init(
+        experiment: String,
+        duration: Int64,
+        suites: [(String, [(String, Result)])],
+        remarks: [String] = []
+    ) {
+        self.experiment = experiment
+        self.duration = duration
+        self.suites = suites
+        self.remarks = remarks
+    }
+
+    package var text: String {
         let name = Self.escape("tern \(self.experiment)")
         let seconds = Figures.fixed(Double(self.duration) / 1e9, 3)
         return """
@@ -83,8 +95,12 @@ struct JUnitDocument {
 }
 
 extension JUnitDocument.Result {
+    package init(_ status: RunStatus, _ text: String) {
+        self = status == .holds ? .passed : status == .violated ? .failure(text) : .error(text)
+    }
+
     /// The result of an expectation; `failure` is the message of a violation.
-    init(_ expectation: ExpectationResult, failure: String) {
+    package init(_ expectation: ExpectationResult, failure: String) {
         self =
             switch expectation.status {
             case .holds where !expectation.isApplicable:

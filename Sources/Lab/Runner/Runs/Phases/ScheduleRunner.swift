@@ -11,15 +11,16 @@ import Verdicts
 ///
 /// Injecting and probing a fault can take longer than the time to the next one, so faults run
 /// concurrently. After a violation no new one starts, and those in progress finish.
-final class NemesisDriver: Sendable {
+final class ScheduleRunner: Sendable {
     private let schedule: FaultSchedule
     /// The duration of the load, in nanoseconds.
     private let duration: Int64
-    private let client: ControlClient
+    let client: ControlClient
     private let events: RunEvents
     private let roster: RunRoster
     private let session: RunSession
     private let queue: FaultQueue
+    private let healer: FaultHealer
 
     /// How long an optional fault that is aimed at the leader waits for there to be one, at least, in
     /// nanoseconds.
@@ -35,6 +36,7 @@ final class NemesisDriver: Sendable {
             ? .max / 2 : supervision.session.experiment.duration
         self.queue = FaultQueue(self.schedule)
         self.client = supervision.client
+        self.healer = FaultHealer(supervision)
         self.events = supervision.events
         self.roster = supervision.roster
     }
@@ -92,7 +94,7 @@ final class NemesisDriver: Sendable {
                 let sentence =
                     "The fault \"\(record.fault)\" may have taken effect only after \(member) had finished \(condition); use more data, or a crash point."
                 self.recorder.record(NoteEvent(text: sentence, lateFault: record.id))
-                if !step.isOptional { self.doubt(.faultNotVerified, sentence) }
+                if !step.isOptional { self.session.doubt(.faultNotVerified, sentence) }
             }
             if let duration = step.duration {
                 await self.awaitEnd(of: record, after: duration, start: start)
@@ -100,7 +102,7 @@ final class NemesisDriver: Sendable {
             return
         }
         guard !step.isOptional else { return self.skip(step, because: "its condition was not met") }
-        self.doubt(
+        self.session.doubt(
             .faultNotInjected,
             "The condition \"\(condition)\" of the fault \"\(step.fault)\" was not met."
         )
@@ -117,7 +119,7 @@ final class NemesisDriver: Sendable {
             }
             guard await self.awaitRecovery() else {
                 if !self.board.endsEarly, !Task.isCancelled {
-                    self.doubt(
+                    self.session.doubt(
                         .noRecovery,
                         "The cluster did not recover from \"\(step.fault)\"."
                     )
@@ -146,7 +148,7 @@ final class NemesisDriver: Sendable {
         else { return true }
         let finale = RunFinale(target: self.roster, session: self.session)
         defer { Task { await finale.shutdown() } }
-        return (try? await finale.awaitRecovery(hasFailed: self.hasFailed)) == []
+        return (try? await finale.awaitRecovery(hasFailed: self.healer.hasFailed)) == []
     }
 
     /// Waits for a moment of the run's clock; false when the faults end before.
@@ -185,7 +187,7 @@ final class NemesisDriver: Sendable {
             self.skip(step, because: "the load ended first")
             return false
         }
-        self.doubt(
+        self.session.doubt(
             .harnessDelay,
             "The test harness delayed the fault \"\(step.fault)\" at"
                 + " \(SpanText.print(step.at)) past the end of the load, because earlier faults"
@@ -231,7 +233,7 @@ final class NemesisDriver: Sendable {
         if record.fault.has(.fillsQuota), let full = record.effectiveStart,
             full - self.recorder.clock.origin > end - duration
         {
-            self.doubt(
+            self.session.doubt(
                 .faultNotVerified,
                 "The load ends before \"\(record.fault)\" does, because filling the database took time; set sequential: true."
             )
@@ -284,77 +286,9 @@ final class NemesisDriver: Sendable {
     }
 
     private func doubt(_ step: ScheduledFault, _ error: any Error) {
-        self.doubt(
+        self.session.doubt(
             .faultNotInjected,
             "The fault \"\(step.fault)\" at \(SpanText.print(step.at)) could not be injected: \(error)."
         )
-    }
-
-    /// Every fault that the supervisor has begun.
-    func faults() async throws -> [FaultRecord] { try await self.client.faults() }
-
-    /// Whether a member has exited and its unit will not restart it.
-    func hasFailed(_ member: String) async -> Bool {
-        (try? await self.client.status())?[member]?.process.state == .failed
-    }
-
-    /// Heals whatever is still in force and learns what became of every fault.
-    ///
-    /// - Returns: Whether the lab has undone everything, so that recovery is up to the store.
-    @discardableResult
-    func healAll() async -> Bool {
-        do {
-            _ = try await self.client.send(.heal(id: nil))
-            try await self.awaitReplacements()
-            let records = try await self.faults()
-            for record in records { await self.events.take(record) }
-            let aimed = records.filter { $0.fault.crashPoint?.group != nil }
-            if !aimed.isEmpty, aimed.allSatisfy(\.missedItsPoint) {
-                self.doubt(.faultNotVerified, "No crash point of the shipped groups was reached.")
-            }
-            return try await self.startMembersLeftDown(by: records)
-        } catch {
-            self.doubt(.faultNotHealed, "The faults could not be healed: \(error).")
-            return false
-        }
-    }
-
-    /// Waits while the supervisor replaces a member that has crashed on damaged files.
-    private func awaitReplacements() async throws {
-        guard self.schedule.steps.contains(where: { $0.fault.has(.damagesFiles) }) else { return }
-        try await pollUntil(within: ClusterAdmin.runLimit, every: .milliseconds(100)) {
-            let (records, status) = (try await self.faults(), try await self.client.status())
-            let isDue = status.members.map(\.process).contains {
-                !$0.state.hasProcess && records.haveDamaged($0.member, at: .max)
-            }
-            return !isDue && status.activeFaults.isEmpty
-        }
-    }
-
-    /// Tries once more to start the members of faults that could not be undone; false when one stays down.
-    private func startMembersLeftDown(by records: [FaultRecord]) async throws -> Bool {
-        let failed = records.filter(\.isStuck)
-        var areStarted = true
-        for process in try await self.client.status().members.map(\.process)
-        where !process.state.hasProcess
-            && failed.contains(where: { $0.resolved.contains(process.member) })
-        {
-            do {
-                try await self.client.send(.start(members: [process.member]))
-            } catch {
-                self.doubt(
-                    .faultNotHealed,
-                    "The lab could not restart \(process.member): \(error)."
-                )
-                areStarted = false
-            }
-        }
-        return areStarted
-    }
-
-    /// Makes the run doubtful, and says why where it is watched.
-    private func doubt(_ reason: Undecided.Reason, _ sentence: String) {
-        self.recorder.doubt(reason, sentence)
-        self.session.printer.say(sentence)
     }
 }

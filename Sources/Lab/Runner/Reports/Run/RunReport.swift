@@ -122,8 +122,6 @@ extension RunReport {
     /// The verdict without its word.
     package var reason: String { self.judgement.reason }
     package var doubts: [String] { self.judgement.doubts }
-    /// The sentences that follow the verdict.
-    var remarks: [String] { self.assessment.remarks }
     package var findings: [String] {
         self.assessment.findings.map { $0.sentence }
     }
@@ -133,11 +131,6 @@ extension RunReport {
     }
 
     func number(of fault: FaultRecord) -> Int { self.faultNumbers[fault.id] ?? fault.id }
-}
-
-extension ExpectationResult {
-    /// The result in a table.
-    var word: String { self.isApplicable ? self.status.rawValue : "not applicable" }
 }
 
 extension History {

@@ -1,9 +1,9 @@
 /// Text for HTML, SVG and XML.
-enum Markup {
+package enum Markup {
     /// Text that stays text inside an element or a quoted attribute.
     ///
     /// Control characters, which XML forbids even when escaped, become U+FFFD.
-    static func escape(_ text: String) -> String {
+    package static func escape(_ text: String) -> String {
         if text.utf8.allSatisfy(Self.isPlain) { return text }
         var escaped = ""
         escaped.reserveCapacity(text.utf8.count + 16)

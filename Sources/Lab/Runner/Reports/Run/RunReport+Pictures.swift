@@ -1,11 +1,12 @@
+import Documents
 import Checkers
 import Faults
 import Histories
 import Verdicts
 
-extension HTMLReport {
-    func timeline(isLive: Bool = false) -> String {
-        let drawing = TimelineDrawing.draw(self.report, isLive: isLive)
+extension RunReport {
+    func timelineSection(isLive: Bool = false) -> Section? {
+        let drawing = TimelineDrawing.draw(self, isLive: isLive)
         let notes = drawing.notes.map { "<p class=\"note\">\(Markup.escape($0))</p>" }.joined()
         let content = """
             <div class="panel"><div class="tools" role="toolbar" aria-label="Zoom">
@@ -17,10 +18,10 @@ extension HTMLReport {
             <button type="button" data-act="resources" aria-pressed="false" hidden>Resources</button>
             <span id="span" aria-live="polite"></span>
             <span class="hint right">Drag to zoom, double-click for the whole run</span></div>
-            \(Self.chart("Timeline chart", id: "timeline-chart", drawing.svg + "<div id=\"tip\"></div>"))
+            \(HTMLPage.chart("Timeline chart", id: "timeline-chart", drawing.svg + "<div id=\"tip\"></div>"))
             \(self.legend)\(notes)</div>
             """
-        return Self.section("timeline", "Timeline", lead: "", content)
+        return Section("timeline", "Timeline", .markup(content))
     }
 
     private var legend: String {
@@ -28,7 +29,7 @@ extension HTMLReport {
             <span><i class="outlined" style="--c:var(--ok-wash)"></i>cluster operation; a dashed line \
             marks a restore</span>
             """
-        let hasOperations = self.report.faults.contains(where: \.isOperation)
+        let hasOperations = self.faults.contains(where: \.isOperation)
         return "<div class=\"key\">\(Self.legend)\(hasOperations ? operations : "")</div>"
             + "<p class=\"note\">Outages of writes and reads are marked, and ordinary pauses between requests are not.</p>"
     }
@@ -43,49 +44,40 @@ extension HTMLReport {
         <span><i class="thin" style="--c:var(--info-line)"></i>failed or unknown op/s</span>
         """
 
-    func messages() -> String {
-        guard let scene = MessageScene(self.report) else { return "" }
+    var messagesSection: Section? {
+        guard let scene = MessageScene(self) else { return nil }
         let key = MessageDrawing.legend.map { style, meaning in
             "<span><i style=\"--c:var(--\(style))\"></i>\(meaning)</span>"
         }.joined()
         let content = """
-            <div class="panel">\(Self.chart("Message chart", MessageDrawing.draw(self.report, scene)))
+            <div class="panel">\(HTMLPage.chart("Message chart", MessageDrawing.draw(self, scene)))
             <div class="key">\(key)<span>Each line is a message, from sending to arrival. \
             A cross marks a lost message. A thick lane marks the leader.</span></div></div>
             """
         let count = Figures.quantity(scene.passages.count, "message")
         let lead = "\(count) between members, \(scene.reason)."
-        return Self.section("messages", "Messages", lead: lead, content)
+        return Section("messages", "Messages", lead: lead, .markup(content))
     }
 
     /// The sentence of the violation is the headline of a report, so only the board shows it here.
-    func violation(isLive: Bool = false) -> String {
-        let findings = self.report.outcome.violations
-        guard let first = findings.first else { return "" }
-        var content =
-            "<div class=\"panel\"><div class=\"story\"><p>\(Self.text(isLive ? first.sentence : first.name))</p>"
-        if !first.detail.isEmpty {
-            content += "<p class=\"soft\">\(Self.text(first.detail))</p>"
-        }
-        let scene = WitnessScene(first, in: self.report.history)
-        if let scene { content += self.explanation(scene) }
-        content += "</div>"
-        if let scene { content += self.picture(scene) }
-        content += "</div>"
-        if let scene { content += self.witnessTable(scene) }
-        if first.kind == .exclusive { content += self.exclusivityWitness() }
-        if findings.count > 1 {
-            let others = findings.dropFirst().prefix(20)
-                .map { "<p>\(Self.text($0.name)): \(Self.text($0.explanation))</p>" }.joined()
-            let omitted = findings.count - 1 - min(20, findings.count - 1)
-            let more =
-                omitted > 0 ? "<p>… and \(Figures.count(omitted)) more in verdict.json.</p>" : ""
-            content +=
-                "<div class=\"panel\"><details><summary>Other violations"
-                + "<span>\(Figures.count(findings.count - 1))</span></summary>"
-                + "<div class=\"in\">\(others)\(more)</div></details></div>"
-        }
-        return Self.section("violation", "First violation", lead: "", content)
+    func violationSection(isLive: Bool = false) -> Section? {
+        guard let first = self.outcome.violations.first else { return nil }
+        let scene = WitnessScene(first, in: self.history)
+        let story = """
+            <div class="panel"><div class="story"><p>\(HTMLPage.text(isLive ? first.sentence : first.name))</p>\
+            <p class="soft">\(HTMLPage.text(first.detail))</p>\(scene.map(self.explanation) ?? "")</div>\
+            \(scene.map(self.picture) ?? "")</div>
+            """
+        let actions = first.kind == .exclusive ? self.exclusivityWitness : []
+        let others = self.outcome.violations.dropFirst().map { [$0.name, $0.explanation] }
+        return Section(
+            "violation",
+            "First violation",
+            .markup(story),
+            .table(self.table(ofWitness: scene?.witness ?? [])),
+            .table(self.table(of: actions.reversed().map(\.claim) + actions.map(\.act))),
+            .table(Table(["Other violation", "Evidence"], texts: others))
+        )
     }
 
     /// The witness in two layouts, of which the style sheet shows the one that fits the screen.
@@ -97,7 +89,7 @@ extension HTMLReport {
             : ""
         let charts = WitnessDrawing.Layout.allCases.map { layout in
             "<div class=\"chart witness \(layout.rawValue)\">"
-                + "\(WitnessDrawing.draw(self.report, scene, layout))</div>"
+                + "\(WitnessDrawing.draw(self, scene, layout))</div>"
         }
         return """
             \(charts.joined(separator: "\n"))
@@ -111,7 +103,7 @@ extension HTMLReport {
 
     /// What the witness proves, told from its intervals and revisions.
     private func explanation(_ scene: WitnessScene) -> String {
-        let history = self.report.history
+        let history = self.history
         guard scene.witness.count == 2 else { return "" }
         let one = history.operations[scene.witness[0]]
         let other = history.operations[scene.witness[1]]
@@ -129,18 +121,18 @@ extension HTMLReport {
             text += "revision \(late.revision), which is "
             text += "\(Figures.quantity(Int(early.revision - late.revision), "revision")) older."
         }
-        return "<p>\(Self.text(text))</p>\(self.circumstances(early, late))"
+        return "<p>\(HTMLPage.text(text))</p>\(self.circumstances(early, late))"
     }
 
     /// Who answered, and what was broken meanwhile.
     private func circumstances(_ early: Operation, _ late: Operation) -> String {
-        let active = self.report.faults
+        let active = self.faults
             .filter { $0.effectiveStart != nil }
-            .filter { $0.window(until: self.report.duration).overlaps(early.call..<(late.ret + 1)) }
-            .prefix(4).map { "#\(self.report.number(of: $0)) \($0.title)" }
+            .filter { $0.window(until: self.duration).overlaps(early.call..<(late.ret + 1)) }
+            .prefix(4).map { "#\(self.number(of: $0)) \($0.title)" }
         var parts: [String] = []
         if early.member >= 0, late.member >= 0 {
-            let members = self.report.history.members
+            let members = self.history.members
             func who(_ operation: Operation) -> String {
                 members[Int(operation.member)]
                     + (operation.term > 0 ? " (term \(operation.term))" : "")
@@ -155,50 +147,34 @@ extension HTMLReport {
             parts.append(last)
         }
         if parts.isEmpty { return "" }
-        return "<p>\(Self.text(parts.joined(separator: " ")))</p>"
+        return "<p>\(HTMLPage.text(parts.joined(separator: " ")))</p>"
     }
 
     private func lastFault(before time: Int64) -> String? {
-        let ended = self.report.faults.filter { ($0.effectiveEnd ?? .max) <= time }
+        let ended = self.faults.filter { ($0.effectiveEnd ?? .max) <= time }
         guard let last = ended.max(by: { ($0.effectiveEnd ?? 0) < ($1.effectiveEnd ?? 0) }),
             let end = last.effectiveEnd
         else { return nil }
-        return "The previous fault, #\(self.report.number(of: last)) \(last.title), ended "
+        return "The previous fault, #\(self.number(of: last)) \(last.title), ended "
             + "\(SpanText.rounded(time - end)) earlier."
     }
 
-    private func witnessTable(_ scene: WitnessScene) -> String {
-        let history = self.report.history
-        let text = OperationText(history: history)
-        let rows = scene.witness.enumerated().map { position, id in
-            let operation = history.operations[id]
-            let end =
-                operation.ret == .max ? "never" : self.report.clock.preciseMoment(operation.ret)
-            return """
-                <tr><th scope="row" class="letter">\(WitnessDrawing.letter(position))</th>\
-                <td class="num">\(id)</td><td class="nw">\(Self.text(text.route(operation)))</td>\
-                <td class="nw">\(self.report.clock.preciseMoment(operation.call))\
-                <small>returned \(end)</small></td><td class="mid">\(Self.text(text.request(operation)))</td>\
-                <td class="mid">\(Self.text(text.answer(operation)))</td>\
-                <td class="num">\(operation.term)</td></tr>
-                """
+    private func table(ofWitness witness: [OperationID]) -> Table {
+        let text = OperationText(history: self.history)
+        let rows = witness.enumerated().map { position, id -> [Cell] in
+            let operation = self.history.operations[id]
+            let end = operation.ret == .max ? "never" : self.clock.preciseMoment(operation.ret)
+            return [
+                Cell(WitnessDrawing.letter(position), .head, .letter), Cell("\(id)", .num),
+                Cell(text.route(operation), .nw),
+                Cell(self.clock.preciseMoment(operation.call), .nw, notes: ["returned \(end)"]),
+                Cell(text.request(operation), .mid), Cell(text.answer(operation), .mid),
+                Cell("\(operation.term)", .num),
+            ]
         }
-        let heads = [
-            ("Witness", ""), ("Operation", "num"), ("Route", ""), ("Called", ""), ("Request", ""),
-            ("Response", ""), ("Term", "num"),
-        ]
-        return Self.table("Witness operations", heads, rows)
-            .replacingFirst("class=\"panel\"", with: "class=\"panel\" style=\"margin-top:10px\"")
-    }
-}
-
-extension String {
-    fileprivate func replacingFirst(_ part: String, with other: String) -> String {
-        guard let range = self.firstRange(of: part) else { return self }
-        return self.replacingCharacters(range, other)
-    }
-
-    private func replacingCharacters(_ range: Range<String.Index>, _ other: String) -> String {
-        String(self[..<range.lowerBound]) + other + String(self[range.upperBound...])
+        return Table(
+            heads: ["Witness", "Operation", "Route", "Called", "Request", "Response", "Term"],
+            rows: rows
+        )
     }
 }

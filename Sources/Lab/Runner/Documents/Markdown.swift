@@ -1,0 +1,81 @@
+import TerminalText
+import Verdicts
+
+/// `summary.md`, for terminals and for the step summaries of CI systems.
+///
+/// Headings start at the third level, because a step summary is a part of another page.
+package enum Markdown {
+    package static func text(of document: Document) -> String {
+        let sign = document.status == .holds ? "✔" : document.status == .violated ? "✘" : "?"
+        // Code ends where a line is not indented.
+        let command = document.rerunCommand.split(whereSeparator: \.isNewline).map { "    \($0)" }
+        let configuration = Section("", "Configuration", .facts(document.settings))
+        let sections =
+            [Section("", "Figures", .facts(document.figures)), configuration].compactMap(\.self)
+            + document.sections
+        let parts =
+            [
+                "### \(sign) \(document.status.word): \(Self.escape(document.headline))",
+                command.joined(separator: "\n"),
+            ]
+            + document.paragraphs.map(Self.paragraph)
+            + sections.filter { !$0.isOnlyInPage }.flatMap(Self.parts)
+        return parts.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
+    }
+
+    private static func parts(of section: Section) -> [String] {
+        let parts = section.blocks.flatMap { block -> [String] in
+            switch block {
+            case .paragraphs(let texts): texts.map(Self.paragraph)
+            case .list(let texts): [texts.map { "- \(Self.paragraph($0))" }.joined(separator: "\n")]
+            case .facts(let facts):
+                [Self.table(["", "", ""], facts.map { [$0.name, $0.value, $0.note] })]
+            case .table(let table):
+                [
+                    Self.table(
+                        table.heads.map { $0.lowercased() } + table.names,
+                        table.rows.map { $0.map(\.plainText) }
+                    )
+                ]
+            case .caption(let text): [Self.paragraph(text)]
+            case .markup: []
+            }
+        }
+        return parts.isEmpty ? [] : ["### \(Self.escape(section.title))"] + parts
+    }
+
+    /// A table whose columns line up in a terminal too.
+    private static func table(_ heads: [String], _ rows: [[String]]) -> String {
+        var lines = TextTable.padded(([heads] + rows).map { $0.map(Self.escape) }, widthMin: 3)
+        lines.insert(lines[0].map { String(repeating: "-", count: $0.count) }, at: 1)
+        return lines.map { "| \($0.joined(separator: " | ")) |" }.joined(separator: "\n")
+    }
+
+    /// Text that stays text: no table cell, tag, link, emphasis or code, and no line of its own.
+    private static func escape(_ text: String) -> String {
+        var escaped = ""
+        for scalar in text.unicodeScalars {
+            switch scalar {
+            case "\\", "`", "*", "_", "[", "~", "|": escaped += "\\\(scalar)"
+            case "<": escaped += "&lt;"
+            case "&": escaped += "&amp;"
+            case "\n", "\r", "\t": escaped += " "
+            case "\u{0}"..<"\u{20}", "\u{7F}": escaped += "\u{FFFD}"
+            default: escaped.unicodeScalars.append(scalar)
+            }
+        }
+        // GitHub makes links of addresses that nobody marked as such.
+        return escaped.replacing("://", with: "\\://").replacing("www.", with: "www\\.")
+    }
+
+    /// The same where a line begins: no heading, list, quotation or rule.
+    private static func paragraph(_ text: String) -> String {
+        let line = Self.escape(text).drop { $0 == " " }
+        let digits = line.prefix { $0.isASCII && $0.isNumber }
+        let rest = line.dropFirst(digits.count)
+        guard let mark = rest.first, (digits.isEmpty ? "#>+-" : ".)").contains(mark) else {
+            return String(line)
+        }
+        return "\(digits)\\\(rest)"
+    }
+}

@@ -1,0 +1,146 @@
+import Documents
+import Faults
+import Histories
+import Verdicts
+
+extension OutageWords {
+    var section: Section? {
+        let outages = self.report.clusterOutages
+        let times = outages.flatMap {
+            [$0.writeOutage, $0.readOutage, $0.writeDowntime, $0.readDowntime].map { $0?.gap } + [
+                $0.recovery
+            ]
+        }
+        let longest = max(1, times.compactMap(\.self).max() ?? 1)
+        let hasCatchUps = self.hasCatchUps
+        let rows = outages.map { row -> [Cell] in
+            let fault = self.report.faults[row.fault]
+            let (effective, requested) = (
+                self.effective(fault),
+                self.report.clock.window(fault.requestedStart, fault.requestedEnd)
+            )
+            var title = Cell(fault.rowTitle, zoomingTo: row)
+            title.notes = [Self.problem(fault)].compactMap(\.self)
+            let errors = self.errors(row)
+            let first = [
+                Cell("\(self.report.number(of: fault))", .num), title,
+                Cell(
+                    effective,
+                    .nw,
+                    notes: requested == effective ? [] : ["requested \(requested)"]
+                ), Cell(self.newLeader(row)),
+            ]
+            return first + (hasCatchUps ? [Cell(self.catchUp(row))] : []) + [
+                self.cell(.write, row, longest), self.cell(.read, row, longest),
+                Cell(self.recovery(row), .nw),
+                Cell("\(row.termsBurnt)", .num),
+                Cell(errors[0], .long, .soft, notes: Array(errors.dropFirst())),
+            ]
+        }
+        let heads =
+            ["#", self.report.outageSubject, "Effective", "New leader"]
+            + (hasCatchUps ? ["Catch-up"] : [])
+            + ["Write outage", "Read outage", "Recovery", "New terms", "Errors"]
+        let catchUp =
+            " Catch-up is the time from the end of the fault, or from a member's start in a cluster operation,"
+            + " until the member has applied the leader's commit index."
+        return Section(
+            "outages",
+            self.report.outageTitle,
+            lead:
+                "An outage is a period in which clients waited and no write, or no linearizable read, was "
+                + "acknowledged. Each outage and election belongs to one fault at most, and a row shows its longest. "
+                + "Time without a quorum counts against no limit. Recovery is the time from the end of the fault "
+                + "until throughput is at least half of normal and every targeted member responds."
+                + (hasCatchUps ? catchUp : ""),
+            .table(Table(heads: heads, rows: rows)),
+            .caption(self.report.outageNotes.joined(separator: " "))
+        )
+    }
+
+    /// A length, in the page with a bar that compares it with the longest of the table.
+    private func cell(_ kind: OperationClass, _ row: FaultOutage, _ longest: Int64) -> Cell {
+        let (outage, downtime) = row.figures(of: kind)
+        let lines = self.gap(in: kind, of: row)
+        guard let gap = (downtime ?? outage)?.gap, gap > 0, !row.areOutagesCutShort else {
+            return Cell(lines[0], .nw, .soft)
+        }
+        // Only a benchmark notices less than a tenth of a second.
+        let share = Figures.fixed(Double(gap) / Double(longest) * 100, 1)
+        let meter =
+            gap < 100_000_000 ? "" : "<span class=\"meter\" style=\"width:\(share)%\"></span>"
+        return Cell(
+            lines[0],
+            .nw,
+            notes: Array(lines.dropFirst()),
+            markup: HTMLPage.text(lines[0]) + meter
+        )
+    }
+
+    /// The columns that fit a terminal.
+    var briefSection: Section? {
+        let heads = [
+            self.report.outageSubject, "New leader", "Write outage", "Read outage", "Recovery",
+        ]
+        return Section(
+            "outages",
+            self.report.outageTitle,
+            .table(Table(heads, texts: self.report.clusterOutages.flatMap(self.rows)))
+        )
+    }
+
+    /// One row, and a second with the time without a quorum or the outages after a restore.
+    private func rows(_ row: FaultOutage) -> [[String]] {
+        let fault = self.report.faults[row.fault]
+        let title = fault.shortTitle + (OutageWords.problem(fault).map { " (\($0))" } ?? "")
+        let gaps = [OperationClass.write, .read].map { kind in
+            let (outage, downtime) = row.figures(of: kind)
+            let isWord = row.areOutagesCutShort || (downtime ?? outage)?.gap == 0
+            return isWord ? self.gap(in: kind, of: row)[0] : self.length(downtime ?? outage)
+        }
+        let first =
+            [title, self.newLeader(row)] + gaps + [row.recovery.map(OutageWords.time) ?? "-"]
+        let outages = [row.writeOutage, row.readOutage]
+        if fault.isRestore {
+            return [first, ["… after the restore", ""] + outages.map(self.length) + [""]]
+        }
+        let parts = outages.map { $0?.withoutQuorum ?? 0 }
+        guard !row.areOutagesCutShort, parts != [0, 0] else { return [first] }
+        return [
+            first,
+            ["… without a quorum", self.uncounted(row)]
+                + parts.map { $0 == 0 ? "none" : self.span($0) } + [""],
+        ]
+    }
+
+    /// The part of an election that its time leaves out.
+    private func uncounted(_ row: FaultOutage) -> String {
+        guard case .changed(let counted, _, _) = row.leadership,
+            let whole = row.vacancy?.time.count,
+            whole > counted
+        else { return "" }
+        return "plus " + self.span(Int64(whole) - counted)
+    }
+
+    private func length(_ outage: Outage?) -> String {
+        guard let outage else { return "-" }
+        return outage.gap == 0 ? "none" : (outage.isClosed ? "" : "over ") + self.span(outage.gap)
+    }
+
+    private func span(_ nanoseconds: Int64) -> String {
+        SpanText.rounded(max(0, nanoseconds))
+    }
+}
+
+extension Cell {
+    /// The head of a fault's row, which in the page zooms the timeline to the fault.
+    init(_ title: String, zoomingTo row: FaultOutage) {
+        let margin = max(500_000_000, Int64(row.window.count) / 2)
+        let span = "\(row.window.lowerBound - margin),\(row.window.upperBound + margin)"
+        self.init(
+            title,
+            .head,
+            markup: "<a href=\"#timeline\" data-zoom=\"\(span)\">\(HTMLPage.text(title))</a>"
+        )
+    }
+}

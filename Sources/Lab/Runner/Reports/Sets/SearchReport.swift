@@ -1,0 +1,72 @@
+import Documents
+import Verdicts
+
+/// The report of `tern explore`.
+struct SearchReport: SetResult {
+    let set: RunSet
+    /// Those without a known issue come first.
+    private let findings: [SearchFinding]
+
+    init(set: RunSet, findings: [SearchFinding]) {
+        self.set = set
+        self.findings = findings.filter { $0.issue == nil } + findings.filter { $0.issue != nil }
+    }
+
+    /// A search tolerates one inconclusive run in ten, and a hang is a finding without a violation.
+    var status: RunStatus {
+        let runs = self.set.runs
+        if runs.contains(where: { $0.verdict == .violated }) { return .violated }
+        let isDecided =
+            self.set.isComplete && runs.count { $0.verdict == .inconclusive } * 10 <= runs.count
+        return isDecided && self.findings.isEmpty ? .holds : .inconclusive
+    }
+
+    var reasons: [String] {
+        let known = self.findings.count { $0.issue != nil }
+        let found =
+            self.findings.isEmpty
+            ? "The search has no finding."
+            : "The search has \(Figures.quantity(self.findings.count, "distinct finding")), \(known) with the symptom of a known issue."
+        return [found] + (self.set.planned > self.set.runs.count ? ["It is unfinished."] : []) + [
+            self.set.tally
+        ]
+    }
+
+    var table: [String] { [] }
+    var paragraphs: [String] { self.set.notes }
+
+    var remarks: [String] {
+        let undecided = self.set.runs.filter { $0.verdict == .inconclusive }.prefix(5).map {
+            ($0.directory.map { "\($0): " } ?? "") + $0.sentence
+        }
+        return self.findings.flatMap {
+            [$0.title, "  \($0.sentence)", "  \($0.counts)", "  \($0.directory)"]
+        } + self.set.notes + undecided
+    }
+
+    var sections: [Section?] {
+        let rows = self.findings.map {
+            [
+                Cell($0.title, linkingTo: "\($0.directory)/report.html"), Cell($0.sentence),
+                Cell($0.counts), Cell($0.directory),
+            ]
+        }
+        return [
+            Section(
+                "findings",
+                "Findings",
+                .table(Table(heads: ["Symptom", "First violation", "Runs", "Folder"], rows: rows))
+            )
+        ]
+    }
+
+    var testSuites: [(String, [(String, JUnitDocument.Result)])] {
+        let cases = self.findings.map {
+            (
+                $0.title,
+                JUnitDocument.Result(.violated, "\($0.sentence) \($0.counts) See \($0.directory).")
+            )
+        }
+        return [("findings", cases.isEmpty ? [("search", .init(self.status, self.reason))] : cases)]
+    }
+}
