@@ -560,6 +560,10 @@ let package = Package(
             ]
         ),
         tests(
+            "Lab/Runner/RunSetsTests",
+            ["Checkers", "Faults", "Histories", "RunSets", "Verdicts"]
+        ),
+        tests(
             "Lab/Runner/RunsTests",
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Disks",

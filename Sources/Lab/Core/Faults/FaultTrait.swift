@@ -1,6 +1,6 @@
 /// A consequence of a kind of fault that code outside its definition and its driver depends on.
 package enum FaultTrait: Sendable {
-    /// It stops members and starts them again by itself. A member that refuses to start then is no crash.
+    /// It stops members and starts them again by itself.
     case restartsMembers
     /// It freezes processes, so they answer nothing and may resume.
     case freezes

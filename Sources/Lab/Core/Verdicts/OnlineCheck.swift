@@ -55,17 +55,17 @@ package struct OnlineCheck: Sendable {
                 && FaultStateEvent(event)?.record.isRestore == true
     }
 
-    /// Checks what `checkOrder` leaves out, at a cost that grows with the whole history.
-    ///
-    /// Those are watches, leases and permissions. Beside other clients, `checkOrder` also finds some violations
-    /// only every few thousand operations.
-    package func judge(_ history: History) -> CheckOutcome {
-        let isWanted =
-            self.expectations.watch && !history.watches.isEmpty
+    /// Whether it has watches, leases or permissions, which `checkOrder` leaves out.
+    package func needsJudgement(_ history: History) -> Bool {
+        self.expectations.watch && !history.watches.isEmpty
             || self.expectations.lease && !history.leaseCalls.isEmpty
-            || self.expectations.users && history.hasUsers || history.hasForeignWrites
-        return isWanted
-            ? Judgement(of: history, held: self.expectations, effort: .brief).outcome
-            : CheckOutcome()
+            || self.expectations.users && history.hasUsers
+    }
+
+    /// Checks everything, at a cost that grows with the whole history.
+    ///
+    /// Beside other clients, `checkOrder` finds some violations only every few thousand operations.
+    package func judge(_ history: History) -> CheckOutcome {
+        Judgement(of: history, held: self.expectations, effort: .brief).outcome
     }
 }

@@ -7,7 +7,7 @@ import Runs
 import Supervision
 import Verdicts
 
-/// Tells the online check of the board's workload how much of the history belongs to the board's cluster.
+/// The online check of the board's workload, which ends at a restore or when another cluster takes over the ports.
 actor BoardCheck {
     private let session: RunSession
     private let client: ControlClient
@@ -30,20 +30,27 @@ actor BoardCheck {
         let board = self.session.board
         var sweeper = RunSweeper(
             path: self.session.directory.history,
-            held: self.session.experiment.held
-        ) { await self.confirmed($0) }
+            held: self.session.experiment.held,
+            isOnlyCheck: true
+        ) {
+            await self.confirmed($0)
+        }
         do {
-            let violation = try await sweeper.run { board.checked(until: $0, doubt: $1?.sentence) }
+            let violation = try await sweeper.run { time, doubt in
+                if await self.confirm() {
+                    board.checked(until: time, doubt: doubt?.sentence)
+                }
+            }
             if let violation { return board.violated(violation) }
             self.hasLoadEnded = true
             // The cancellation must not end the requests to the supervisor.
-            let last = try await Task { [sweeper] in
+            let (last, doubt) = try await Task { [sweeper] in
                 var sweeper = sweeper
-                return try await sweeper.finish()
+                return (try await sweeper.finish(), sweeper.doubt)
             }.value
-            last.violation.map(board.violated)
+            last.map(board.violated)
             if board.snapshot.checkProblem == nil {
-                board.checked(until: self.confirmedUntil, doubt: last.doubt?.sentence)
+                board.checked(until: self.confirmedUntil, doubt: doubt?.sentence)
             }
         } catch {
             board.stopChecking("\(error)")
@@ -51,23 +58,37 @@ actor BoardCheck {
         }
     }
 
+    /// Whether the cluster is still the same, and was not restored.
+    private func confirm() async -> Bool {
+        let now = self.session.recorder.clock.now
+        guard let faults = await self.faults(), self.allowsCheck(faults) else { return false }
+        self.confirmedUntil = now
+        return true
+    }
+
     private func confirmed(_ history: History) async -> History? {
-        let (board, clock) = (self.session.board, self.session.recorder.clock)
-        let now = clock.now
         // Asked afterwards, the supervisor knows every restore that may have affected this history.
-        let faults = await self.faults()
-        guard faults != nil || self.hasLoadEnded else { return nil }
-        // Its events arrive in order, so every restore before the last of them is known too.
-        let lastEvent = history.events(of: MemberStateEvent.self).last?.time ?? .min
-        self.confirmedUntil = max(self.confirmedUntil, faults == nil ? lastEvent : now)
-        // The backup may be older than the history, so nothing tells which writes a restore keeps.
-        let known = (faults ?? board.snapshot.faults).filter { !self.failedEarlier.contains($0.id) }
-        guard !known.contains(where: { $0.isRestore && $0.end ?? .max > clock.origin }) else {
-            board.stopChecking("a restore ended the workload; switch it on again")
-            board.stopLoad()
+        if await self.confirm() { return history }
+        let board = self.session.board.snapshot
+        guard self.hasLoadEnded, board.checkProblem == nil, self.allowsCheck(board.faults) else {
             return nil
         }
-        return faults == nil ? history.asKnown(at: self.confirmedUntil) : history
+        // Its events arrive in order, so every restore before the last of them is known too.
+        let lastEvent = history.events(of: MemberStateEvent.self).last?.time ?? .min
+        self.confirmedUntil = max(self.confirmedUntil, lastEvent)
+        return history.asKnown(at: self.confirmedUntil)
+    }
+
+    /// Ends the workload at a restore, whose backup may be older than the history.
+    private func allowsCheck(_ faults: [FaultRecord]) -> Bool {
+        let origin = self.session.recorder.clock.origin
+        let isRestored = faults.contains {
+            $0.isRestore && !self.failedEarlier.contains($0.id) && ($0.end ?? .max) > origin
+        }
+        guard isRestored else { return true }
+        self.session.board.stopChecking("a restore ended the workload; switch it on again")
+        self.session.board.stopLoad()
+        return false
     }
 
     /// Nil unless the recording's own supervisor answers.

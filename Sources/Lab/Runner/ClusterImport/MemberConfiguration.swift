@@ -17,7 +17,7 @@ struct MemberConfiguration {
         var position: SourcePosition
     }
 
-    package private(set) var settings: [Setting] = []
+    private(set) var settings: [Setting] = []
     /// All variables, of which the last of a name counts.
     private(set) var variables: [EnvironmentVariable] = []
     /// The etcd version in a pod's image tag.

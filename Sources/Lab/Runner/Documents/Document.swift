@@ -1,6 +1,6 @@
 package import Verdicts
 
-/// The report of a run or of a set, as the terminal, Markdown and HTML render it.
+/// The report of a run or of a set, which Markdown and HTML render; the terminal shows some sections.
 ///
 /// All text is plain, and each renderer escapes it. Only values named `markup` are HTML, for the page alone.
 package struct Document {
@@ -99,26 +99,25 @@ package struct Fact {
 }
 
 package struct Table {
+    /// The place of the rows that a renderer leaves out.
+    static let fullData = "the JSON files in this directory"
+
     package var heads: [String]
     /// The names of members or variants that head further columns, and keep their case.
     let names: [String]
     package var rows: [[Cell]]
     let pageRowsMax: Int
-    /// The files with the rows that the page leaves out.
-    let source: String
 
     package init(
         heads: [String],
         names: [String] = [],
         rows: [[Cell]],
-        pageRowsMax: Int = HTMLPage.rowLimit,
-        source: String = "verdict.json and history.jsonl"
+        pageRowsMax: Int = HTMLPage.rowLimit
     ) {
         self.heads = heads
         self.names = names
         self.rows = rows
         self.pageRowsMax = pageRowsMax
-        self.source = source
     }
 
     package init(_ heads: [String], names: [String] = [], texts: [[String]]) {

@@ -63,7 +63,7 @@ package enum HTMLPage {
             document.paragraphs.prefix(Self.rowLimit).map { Self.text($0) }
             + (hasWitness ? ["<a href=\"#violation\">See the witness.</a>"] : [])
         let settings = document.settings.map {
-            "<div><dt>\($0.name)</dt> <dd>\(Self.text($0.note.isEmpty ? $0.value : "\($0.value) (\($0.note))"))</dd></div>"
+            "<div><dt>\(Self.text($0.name))</dt> <dd>\(Self.text($0.note.isEmpty ? $0.value : "\($0.value) (\($0.note))"))</dd></div>"
         }
         return """
             <header class="panel verdict \(document.status.rawValue)">
@@ -122,7 +122,7 @@ package enum HTMLPage {
             <div class="panel"><div class="scroll" tabindex="0" role="region" aria-label="\(Self.text(label))">\
             <table style="\(names.joined(separator: ";"))"><thead><tr>\(cells.joined())</tr></thead><tbody>
             \(rows.joined(separator: "\n"))
-            </tbody></table></div>\(Self.omission(table.rows.count - rows.count, "row", see: table.source))</div>
+            </tbody></table></div>\(Self.omission(table.rows.count - rows.count, "row", see: Table.fullData))</div>
             """
     }
 

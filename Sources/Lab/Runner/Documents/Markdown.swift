@@ -30,18 +30,21 @@ package enum Markdown {
             case .list(let texts): [texts.map { "- \(Self.paragraph($0))" }.joined(separator: "\n")]
             case .facts(let facts):
                 [Self.table(["", "", ""], facts.map { [$0.name, $0.value, $0.note] })]
-            case .table(let table):
-                [
-                    Self.table(
-                        table.heads.map { $0.lowercased() } + table.names,
-                        table.rows.map { $0.map(\.plainText) }
-                    )
-                ]
+            case .table(let table): Self.parts(of: table)
             case .caption(let text): [Self.paragraph(text)]
             case .markup: []
             }
         }
         return parts.isEmpty ? [] : ["### \(Self.escape(section.title))"] + parts
+    }
+
+    /// The size of a step summary is limited.
+    private static func parts(of table: Table) -> [String] {
+        let rows = table.rows.prefix(HTMLPage.rowLimit).map { $0.map(\.plainText) }
+        let omitted = table.rows.count - rows.count
+        return [Self.table(table.heads.map { $0.lowercased() } + table.names, rows)]
+            + (omitted > 0
+                ? ["\(Figures.quantity(omitted, "more row")) omitted. See \(Table.fullData)."] : [])
     }
 
     /// A table whose columns line up in a terminal too.

@@ -25,6 +25,10 @@ enum VerdictJSON {
             ("expectations", .array(report.expectations.map(Self.expectation))),
             ("violations", .array(report.outcome.violations.map { Self.finding($0, report) })),
             ("undecided", .strings(report.outcome.undecided.map(\.sentence))),
+            (
+                "undecidedReasons",
+                .strings(report.judgement.undecided.map(\.reason.rawValue).distinct)
+            ),
             ("faults", .array(report.outages.map { Self.fault($0, report) })),
             (
                 "restores",

@@ -217,7 +217,10 @@ import Verdicts
         set.planned = 11
         let report = SetReport(set)
         #expect(report.status == .inconclusive)
-        #expect(try !report.text(as: .junit).contains("<b>"))
+        #expect(
+            try !report.text(as: .junit).contains("<b>")
+                && !report.text(as: .markdown).contains("<b>")
+        )
         #expect(try !report.text(as: .html).components(separatedBy: "</main>")[0].contains("<b>"))
     }
 

@@ -43,10 +43,7 @@ extension FaultInjector {
         self.fault(fault.id)?.holds(member) != true
             || self.records.contains { other in
                 let restarts =
-                    other.fault.keepsDown
-                    || other.fault.has(.discardsData) || other.fault.has(.changesVersion)
-                    || [.restart, .add]
-                        .contains(other.fault.kind)
+                    other.fault.keepsDown || other.fault.has(.restartsMembers)
                 return restarts && other.id != fault.id && other.resolved.contains(member)
                     && other.end ?? .max >= fault.record.requestedStart
             }

@@ -109,7 +109,7 @@ extension Experiment {
             } catch { throw UnfitExperiment(description: "\(self.name): \(error)") }
         }
         // Only a downgrade can leave out both.
-        if !stores.isEmpty, stores.allSatisfy({ $0.kind == nil && $0.binary == nil }),
+        if let first = stores.first, first.kind == nil, first.binary == nil,
             cluster.stores.contains(where: { !$0.kind.has(.emulatesOlderVersions) })
         {
             throw UnfitExperiment(

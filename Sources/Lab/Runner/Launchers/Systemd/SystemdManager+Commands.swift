@@ -94,12 +94,15 @@ extension SystemdManager {
         let tracker = try self.tracker(of: unit)
         guard tracker.isSuspended || tracker.isStoppedExternally else { return }
         try await self.signal(unit, SIGCONT)
-        self.update(unit) { $0.isSuspended = false }
+        self.update(unit) {
+            $0.isSuspended = false
+            $0.isStoppedExternally = false
+        }
     }
 
     private func signal(_ unit: String, _ number: Int32, whom: String = "all") async throws {
-        self.pendingSignals += 1
-        defer { self.pendingSignals -= 1 }
+        self.signals.begun += 1
+        defer { self.signals.finished += 1 }
         try await self.call("KillUnit", .text(unit), .text(whom), .number(Int64(number)))
     }
 }

@@ -28,8 +28,8 @@ actor SystemdManager {
     private var units: [String: UnitTracker] = [:]
     /// The units whose first properties have not arrived yet.
     private var unseen: Set<String> = []
-    /// The number of the lab's signals whose effect the trackers do not show yet.
-    var pendingSignals = 0
+    /// The number of signals that the lab has sent.
+    var signals = (begun: 0, finished: 0)
 
     init(_ shell: HostShell, report: @escaping @Sendable (MemberEvent) -> Void) {
         self.shell = shell
@@ -59,23 +59,32 @@ actor SystemdManager {
 
     /// Reports a member as paused while a signal from outside the lab has stopped it.
     private func watchForExternalStops() async {
-        guard self.isConnected, var processes = try? await StoppedProcesses(on: self.shell) else {
-            return
+        // The shell may end before the connection does.
+        repeat {
+            guard self.isConnected, var processes = try? await StoppedProcesses(on: self.shell)
+            else { continue }
+            while (try? await Task.sleep(for: .milliseconds(50))) != nil,
+                await self.noteExternalStops(&processes)
+            {}
+            processes.end()
+        } while (try? await Task.sleep(for: .seconds(1))) != nil
+    }
+
+    /// Returns false if the shell has ended.
+    private func noteExternalStops(_ processes: inout StoppedProcesses) async -> Bool {
+        let asked = self.units.compactMapValues { $0.isSuspended ? nil : $0.process?.pid }
+        let finished = self.signals.finished
+        guard let stopped = await processes.among(Array(asked.values)) else { return false }
+        // The answer may show a signal of the lab.
+        guard self.signals.begun == finished else { return true }
+        for (unit, pid) in asked {
+            let isStopped = stopped.contains(pid)
+            guard let tracker = self.units[unit], tracker.process?.pid == pid,
+                tracker.isStoppedExternally != isStopped
+            else { continue }
+            self.update(unit) { $0.isStoppedExternally = isStopped }
         }
-        defer { processes.end() }
-        while (try? await Task.sleep(for: .milliseconds(50))) != nil {
-            let asked = self.units.compactMapValues { $0.isSuspended ? nil : $0.process?.pid }
-            guard let stopped = await processes.among(Array(asked.values)) else { return }
-            guard self.pendingSignals == 0 else { continue }
-            for (unit, pid) in asked {
-                let isStopped = stopped.contains(pid)
-                guard let tracker = self.units[unit], tracker.process?.pid == pid,
-                    !tracker.isSuspended,
-                    tracker.isStoppedExternally != isStopped
-                else { continue }
-                self.update(unit) { $0.isStoppedExternally = isStopped }
-            }
-        }
+        return true
     }
 
     func disconnect() {

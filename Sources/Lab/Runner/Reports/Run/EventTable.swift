@@ -6,6 +6,8 @@ import Verdicts
 
 /// The table with which a report opens: one row for each fault and operation.
 struct EventTable {
+    /// The most events above the timeline.
+    private static let rowsMax = 30
     private static let caption =
         "Full redundancy is the time from the heal, or from the start of a restart or an operation, until the"
         + " affected voters have caught up. The time to a new leader leaves out time without a quorum."
@@ -20,9 +22,7 @@ struct EventTable {
                 return [Cell("\(row.fault + 1)", .num), Cell(texts[0], zoomingTo: row)]
                     + texts.dropFirst().map { Cell($0) }
             }
-            + self.report.assessment.notRun.map {
-                ["", $0.step, "not run: \($0.reason)", "-", "-", "-"].map { Cell($0, .soft) }
-            }
+        let notRun = self.report.assessment.notRun.map { [$0.step, "not run: \($0.reason)"] }
         let heads = ["#", "Event", "Clients saw", "New leader", "Full redundancy", "Writes lost"]
         let caption = [self.report.timesNote, Self.caption].compactMap(\.self).joined(
             separator: " "
@@ -30,7 +30,8 @@ struct EventTable {
         return Section(
             "events",
             "Events",
-            .table(Table(heads: heads, rows: rows, pageRowsMax: 30)),
+            .table(Table(heads: heads, rows: rows, pageRowsMax: Self.rowsMax)),
+            .table(Table(["Event", "Reason"], texts: notRun)),
             .caption(caption)
         )
     }

@@ -5,29 +5,42 @@ import Histories
 import Verdicts
 
 extension RunReport {
-    var document: Document {
-        let sections =
-            [
-                self.findingsSection, EventTable(report: self).section, self.timelineSection(),
-                self.violationSection(),
-            ]
-            + [self.doubtsSection, self.expectationsSection(), OutageWords(report: self).section]
-            + self.figureSections
-            + self.restores.prefix(20).enumerated().map { $1.section(number: $0 + 1) }
-            + [
-                Section("run", "Run", .facts(ReportFacts.facts(of: self))), self.programSection,
-                self.messagesSection,
-            ]
-            + [self.coverageSection, self.probesSection, self.errorsSection] + self.fileSections
+    private static let restoresMax = 20
+    /// The most probes of one phase that the page shows.
+    private static let probesMax = 6
+
+    /// Charts take most of the time, and only the page shows them.
+    func document(hasCharts: Bool) -> Document {
+        var sections = [self.findingsSection, EventTable(report: self).section]
+        sections += [
+            hasCharts ? self.timelineSection() : nil, self.violationSection(), self.doubtsSection,
+        ]
+        sections +=
+            [self.expectationsSection(), OutageWords(report: self).section] + self.figureSections
+        sections += self.restores.prefix(Self.restoresMax).enumerated().map {
+            $1.section(number: $0 + 1)
+        }
+        sections += [
+            Section("run", "Run", .facts(ReportFacts.facts(of: self))), self.programSection,
+        ]
+        sections += [
+            hasCharts ? self.messagesSection : nil, self.coverageSection, self.probesSection,
+        ]
+        sections += [self.errorsSection] + self.fileSections
         let names = [self.details.title, self.details.experiment, self.details.id].filter {
             !$0.isEmpty
         }.distinct
         let reasons = self.judgement.reasons
+        var paragraphs = [reasons.dropFirst().joined(separator: " "), self.judgement.evidence]
+        paragraphs += self.assessment.remarks.filter { $0 != Judgement.reportAdvice }
         // Without an outage table, its notes have no other place.
-        let paragraphs =
-            [reasons.dropFirst().joined(separator: " "), self.judgement.evidence]
-            + self.assessment.remarks.filter { $0 != Judgement.reportAdvice }
-            + (self.clusterOutages.isEmpty ? self.outageNotes : []) + [self.details.description]
+        if self.clusterOutages.isEmpty { paragraphs += self.outageNotes }
+        if self.restores.count > Self.restoresMax {
+            paragraphs.append(
+                "Only verdict.json has the restores after the first \(Self.restoresMax)."
+            )
+        }
+        paragraphs.append(self.details.description)
         let start =
             self.clock.origin == 0
             ? "the run."
@@ -150,12 +163,12 @@ extension RunReport {
         )
     }
 
-    /// At most six probes of one phase, those that observed something last.
+    /// The probes of one phase, those that passed last.
     private static func markup(of probes: [ProbeResult]) -> String {
         let sorted =
             probes.filter { !$0.passed } + probes.filter { $0.passed && !$0.wasAsked }
             + probes.filter { $0.passed && $0.wasAsked }
-        let lines = sorted.prefix(6).map { probe in
+        let lines = sorted.prefix(Self.probesMax).map { probe in
             let text = "\(HTMLPage.text(probe.name))<small>\(HTMLPage.text(probe.detail))</small>"
             guard probe.wasAsked || !probe.passed else {
                 return "<div class=\"probe\"><span class=\"soft\">\(text)</span></div>"
@@ -165,7 +178,8 @@ extension RunReport {
                 "<div class=\"probe \(status.rawValue)\">\(HTMLPage.sign(status))<span>\(probe.passed ? "" : "failed: ")\(text)</span></div>"
         }
         return lines.joined()
-            + (probes.count > 6 ? "<small>\(probes.count - 6) more in verdict.json</small>" : "")
+            + (probes.count > lines.count
+                ? "<small>\(probes.count - lines.count) more in verdict.json</small>" : "")
     }
 
     private var errorsSection: Section? {

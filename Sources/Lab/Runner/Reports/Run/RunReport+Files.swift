@@ -5,9 +5,11 @@ import Verdicts
 
 /// The sections of the page that quote the run's files.
 extension RunReport {
+    private static let membersMax = 15
+
     var fileSections: [Section?] {
         let details = self.details
-        let members = details.members.prefix(15).map { page in
+        let members = details.members.prefix(Self.membersMax).map { page in
             let rest =
                 page.logBytesOmitted == 0
                 ? "" : ", first \(Figures.bytes(page.logBytesOmitted)) omitted"
@@ -62,7 +64,7 @@ extension RunReport {
     var programSection: Section? {
         guard let command = self.history.program else { return nil }
         let logs = self.details.instances.map { page in
-            let tail = String(Self.log(of: page).suffix(HTMLPage.fileLimit / 4))
+            let tail = Self.log(of: page, limit: HTMLPage.fileLimit / 4)
             return HTMLPage.details(
                 page.name,
                 "the end of logs/\(page.name).log",
@@ -95,13 +97,13 @@ extension RunReport {
         .markup(markup.isEmpty ? "" : "<div class=\"panel\">\(markup)</div>")
     }
 
-    /// The last lines that fit the page, each cut to the page's limit.
-    private static func log(of page: MemberPage) -> String {
-        String(
-            page.logTail.map { $0.prefix(HTMLPage.textLimit) }.joined(separator: "\n").suffix(
-                HTMLPage.fileLimit / 2
-            )
-        )
+    /// The end of a log that fits the page, with a mark at each cut.
+    private static func log(of page: MemberPage, limit: Int = HTMLPage.fileLimit / 2) -> String {
+        let lines = page.logTail.map {
+            $0.count > HTMLPage.textLimit ? "\($0.prefix(HTMLPage.textLimit))… (truncated)" : $0
+        }
+        let text = lines.joined(separator: "\n")
+        return text.count > limit ? "(truncated) …\(text.suffix(limit))" : text
     }
 
     private func summary(_ page: MemberPage) -> String {

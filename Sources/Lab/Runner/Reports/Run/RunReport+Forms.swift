@@ -24,11 +24,11 @@ extension RunReport {
     package func text(as form: ReportForm) -> String {
         switch form {
         case .html:
-            var document = self.document
+            var document = self.document(hasCharts: true)
             document.timelineData = TimelineDrawing(self, isLive: false).data
             return HTMLPage.text(of: document)
         case .json: return VerdictJSON.text(self)
-        case .markdown: return Markdown.text(of: self.document)
+        case .markdown: return Markdown.text(of: self.document(hasCharts: false))
         case .junit: return JUnitXML.text(self)
         }
     }

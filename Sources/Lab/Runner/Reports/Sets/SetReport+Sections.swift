@@ -88,7 +88,7 @@ extension SetReport {
         return Section(
             "times",
             "Times",
-            .table(Table(heads: heads, rows: rows, source: RunSet.fileName)),
+            .table(Table(heads: heads, rows: rows)),
             .caption(caption)
         )
     }

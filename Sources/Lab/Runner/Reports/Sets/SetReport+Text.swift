@@ -86,13 +86,7 @@ extension SetReport {
                 [$0.name] + $0.expectations.map(\.line)
             }
         )
-        blocks.append(
-            self.set.runsByVerdict.filter {
-                $0.run.verdict != .holds || $0.run.remarks?.isEmpty == false
-            }.prefix(Self.linesMax).flatMap {
-                ["run \($0.number): \($0.run.sentence)"] + ($0.run.remarks ?? []).map { "  \($0)" }
-            }
-        )
+        blocks.append(self.set.notableRuns.flatMap { [$0[0]] + $0.dropFirst().map { "  \($0)" } })
         return Array(blocks.filter { !$0.isEmpty }.joined(separator: [""]))
     }
 

@@ -19,7 +19,7 @@ package struct SetRunner: Sendable {
     private static let soakLimits = (directories: 3, samples: 200)
 
     private struct Variant {
-        package var settings: [String] = []
+        var settings: [String] = []
         var options: RunPlan.Options
     }
 

@@ -6,7 +6,7 @@ import Basics
 package import ClusterModel
 import Faults
 import Foundation
-package import Histories
+import Histories
 import Platform
 import Reports
 package import Verdicts
@@ -27,7 +27,7 @@ package struct RunSession: Sendable {
         var store: String
         var security: String
         /// The header fields of the store flags.
-        package var settings: [LabEvent.Field] = []
+        var settings: [LabEvent.Field] = []
         /// The command that repeats the run.
         var command: String
         /// The key prefix of a run in a store that has other clients.
@@ -209,9 +209,8 @@ package struct RunSession: Sendable {
         // Asked after the file was read, the supervisor knows of every fault that has affected it.
         var sweeper = RunSweeper(path: self.directory.history, held: self.experiment.held) {
             history in
-            guard let supervisor else { return history }
-            let begun = try? await supervisor.faults().map(\.fault)
-            return begun.map(history.hasEvents) == true ? history : nil
+            let begun = try await supervisor?.faults().map(\.fault) ?? []
+            return history.hasEvents(of: begun) ? history : nil
         }
         do {
             let violation = try await sweeper.run { time, _ in self.board.checked(until: time) }

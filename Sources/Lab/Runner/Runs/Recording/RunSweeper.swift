@@ -7,68 +7,79 @@ package import Verdicts
 ///
 /// Reading the file keeps the checks off the recorder's path, and they judge what was written.
 package struct RunSweeper: Sendable {
-    /// Returns the part of a history that can be judged, after asking the supervisor; nil if none can be yet.
-    package typealias Confirmation = @Sendable (History) async -> History?
+    /// Asks the supervisor, and returns the part of a history whose faults are all known; nil if there is none yet.
+    package typealias Confirmation = @Sendable (History) async throws -> History?
 
     private static let pace = SideWork(pauseMin: .milliseconds(250))
 
     private var tail: HistoryTail
     private var check: OnlineCheck
+    private let expectations: Expectations
+    private let isOnlyCheck: Bool
     private let confirmed: Confirmation
     private var judgementDue = ContinuousClock.now
     /// The first open question of the last judgement of the whole history.
-    private var doubt: Undecided?
+    package private(set) var doubt: Undecided?
 
+    /// With `isOnlyCheck` no verdict follows, so the whole history is judged as often as its cost allows.
     package init(
         path: String,
         held expectations: Expectations,
+        isOnlyCheck: Bool = false,
         confirmed: @escaping Confirmation = { $0 }
     ) {
+        self.expectations = expectations
+        self.isOnlyCheck = isOnlyCheck
         self.confirmed = confirmed
         self.tail = HistoryTail(path: path)
         self.check = OnlineCheck(held: expectations)
     }
 
-    /// Checks until there is a violation; nil when the task is cancelled first.
+    /// Checks until there is a confirmed violation; nil when the task is cancelled first.
     ///
-    /// After a check without one, `passed` gets the time of the last request whose order was checked.
+    /// After a check without one, `passed` gets the time of the last request that was checked.
     package mutating func run(
         passed: (Int64, Undecided?) async -> Void = { _, _ in }
     ) async throws -> Violation? {
         var due = ContinuousClock.now + Self.pace.pauseMin
+        var checkedCount = 0
         while (try? await Task.sleep(until: due)) != nil {
             let begin = ContinuousClock.now
             let history = try await self.read()
             var violation: Violation?
-            if let history {
-                (self.check, violation) = await SideWork.compute { [check = self.check] in
-                    var check = check
-                    let violation = check.checkOrder(history)
-                    return (check, violation)
-                }
+            (self.check, violation) = await SideWork.compute { [check = self.check] in
+                var check = check
+                let violation = check.checkOrder(history)
+                return (check, violation)
             }
             due = Self.pace.due(afterWorkFrom: begin)
-            guard let history else { continue }
-            if violation == nil, .now >= self.judgementDue { violation = await self.judge(history) }
-            if let violation { return violation }
-            let count = self.check.orderedCount
-            if count > 0 { await passed(history.operations[count - 1].call, self.doubt) }
+            // The judgement adds the circumstances of a violation.
+            let judges = violation == nil ? .now >= self.judgementDue : self.isOnlyCheck
+            if judges { violation = await self.judge(history) ?? violation }
+            if judges || !self.isOnlyCheck { checkedCount = self.check.orderedCount }
+            if let violation {
+                if try await self.confirmed(history) != nil { return violation }
+                self.check = OnlineCheck(held: self.expectations)
+            } else if checkedCount > 0 {
+                await passed(history.operations[checkedCount - 1].call, self.doubt)
+            }
         }
         return nil
     }
 
-    /// Judges the rest of a history that gets no final verdict.
-    package mutating func finish() async throws -> (violation: Violation?, doubt: Undecided?) {
-        guard let history = try await self.read() else { return (nil, self.doubt) }
-        return (await self.judge(history), self.doubt)
+    /// Judges the confirmed part of a history that has ended.
+    package mutating func finish() async throws -> Violation? {
+        guard let history = try await self.confirmed(self.read()) else { return nil }
+        return await self.judge(history)
     }
 
-    private mutating func read() async throws -> History? {
+    private mutating func read() async throws -> History {
         while try self.tail.readPart() { await Task.yield() }
-        return await self.confirmed(self.tail.history)
+        return self.tail.history
     }
 
     private mutating func judge(_ history: History) async -> Violation? {
+        guard self.isOnlyCheck || self.check.needsJudgement(history) else { return nil }
         let (outcome, due) = await Self.pace.paced { [check = self.check] in check.judge(history) }
         self.judgementDue = due
         self.doubt = outcome.undecided.first
