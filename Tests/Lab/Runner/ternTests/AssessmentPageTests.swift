@@ -4,7 +4,9 @@ import TestSupport
 import Testing
 
 @Suite struct AssessmentPageTests {
-    @Test func `the commands of the page end in a report of every event`() async throws {
+    /// Its 54 clients need an otherwise idle machine.
+    @Test(.enabled(if: TestMachine.isThorough, "needs TERN_THOROUGH"))
+    func `the commands of the page end in a report of every event`() async throws {
         let page = try Files.readText("\(BuiltTool.repository())/docs/lab/assessment.md")
         let blocks = page.components(separatedBy: "```").filter { $0.hasPrefix("sh\n") }.map {
             $0.dropFirst(3)

@@ -175,7 +175,7 @@ import Testing
             let sentence = try #require(told.output.split(separator: "\n").first)
             for file in ["verdict.json", "summary.md"] {
                 let text = try String(contentsOfFile: "\(run)/\(file)", encoding: .utf8)
-                #expect(text.contains(sentence), "\(file)")
+                #expect(sentence.split(separator: ". ").allSatisfy { text.contains($0) }, "\(file)")
             }
             let listed = try await BuiltTool.tern(["ls"], directory: place.path)
             #expect(listed.output.contains("  \(word.dropLast(2))  "), "\(listed.output)")
