@@ -1,3 +1,4 @@
+import Checkers
 import Faults
 import Histories
 
@@ -26,6 +27,9 @@ extension Judgement {
             return [
                 "Next: read the fault's probes in the report, and check this machine with tern doctor."
             ]
+        }
+        if self.undecided.first?.reason == .restore {
+            return ["Next: read the report's section on the restore, and the members' logs."]
         }
         if self.course.failedRequests.total.requests == 0 {
             return ["Next: raise the duration or the rate."]

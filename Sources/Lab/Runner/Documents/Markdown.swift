@@ -7,8 +7,6 @@ import Verdicts
 package enum Markdown {
     package static func text(of document: Document) -> String {
         let sign = document.status == .holds ? "✔" : document.status == .violated ? "✘" : "?"
-        // Code ends where a line is not indented.
-        let command = document.rerunCommand.split(whereSeparator: \.isNewline).map { "    \($0)" }
         let configuration = Section("", "Configuration", .facts(document.settings))
         let sections =
             [Section("", "Figures", .facts(document.figures)), configuration].compactMap(\.self)
@@ -16,10 +14,11 @@ package enum Markdown {
         let parts =
             [
                 "### \(sign) \(document.status.word): \(Self.escape(document.headline))",
-                command.joined(separator: "\n"),
+                Self.code(document.rerunCommand),
             ]
-            + document.paragraphs.map(Self.paragraph)
+            + document.paragraphs.flatMap(Self.quoting)
             + sections.filter { !$0.isOnlyInPage }.flatMap(Self.parts)
+            + [Self.paragraph("\(document.name). \(document.footer)")]
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
     }
 
@@ -36,6 +35,25 @@ package enum Markdown {
             }
         }
         return parts.isEmpty ? [] : ["### \(Self.escape(section.title))"] + parts
+    }
+
+    /// A paragraph, and its further lines, which quote a log, as code.
+    private static func quoting(_ text: String) -> [String] {
+        let first = text.prefix { !$0.isNewline }
+        return [Self.paragraph(String(first)), Self.code(String(text.dropFirst(first.count)))]
+    }
+
+    /// Code ends where a line is not indented.
+    private static func code(_ text: String) -> String {
+        let lines = text.split(whereSeparator: \.isNewline).map { line in
+            "    "
+                + String(
+                    String.UnicodeScalarView(
+                        line.unicodeScalars.map { $0 < " " && $0 != "\t" ? "\u{FFFD}" : $0 }
+                    )
+                )
+        }
+        return lines.joined(separator: "\n")
     }
 
     /// The size of a step summary is limited.

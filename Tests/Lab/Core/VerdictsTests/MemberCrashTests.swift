@@ -113,6 +113,13 @@ import Verdicts
         #expect((verdict.status == .violated) == isViolation)
     }
 
+    @Test(arguments: [[RunPhase.setup], [.setup, .load]])
+    func `a member that cannot start violates nothing before the load`(_ phases: [RunPhase]) throws
+    {
+        let verdict = try self.judge(.refusal, 0...1, beside: phases.map { $0.event(at: 0) })
+        #expect((verdict.status == .violated) == phases.contains(.load))
+    }
+
     @Test func `a cause in the machine is inconclusive`() throws {
         let verdict = try self.judge(.panic, 0...1) { $0.machineError = "out of memory" }
         #expect(

@@ -26,6 +26,23 @@ import Verdicts
         return set
     }
 
+    @Test func `runs of an older version are not compared with an application's share`() throws {
+        var set = self.set(Array(repeating: 1, count: 10), Array(repeating: 1, count: 10))
+        func count(_ failed: Int) throws -> RequestCount {
+            try JSONDecoder().decode(
+                RequestCount.self,
+                from: Data(#"{"requests":100,"failed":\#(failed)}"#.utf8)
+            )
+        }
+        for index in set.runs.indices {
+            set.runs[index].failedRequests = try count(30)
+            if index >= 10 { set.runs[index].applicationRequests = try count(0) }
+        }
+        #expect(SetReport(set).sentence.contains("cannot tell"))
+        for index in 0..<10 { set.runs[index].applicationRequests = try count(30) }
+        #expect(SetReport(set).sentence.contains("is better"))
+    }
+
     @Test func `the p-value is the share of all orders that are as extreme`() {
         let splits = (0..<512).filter { $0.nonzeroBitCount == 4 }.map { mask in
             (0..<Int64(9)).filter { mask >> $0 & 1 == 1 }

@@ -20,7 +20,9 @@ struct CrashReview {
 
     init(of course: RunCourse) {
         let history = course.history
-        let load = course.timeline.start(of: .load) ?? .min
+        // A run can end in its setup. Other histories have no phases.
+        let hasSetup = course.timeline.start(of: .setup) != nil
+        let load = course.timeline.start(of: .load) ?? (hasSetup ? .max : .min)
         let crashes = history.events(of: MemberCrash.self)
         for (time, crash) in crashes {
             if let excuse = time < load

@@ -108,7 +108,7 @@ struct TimeLimit: Checker {
         let cause = event.fault.map { "The fault was \(course.faults[$0].title)." }
         return
             "The \(noun ?? "outage") at \(course.clock.moment(event.time.lowerBound)) lasted \(event.isClosed ? "" : "over ")"
-            + "\(Self.rounded(whole))\(excluded). The limit is \(SpanText.print(self.limit)). \(cause ?? "No fault explains it.")"
+            + "\(Self.rounded(whole))\(excluded). The limit is \(SpanText.print(self.limit)). \(cause ?? "No fault of the lab explains it.")"
     }
 
     private static func rounded(_ nanoseconds: Int64) -> String {

@@ -67,7 +67,9 @@ package struct OutageWords {
         if row.areOutagesCutShort { return [FaultOutage.notMeasurable] }
         let (outage, downtime) = row.figures(of: kind)
         if let downtime {
-            return [Self.parts(of: downtime)[0], "\(Self.parts(of: outage)[0]) after it"]
+            // A restore always has a downtime.
+            let length = downtime.gap == 0 ? "below the resolution" : Self.parts(of: downtime)[0]
+            return [length, "\(Self.parts(of: outage)[0]) after it"]
         }
         let all = self.report.judgement.course.acknowledgements(of: kind).outages
         if outage?.gap == 0, !all.overlapping(row.window).isEmpty { return [Self.otherCause] }

@@ -65,7 +65,6 @@ enum ReportFacts {
         }
         let hasTimeout = report.history[.clientTimeout] != nil
         return [
-            Fact(name: "title", value: details.title),
             Fact(name: "store", value: StoreName.text(details.store)),
             Fact(
                 name: "cluster",

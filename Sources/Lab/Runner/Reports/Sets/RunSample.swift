@@ -83,7 +83,7 @@ package struct RunSample: Sendable, Codable {
     package var samples: TimeSamples?
     package var failedRequests: RequestCount?
     /// Those of an application with all endpoints; nil in the files of older versions.
-    var applicationRequests: RequestCount?
+    package var applicationRequests: RequestCount?
     package var remarks: [String]?
     /// The percentiles `p50` and `p99` of the latency, in nanoseconds.
     package var latency: [String: Int64]?

@@ -49,6 +49,25 @@ package struct RunSet: Sendable, Codable {
     /// Whether its runs are the attempts of `tern shrink`, whose number is not planned.
     var isShrink: Bool { self.sought != nil && self.planned == 0 }
 
+    /// Whether only some runs have the share of failed requests that an application sees.
+    var mixesVersions: Bool {
+        Set(self.runs.filter { $0.failedRequests != nil }.map { $0.applicationRequests == nil })
+            .count > 1
+    }
+
+    /// The same set with a share of failed requests that means the same in every run.
+    var withOneShareOfFailures: RunSet {
+        guard self.mixesVersions else { return self }
+        var set = self
+        for run in set.runs.indices {
+            set.runs[run].applicationRequests = nil
+            for fault in set.runs[run].faults.indices {
+                set.runs[run].faults[fault].applicationRequests = nil
+            }
+        }
+        return set
+    }
+
     private var isValid: Bool {
         self.version == Self.currentVersion
             && self.limits.allSatisfy { (1...99).contains($0.percent) }

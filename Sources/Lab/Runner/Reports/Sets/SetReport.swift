@@ -65,6 +65,7 @@ package struct SetReport: SetResult {
 
     package init(_ set: RunSet) {
         self.set = set
+        let set = set.withOneShareOfFailures
         for settings in set.runs.map(\.variant).distinct {
             self.add(settings, set.runs.filter { $0.variant == settings })
         }
@@ -196,7 +197,7 @@ package struct SetReport: SetResult {
         let runs = self.set.runs
         let total = Figures.quantity(runs.count, "run")
         var sentences = self.variants.flatMap { variant in
-            variant.expectations.filter { $0.status != .holds }.map {
+            variant.expectations.filter { $0.status != .holds && $0.status == self.status }.map {
                 "With \(variant.name), \($0.statement)"
             }
         }.prefix(1).map(\.self)
@@ -236,7 +237,9 @@ package struct SetReport: SetResult {
                 $0.unfinished[FaultMeasure.newLeader.rawValue] != nil
             },
         ]
-        return self.set.notes
+        let older =
+            "Some runs are from an older version, which measured times by other rules. Failed requests are the clients' share in all runs. tern report measures a run again."
+        return self.set.notes + (self.set.mixesVersions ? [older] : [])
             + counts.filter { $0.value > 0 }.map { "\($0.key): \(Figures.count($0.value))." }
     }
 }
