@@ -19,11 +19,10 @@ struct EventTable {
         let rows =
             self.report.outages.map { row in
                 let texts = self.cells(row)
-                return [Cell("\(row.fault + 1)", .num), Cell(texts[0], zoomingTo: row)]
-                    + texts.dropFirst().map { Cell($0) }
+                return [Cell(texts[0], zoomingTo: row)] + texts.dropFirst().map { Cell($0) }
             }
         let notRun = self.report.assessment.notRun.map { [$0.step, "not run: \($0.reason)"] }
-        let heads = ["#", "Event", "Clients saw", "New leader", "Full redundancy", "Writes lost"]
+        let heads = ["Event", "Clients saw", "New leader", "Full redundancy", "Writes lost"]
         let caption = [self.report.timesNote, Self.caption].compactMap(\.self).joined(
             separator: " "
         )
