@@ -18,7 +18,7 @@ public struct Undecided: Hashable, Sendable {
         case faultNotInjected, faultNotVerified, faultNotHealed, noRecovery
         /// An expectation lacks evidence.
         case expectation
-        /// The machine, a dependency or somebody outside the lab disturbed the run.
+        /// The machine, a dependency or an external process disturbed the run.
         case environment
         /// A part of the lab itself failed.
         case labFailure

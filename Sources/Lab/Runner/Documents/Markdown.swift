@@ -85,7 +85,7 @@ package enum Markdown {
             default: escaped.unicodeScalars.append(scalar)
             }
         }
-        // GitHub makes links of addresses that nobody marked as such.
+        // GitHub turns bare URLs into links.
         return escaped.replacing("://", with: "\\://").replacing("www.", with: "www\\.")
     }
 
