@@ -26,7 +26,7 @@ extension Command {
                         ("totalKey", "Keys", Int64(status.keys)),
                         ("totalSize", "Size", Int64(status.bytes)),
                     ],
-                    version: status.version,
+                    text: ("version", "Version", status.version),
                     Table(
                         headings: ["hash", "revision", "total keys", "total size", "version"],
                         rows: [
@@ -39,6 +39,35 @@ extension Command {
                 )
             )
         }
+    }
+
+    static let snapshotInspect = Command(
+        name: "inspect",
+        operands: "FILE",
+        summary: "Print a snapshot's free space, alarms and faulty member records",
+        details: """
+            No key is printed. False learners are voters whose record says that they are learners. \
+            Unknown members have a record, but are not in Raft's configuration. Both can break an \
+            upgrade to etcd 3.6, and a restore erases both.
+            """,
+        example: "util snapshot inspect backup.db -w table",
+        isOffline: true
+    ) {
+        let path = try $0.one("snapshot inspect requires exactly one argument")
+        let printer = try Printer($0)
+        let found = try Backup(path).inspect()
+        let numbers = [
+            ("size", "Size", found.bytes), ("sizeInUse", "Size in use", found.bytesInUse),
+            ("members", "Members", found.members),
+            ("falseLearners", "False learners", found.falseLearners),
+            ("unknownMembers", "Unknown members", found.unknownMembers),
+        ].map { ($0, $1, Int64($2)) }
+        let alarms = found.alarms.joined(separator: " ")
+        let table = Table(
+            headings: numbers.map(\.1) + ["Alarms"],
+            rows: [numbers.map { "\($0.2)" } + [alarms]]
+        )
+        try printer.show(Answer(numbers: numbers, text: ("alarms", "Alarms", alarms), table))
     }
 
     static let fileHash = Command(
@@ -67,23 +96,23 @@ extension Command {
 }
 
 extension Answer {
-    /// A few numbers and perhaps a version, each under its name in JSON and in fields, and as the one row of
+    /// A few numbers and perhaps a text, each under its name in JSON and in fields, and as the one row of
     /// a table.
     fileprivate init(
         numbers: [(json: String, field: String, value: Int64)],
-        version: String? = nil,
+        text: (json: String, field: String, value: String)? = nil,
         _ table: Table
     ) {
         self.init(
             simple: table.list,
             fields: {
                 for number in numbers { $0.field(number.field, number.value) }
-                if let version { $0.field("Version", version) }
+                if let text { $0.field(text.field, text.value) }
             },
             json: {
                 $0.object {
                     for number in numbers { $0.member(number.json, number.value) }
-                    if let version { $0.member("version", version) }
+                    if let text { $0.member(text.json, text.value) }
                 }
             },
             table: table

@@ -16,6 +16,7 @@ extension Command {
             options: [
                 .restoredDirectory, .walDirectory, .memberName, .initialCluster, .clusterToken,
                 .advertisedPeerURLs, .skipHashCheck, .bumpRevision, .markCompacted, .memoryMapSize,
+                .disarmAlarms,
             ],
             isOffline: true
         ) { invocation in
@@ -57,10 +58,16 @@ extension Restore {
         self.clusterToken = invocation.text(.clusterToken)
         self.peerURLs = invocation.text(.advertisedPeerURLs)
         self.checksHash = !invocation.isOn(.skipHashCheck)
+        self.disarmsAlarms = invocation.isOn(.disarmAlarms)
     }
 }
 
 extension Option {
+    fileprivate static let disarmAlarms = Option(
+        "disarm-alarms",
+        .boolean,
+        "Leave out the alarms of the snapshot, such as NOSPACE."
+    )
     static let walDirectory = Option(
         "wal-dir",
         .text("DIR"),

@@ -13,7 +13,8 @@ extension Command {
                 summary: "Inspect and restore snapshots",
                 example: "util snapshot status backup.db",
                 commands: [
-                    .snapshotRestore(in: "util snapshot"), .snapshotStatus(in: "util snapshot"),
+                    .snapshotInspect, .snapshotRestore(in: "util snapshot"),
+                    .snapshotStatus(in: "util snapshot"),
                 ]
             ),
             .version(of: .etcdutl, example: "util version"),

@@ -54,6 +54,20 @@ public enum MemberRows {
         store.put(.meta, Self.confStateKey.span, json.bytes.span)
     }
 
+    /// The IDs in Raft's configuration; none if the database does not record it.
+    package static func configuration<Store: Backend>(
+        _ store: borrowing Store
+    ) -> (voters: [UInt64], learners: [UInt64]) {
+        var json: [UInt8] = []
+        _ = store.read(.meta, Self.confStateKey.span) { json = ClusterRows.copy($0) }
+        func ids(_ name: String) -> [UInt64] {
+            let list = String(decoding: json, as: UTF8.self).split(separator: "\"\(name)\":[")
+                .dropFirst().first
+            return list?.prefix { $0 != "]" }.split(separator: ",").compactMap { UInt64($0) } ?? []
+        }
+        return (ids("voters"), ids("learners"))
+    }
+
     /// Which form etcd says that its file has; before 3.6 it says nothing.
     package static func storageVersion<Store: Backend>(_ store: borrowing Store) -> ClusterVersion?
     {

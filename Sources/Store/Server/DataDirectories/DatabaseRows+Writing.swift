@@ -46,6 +46,9 @@ extension DatabaseRows {
         _ = ftruncate(descriptor, 1)
     }
 
+    /// The size of the file that `write` would make.
+    func defragmentedBytes() throws -> Int { try self.plan(self.names) { _ in }.0.fileBytes }
+
     /// Writes the rows into a new file of etcd's without gaps, in constant memory, and syncs it.
     ///
     /// Every bucket that etcd knows is there, empty or not: a member of etcd's stops when it misses one.

@@ -18,6 +18,8 @@ package struct Restore: Sendable {
     package var clusterToken = "etcd-cluster"
     package var peerURLs = "http://localhost:2380"
     package var checksHash = true
+    /// Whether the backup's alarms are left out; etcd's restore keeps them.
+    package var disarmsAlarms = false
     /// By how much the revision is raised, and then called compacted; 0 leaves both.
     package var revisionBump: UInt64 = 0
 
@@ -59,6 +61,11 @@ package struct Restore: Sendable {
             if !wasMarked { try checkHash() }
             var rows = backup.rows
             if self.revisionBump > 0 { _ = try RevisionBump.apply(self.revisionBump, to: &rows) }
+            if self.disarmsAlarms {
+                var alarms: [[UInt8]] = []
+                try rows.walk(Bucket.alarm.bytes) { key, _ in alarms.append(key.array) }
+                for key in alarms { rows.delete(.alarm, key.span) }
+            }
             metadata.clusterID =
                 Self.distinctClusterID(of: members.map(\.id), &rows) ?? derived.clusterID
             var steps: [DiskStep] = []

@@ -1,0 +1,39 @@
+import EtcdAPI
+import MVCC
+import ReplicaCore
+
+extension Backup {
+    /// The state of a cluster that a backup records, without any key.
+    package struct Inspection: Hashable, Sendable {
+        package let bytes: Int
+        /// The size of the database without its free pages.
+        package let bytesInUse: Int
+        /// The names of the raised alarms, such as `NOSPACE`.
+        package let alarms: [String]
+        /// The number of member records.
+        package let members: Int
+        /// The records that call a voter a learner.
+        package private(set) var falseLearners = 0
+        /// The records of members that Raft does not know.
+        package private(set) var unknownMembers = 0
+
+        fileprivate init(_ rows: DatabaseRows) throws {
+            let cluster = try ClusterModel(rows: rows)
+            self.bytes = rows.bytes
+            self.bytesInUse = min(rows.bytes, try rows.defragmentedBytes())
+            self.alarms = Set(cluster.alarms.map { $0.type == .noSpace ? "NOSPACE" : "CORRUPT" })
+                .sorted()
+            self.members = cluster.members.count
+            let (voters, learners) = MemberRows.configuration(rows)
+            // etcd 3.4 records no configuration, and a restore can leave that of the former cluster.
+            guard !voters.isEmpty, voters.allSatisfy({ cluster.member($0) != nil }) else { return }
+            self.falseLearners = cluster.learners.count { voters.contains($0.id) }
+            self.unknownMembers = cluster.members.count { !(voters + learners).contains($0.id) }
+        }
+    }
+
+    package func inspect() throws -> Inspection {
+        if self.hasHash { try self.checkHash() }
+        return try Inspection(self.rows)
+    }
+}
