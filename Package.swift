@@ -170,7 +170,7 @@ let package = Package(
         core("Lab/Core/Workloads", ["Basics", "Histories"]),
 
         // The verdict on a history, for every command.
-        core("Lab/Core/Verdicts", ["Checkers", "Faults", "Histories"]),
+        core("Lab/Core/Verdicts", ["Checkers", "Faults", "Histories", "TerminalText"]),
 
         // The workloads' requests as etcd messages, and the simulator.
         core("Lab/Core/WorkloadMessages", ["EtcdAPI", "Histories", "Workloads"]),
@@ -226,14 +226,14 @@ let package = Package(
             "Lab/Runner/Clusters",
             [
                 "Basics", "ClusterModel", "Disks", "EtcdClient", "Faults", "LabPlatform", "PKI",
-                "Platform", "TLS", "Tracing", "YAMLFiles", yams,
+                "Platform", "TerminalText", "TLS", "Tracing", "YAMLFiles", yams,
             ] + nio
         ),
         edge("Lab/Runner/YAMLFiles", ["Basics", "Faults", "Platform", "YAMLChecks", yams]),
         edge("Lab/Runner/PKI", ["Basics", "Platform", "TLS"]),
         edge(
             "Lab/Runner/ClusterImport",
-            ["Basics", "ClusterModel", "Clusters", "TerminalText", "YAMLFiles"]
+            ["Basics", "ClusterModel", "Clusters", "Platform", "TerminalText", "YAMLFiles"]
         ),
         edge(
             "Lab/Runner/Launchers",
@@ -255,7 +255,7 @@ let package = Package(
             [
                 "Basics", "Checkers", "ClusterCommands", "ClusterModel", "Clusters", "Diagnostics",
                 "Faults", "Histories", "Launchers", "Platform", "Reports", "Supervision",
-                "Verdicts", "Workloads", "YAMLFiles",
+                "TerminalText", "Verdicts", "Workloads", "YAMLFiles",
             ]
         ),
         edge(
@@ -345,7 +345,8 @@ let package = Package(
                 "Basics", "Board", "Checkers", "ClusterCommands", "ClusterImport", "ClusterModel",
                 "Clusters", "Diagnostics", "Disks", "Experiments", "Faults", "Histories",
                 "Launchers", "PKI", "Platform", "Reports", "Runs", "RunSets", "Simulations",
-                "Simulator", "Supervision", "TLS", "Verdicts", "Workloads", "YAMLFiles", arguments,
+                "Simulator", "Supervision", "TerminalText", "TLS", "Verdicts", "Workloads",
+                "YAMLFiles", arguments,
             ],
             path: "Sources/Lab/Runner/tern",
             swiftSettings: strict
@@ -542,6 +543,10 @@ let package = Package(
                 "Checkers", "Experiments", "Faults", "Histories", "Reports", "Runs", "Simulations",
                 "Simulator", "Verdicts",
             ]
+        ),
+        tests(
+            "Lab/Runner/ClusterImportTests",
+            ["ClusterImport", "ClusterModel", "Clusters", "Platform"]
         ),
         tests("Lab/Runner/ClusterCommandsTests", ["ClusterCommands", "Faults"]),
         tests(

@@ -12,5 +12,5 @@ workload:
   weights: {read: 1, write: 1, cas: 0, cas-revision: 0, list: 0, delete: 0, txn: 0}
 rate: 50
 clients: 54
-duration: 9m30s
+duration: 7m
 schedule: assessment

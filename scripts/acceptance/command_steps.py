@@ -57,7 +57,8 @@ KEYS = below(
 )
 FILES = below(
     "ternctl", "snapshot save: s.db", "snapshot status: s.db", "snapshot restore: s.db --data-dir one",
-    "util snapshot status: s.db", "util snapshot restore: s.db --data-dir two", "util hashkv: s.db",
+    "util snapshot status: s.db", "util snapshot inspect: s.db", "util snapshot restore: s.db --data-dir two",
+    "util hashkv: s.db",
     "util defrag: --data-dir two", "util migrate: --data-dir two --to ternd",
     "util backup: --data-dir two --backup-dir three", "util version", "util completion: bash",
 )
@@ -103,7 +104,7 @@ FAULTS = ("blackhole: n1", "bridge: n3", "cut: n1 n2", "isolate: n1", "ring", "s
           "failed-sync: n1", "power-loss: n1", "clock: n1 +1s", "delay: n1 10ms --at sync")
 TERN = below(
     "tern", "init", Step("import", "etcd.env", before="echo ETCD_NAME=a >etcd.env"),
-    "schema: cluster", "config: three", "units render: three --out units",
+    "fetch", "schema: cluster", "config: three", "units render: three --out units",
     # Only their refusals, so that this machine gets no units. SystemdLauncherTests runs them in a private systemd.
     *(Step(f"units {verb}", "./absent.yaml", statuses=(3, 64)) for verb in ("diff", "install", "uninstall")),
     # It ends with 3 on a machine without etcd or systemd.

@@ -1,4 +1,4 @@
-/// The kube-apiservers and the controller-manager on top of a cluster.
+/// The kube-apiservers and the controller-managers on top of a cluster.
 package struct ControlPlane: Codable, Hashable, Sendable {
     package enum Topology: String, Codable, Sendable, CaseIterable {
         /// Every apiserver has the endpoints of all members.
@@ -7,11 +7,11 @@ package struct ControlPlane: Codable, Hashable, Sendable {
         case stacked
     }
 
-    package static let controllerManager = "controller-manager"
-
     package var topology = Topology.external
     /// The number of apiservers, if the file gives one.
     package var count: Int?
+    /// The number of controller-managers, if the file gives one.
+    package var managerCount: Int?
     /// The directory of the executables.
     package var binaries: String?
     package var apiserverFlags: [ServerFlag] = []
@@ -25,8 +25,17 @@ package struct ControlPlane: Codable, Hashable, Sendable {
         (0..<(self.topology == .stacked ? members : self.count ?? 2)).map { "api\($0 + 1)" }
     }
 
+    /// The controller-managers, each of which uses the apiserver at its position.
+    package var managers: [String] {
+        (1...(self.managerCount ?? 1)).map { "controller-manager\($0 == 1 ? "" : "\($0)")" }
+    }
+
+    package var electsLeader: Bool {
+        self.controllerManagerFlags.last { $0.name == "leader-elect" }?.isOn ?? true
+    }
+
     package func components(members: Int) -> [String] {
-        self.apiservers(members: members) + [Self.controllerManager]
+        self.apiservers(members: members) + self.managers
     }
 }
 
@@ -42,15 +51,15 @@ extension ResolvedCluster {
     /// The services of the cluster file.
     package var serviceNames: [String] { self.dependencyNames + self.componentNames }
 
-    /// The components on each member's node in the stacked topology; the first has the controller-manager.
+    /// The components on each member's node in the stacked topology.
     package var nodeComponents: [String: [String]] {
-        guard self.kubernetes?.topology == .stacked else { return [:] }
-        var nodes = Dictionary(
-            uniqueKeysWithValues: zip(self.original.members, self.apiserverNames).map {
-                ($0.name, [$1])
+        guard let plane = self.kubernetes, plane.topology == .stacked else { return [:] }
+        var nodes: [String: [String]] = [:]
+        for names in [self.apiserverNames, plane.managers] {
+            for (member, name) in zip(self.original.members, names) {
+                nodes[member.name, default: []].append(name)
             }
-        )
-        nodes[self.original.members[0].name]?.append(ControlPlane.controllerManager)
+        }
         return nodes
     }
 }

@@ -48,6 +48,11 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     package var kubernetes: ControlPlane?
     /// The time that the lab adds to every sync of a member.
     package var syncTime: Duration?
+    /// The etcd release of the real cluster that this one copies, or `unknown`.
+    package var release: String?
+    /// The flags of the cluster file that a substitute for that release lacks.
+    package var omittedFlags: [String]?
+    package var container: Container?
 
     package init(
         name: String,
@@ -198,6 +203,9 @@ package struct ServerFlag: Codable, Hashable, Sendable {
         self.name = name
         self.value = value
     }
+
+    /// Whether Go reads its value as true.
+    package var isOn: Bool { ["1", "t", "true"].contains(self.value.lowercased()) }
 
     /// The flag as one argument.
     ///

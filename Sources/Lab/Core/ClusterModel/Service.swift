@@ -28,6 +28,8 @@ package struct Service: Codable, Hashable, Sendable {
     package var environment: [EnvironmentVariable] = []
     package var readiness = Readiness()
     package var restart = RestartPolicy.no
+    /// A text that makes a line of its output an event.
+    package var announcement: String?
 
     package init(name: String = "") { self.name = name }
 }

@@ -52,6 +52,8 @@ package enum StoreTrait: Sendable {
     case refusesDuplicateSettings
     /// It has Go functions as crash points, and syncs its database file with each batch.
     case goBackend
+    /// Its version names a release of etcd.
+    case etcdRelease
     /// It feeds systemd's watchdog, and sends its log to the journal itself.
     case systemdServices
     /// It needs more space than etcd for the same keys.
@@ -64,7 +66,11 @@ extension StoreKind {
     package func has(_ trait: StoreTrait) -> Bool {
         let traits: [StoreTrait] =
             switch self {
-            case .etcd: [.likeEtcd, .renamesWALDirectory, .refusesDuplicateSettings, .goBackend]
+            case .etcd:
+                [
+                    .likeEtcd, .renamesWALDirectory, .refusesDuplicateSettings, .goBackend,
+                    .etcdRelease,
+                ]
             case .tern: [.likeEtcd, .systemdServices, .largerDatabase, .emulatesOlderVersions]
             case .custom: [.userProgram]
             }

@@ -1,6 +1,6 @@
 /// The positional arguments of a kind of fault.
 package struct FaultOperands: Sendable {
-    private static let roles = "@leader, @followers, @any, @majority, @all or @zone:NAME"
+    private static let roles = "@leader, @follower, @followers, @any, @majority, @all or @zone:NAME"
 
     /// Their form, such as `TARGET... LATENCY`.
     package let text: String

@@ -6,6 +6,8 @@ public enum Target: Hashable, Sendable {
     case leader
     /// Everybody else who runs.
     case followers
+    /// One of the followers, drawn from the seed.
+    case follower
     /// One of those who run, drawn from the seed.
     case any
     /// As many of those who run as are a bare majority of all members, drawn from the seed.
@@ -35,6 +37,7 @@ extension Target: CustomStringConvertible {
         case .member(let name): name
         case .leader: "@leader"
         case .followers: "@followers"
+        case .follower: "@follower"
         case .any: "@any"
         case .majority: "@majority"
         case .all: "@all"
@@ -47,7 +50,9 @@ extension Target: CustomStringConvertible {
         }
     }
 
-    private static let roles: [Target] = [.leader, .followers, .any, .majority, .all, .clients]
+    private static let roles: [Target] = [
+        .leader, .followers, .follower, .any, .majority, .all, .clients,
+    ]
 
     /// The target a text names.
     ///
@@ -102,7 +107,9 @@ extension [Target] {
 
     /// Whether somebody has to be asked who leads before they mean anything.
     public var needLeader: Bool {
-        self.contains { $0 == .leader || $0 == .followers || $0 == .node("leader") }
+        self.contains {
+            $0 == .leader || $0 == .followers || $0 == .follower || $0 == .node("leader")
+        }
     }
 
     /// The targets as one word, which is how an end of a link and a group are written.

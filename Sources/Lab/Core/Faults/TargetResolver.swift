@@ -72,6 +72,9 @@ public struct TargetResolver: Sendable {
         case .followers:
             let leader = try self.theLeader()
             return try self.someone(self.running.filter { $0 != leader }, as: target)
+        case .follower:
+            let followers = try self.members(of: .followers)
+            return [followers[self.random.below(followers.count)]]
         case .any:
             let running = try self.someone(self.running, as: target)
             return [running[self.random.below(running.count)]]

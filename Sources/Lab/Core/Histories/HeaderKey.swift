@@ -4,6 +4,8 @@ package enum HeaderKey: String {
     case cluster, store, lacks, security, links, zones, conditions, data, privateData
     case workload, reads, clients, rate, clientTimeout, prefix, otherKeys, autoCompaction
     case program, dependencies, kubernetes, apiservers, components, controllerLease
+    case controllerManagers, differences, quota, roundTrip, syncTime, skipsSyncs, memoryLimit,
+        startLimit
     case heartbeatInterval = "heartbeat-interval"
     case electionTimeout = "election-timeout"
 

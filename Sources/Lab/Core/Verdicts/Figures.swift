@@ -28,6 +28,14 @@ package enum Figures {
         return "\(sign)\(magnitude / scale).\(padding)\(fraction)"
     }
 
+    /// A size in decimal units, as etcd gives that of a database.
+    package static func decimalBytes(_ value: Int64) -> String {
+        let (unit, scale) =
+            value < 1_000_000 ? ("kB", 1e3) : value < 1_000_000_000 ? ("MB", 1e6) : ("GB", 1e9)
+        let amount = Double(value) / scale
+        return "\(Self.fixed(amount, amount < 100 ? 1 : 0)) \(unit)"
+    }
+
     /// A noun with its number: `1 fault`, `3 faults`.
     package static func quantity(_ count: Int, _ noun: String) -> String {
         "\(Self.count(count)) \(noun)\(count == 1 ? "" : "s")"

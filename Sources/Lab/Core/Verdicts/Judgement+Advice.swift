@@ -10,7 +10,8 @@ extension Judgement {
     var advice: [String] {
         guard self.status != .holds else { return [] }
         let history = self.course.history
-        let causes = self.alarms + self.symptoms + self.busyMachine
+        let causes =
+            self.missingSyncs + self.containerKills + self.alarms + self.symptoms + self.busyMachine
         // Other histories have no logs, and no experiment to repeat.
         guard self.course.timeline.start(of: .setup) != nil else {
             return causes
@@ -31,7 +32,9 @@ extension Judgement {
         if self.undecided.first?.reason == .restore {
             return ["Next: read the report's section on the restore, and the members' logs."]
         }
-        if self.course.failedRequests.total.requests == 0 {
+        if self.course.failedRequests.total.requests == 0,
+            self.course.timeline.start(of: .load) != nil
+        {
             return ["Next: raise the duration or the rate."]
         }
         let crash = history.events(of: MemberCrash.self).first { time, _ in
@@ -49,6 +52,27 @@ extension Judgement {
         ]
     }
 
+    private var missingSyncs: [String] {
+        let needsSyncs = self.course.faults.contains {
+            $0.fault.has(.cutsPower)
+                || $0.fault.requirements.contains(.syncCalls) && $0.outcome == .ineffective
+        }
+        guard needsSyncs, self.course.setup.skipsSyncs else { return [] }
+        return [
+            "Cause: with unsafe-no-fsync the members never sync, so a power loss loses writes, and faults on syncs have no effect."
+        ]
+    }
+
+    private var containerKills: [String] {
+        let kill = self.course.history.events(of: ContainerEvent.self).last {
+            $0.event.cause != nil
+        }?.event
+        guard let kill, let cause = kill.cause else { return [] }
+        return [
+            "Possible cause: \(kill.member) was killed \(cause). See the key container in the cluster file."
+        ]
+    }
+
     private var alarms: [String] {
         let corrupt =
             "Cause: the store raised the alarm CORRUPT. Find the member with ternctl endpoint"
@@ -56,24 +80,31 @@ extension Judgement {
         return self.spaceAlarm + (self.hasError("corrupt cluster") ? [corrupt] : [])
     }
 
-    /// The NOSPACE alarm, unless it was active only while a fault kept the quota full.
-    private var spaceAlarm: [String] {
+    /// The first request that the store refused for lack of space, unless a fault kept the quota full.
+    var firstSpaceRefusal: Int64? {
         let history = self.course.history
         let isFull = history.labels.map { $0.contains("database space exceeded") }
-        guard isFull.contains(true) else { return [] }
-        let faults = self.course.faults
-        let fills = faults.filter { $0.fault.has(.fillsQuota) }
-        let unplanned = history.operations.first { operation in
+        guard isFull.contains(true) else { return nil }
+        let fills = self.course.faults.filter { $0.fault.has(.fillsQuota) }
+        return history.operations.first { operation in
             isFull[Int(operation.error)]
                 && !fills.contains {
                     $0.requestedStart <= operation.ret
                         && ($0.isStuck || operation.call <= $0.effectiveEnd ?? .max)
                 }
+        }?.call
+    }
+
+    private var spaceAlarm: [String] {
+        let faults = self.course.faults
+        let fills = faults.filter { $0.fault.has(.fillsQuota) }
+        let refusal = self.firstSpaceRefusal
+        guard refusal != nil || fills.isEmpty && self.hasError("database space exceeded") else {
+            return []
         }
-        guard unplanned != nil || fills.isEmpty else { return [] }
         let isReplayed = faults.contains {
             $0.fault.has(.rejoins) && $0.requestedStart > fills.first?.requestedStart ?? .max
-                && $0.requestedStart < unplanned?.ret ?? .min
+                && $0.requestedStart < refusal ?? .min
         }
         return [
             isReplayed

@@ -105,9 +105,15 @@ extension Judgement {
             default: "All \(Figures.count(changes)) cluster operations completed."
             }
         let exits = self.course.exits.sentences.joined(separator: " ")
-        return [met, faults, completed, exits, self.omissions, self.restores.summary].filter {
-            !$0.isEmpty
-        }
+        let stores = self.course.timeline.stores(during: 0..<self.course.duration)
+        let versions =
+            stores.isEmpty
+            ? ""
+            : "The store went from \(stores.prefix(4).joined(separator: " to "))\(stores.count > 4 ? ", and on" : "")."
+        return [met, faults, completed, versions, exits, self.omissions, self.restores.summary]
+            .filter {
+                !$0.isEmpty
+            }
     }
 }
 

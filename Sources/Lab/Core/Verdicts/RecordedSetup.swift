@@ -14,7 +14,27 @@ package struct RecordedSetup: Sendable {
     /// The Kubernetes components, including the apiservers; none is a member of the store.
     package let components: [String]
 
+    let managerCount: Int
+    /// Whether a member has `unsafe-no-fsync`.
+    let skipsSyncs: Bool
+    /// The lowest quota and the container's memory limit, in bytes.
+    let quota: Int64?
+    let memoryLimit: Int64?
+    /// The longest configured round trip and the configured sync time, in nanoseconds.
+    let roundTrip: Int64?
+    let syncTime: Int64?
+    /// The shortest start that a probe can end, in nanoseconds.
+    let startLimit: Int64?
+
     package init(of history: History) {
+        func amount(_ key: HeaderKey) -> Int64? {
+            history[key].flatMap { Int64($0) }.flatMap { (0..<1 << 56).contains($0) ? $0 : nil }
+        }
+        (self.quota, self.memoryLimit) = (amount(.quota), amount(.memoryLimit))
+        (self.roundTrip, self.syncTime) = (amount(.roundTrip), amount(.syncTime))
+        self.startLimit = amount(.startLimit)
+        self.skipsSyncs = history[.skipsSyncs] != nil
+        self.managerCount = max(1, history.words(of: .controllerManagers).count)
         let timeout = history[.clientTimeout].flatMap { Int64($0) } ?? 0
         // The limit of a day keeps sums of times from overflowing.
         self.clientTimeout = timeout > 0 ? min(timeout, 86_400_000_000_000) : 1_000_000_000

@@ -201,6 +201,7 @@ package struct ClusterUp: Sendable {
         for member in cluster.members where !member.isLocal && !cluster.usesSystemd {
             self.progress("\(member.name) is on remote host \(member.host); not starting it")
         }
+        for sentence in cluster.differences { self.progress("note: \(sentence)") }
         try self.catalog.register(cluster.name, at: directory)
         if !Files.exists(directory.clusterPath) { try await cluster.seed(progress: self.progress) }
         try directory.prepare(cluster, source: self.request.source)
@@ -244,6 +245,7 @@ package struct ClusterUp: Sendable {
                 within: self.timeout + (cluster.data == nil ? .zero : cluster.extraTime),
                 advice: Self.advice
             )
+        if cluster.container != nil { try await directory.client.send(.enforceContainers) }
         return try await directory.client.status()
     }
 

@@ -41,7 +41,7 @@ package struct UpRequest: Sendable {
         word: String?,
         nodes: Int?,
         name: String?,
-        store: StoreKind? = nil,
+        store: StoreChoice? = nil,
         catalog: ClusterCatalog
     ) throws {
         try self.init(word, nodes, name, catalog)
@@ -102,7 +102,9 @@ package struct UpRequest: Sendable {
         _ spec: ClusterSpec,
         _ catalog: ClusterCatalog
     ) throws -> ClusterSpec {
-        try catalog.directory(of: spec.name).cluster().map { spec.running($0.storeKind) } ?? spec
+        try catalog.directory(of: spec.name).cluster().map {
+            spec.running(StoreChoice($0.storeKind))
+        } ?? spec
     }
 
     private init(definition: Definition, source: String) {

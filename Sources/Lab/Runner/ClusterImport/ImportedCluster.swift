@@ -1,191 +1,291 @@
 package import YAMLFiles
-import Clusters
 import Basics
 import ClusterModel
+import Clusters
 import TerminalText
 
 /// The cluster file of a local copy of an operator's cluster.
-///
-/// Only the values of known tuning flags are copied, so that no address, path or secret is.
 package struct ImportedCluster {
-    /// The flags whose values etcd's YAML gives in nanoseconds.
-    private static let durations: Set<Substring> = [
-        "backend-batch-interval", "compact-hash-check-time", "compaction-sleep-interval",
-        "corrupt-check-time", "downgrade-check-time",
-        "grpc-keepalive-interval", "grpc-keepalive-min-time", "grpc-keepalive-timeout",
-        "raft-read-timeout", "raft-write-timeout",
-        "warning-apply-duration", "warning-unary-request-duration",
-        "watch-progress-notify-interval",
-    ]
-    private static let tuning = Self.durations.union([
-        "auth-token-ttl", "auto-compaction-mode", "auto-compaction-retention",
-        "backend-batch-limit", "backend-bbolt-freelist-type",
-        "bcrypt-cost", "bootstrap-defrag-threshold-megabytes", "cipher-suites",
-        "compaction-batch-limit", "election-timeout", "enable-grpc-gateway",
-        "enable-v2", "feature-gates", "heartbeat-interval", "initial-election-tick-advance",
-        "max-concurrent-streams", "max-learners",
-        "max-request-bytes", "max-snapshots", "max-txn-ops", "max-wals", "metrics", "pre-vote",
-        "quota-backend-bytes",
-        "snapshot-catchup-entries", "snapshot-count", "strict-reconfig-check", "tls-max-version",
-        "tls-min-version", "unsafe-no-fsync",
-    ])
+    package struct Options {
+        package var name = "imported"
+        package var nodes: Int?
+        package var release: String?
+        /// Values for the variables that the files do not resolve.
+        package var variables: [String: String] = [:]
+        /// The name of a service, pod or member, which selects its cluster among several.
+        package var member: String?
+        package var addsKubernetes = false
+
+        package init() {}
+    }
 
     private static let zonesHint =
         "# If the members are in several zones:\n# zones: {names: [a, b, c], roundTrip: 2ms, bandwidth: 1gbit}\n"
-    private static let runtime = ["GOGC", "GOMAXPROCS", "GOMEMLIMIT"]
 
-    /// What the user should know about the copy; they are also comments in the file.
-    package private(set) var notes: [String]
-    private let configuration: MemberConfiguration
-    private var keys: [(String, JSONText)]
-    private var flags: [String: String] = [:]
-    private var dropped: Set<String> = []
+    private let options: Options
+    private var input: Input
+    private var members: [Member] = []
+    private var keys: [(String, JSONText)] = []
 
-    package init(files: [String], name: String, nodes: Int?) throws(YAMLError) {
-        self.configuration = try MemberConfiguration(files: files)
-        guard !self.configuration.settings.isEmpty else {
-            throw YAMLError([
-                YAMLProblem(
-                    .none(in: files[0]),
-                    "there is no etcd setting in \(files.joined(separator: ", "))"
-                )
-            ])
-        }
-        self.notes = self.configuration.notes
+    /// The remarks on the copy, which are also comments in the file.
+    package var notes: [String] { self.input.notes }
+
+    /// `command` is a command line of etcd, or of its container.
+    package init(files: [String], command: String?, _ options: Options) throws(YAMLError) {
+        self.options = options
+        self.input = try Input(
+            paths: files,
+            command: command,
+            supplied: options.variables
+        )
+        self.members = try self.oneCluster(among: self.input.members())
+        try self.checkMissingFiles()
+        let count = if let nodes = options.nodes { nodes } else { try self.memberCount() }
+        var tunings: [Member.Tuning] = []
+        for member in self.members { tunings.append(try member.tuning(&self.input)) }
+        let security = try self.security(&tunings)
+        let (common, members) = self.divide(tunings, among: count)
+        let store = [("release", JSONText.string(self.release()))] + common.keys
         self.keys = [
             ("apiVersion", .string("tern/v1")), ("kind", .string("Cluster")),
-            ("name", .string(name)),
+            ("name", .string(options.name)), ("members", members),
         ]
-        self.countMembers(nodes)
-        try self.copyTuning()
-        self.copySecurity()
-        self.dropped.formUnion(
-            self.configuration.variables.filter {
-                $0.name.hasPrefix("GO")
-                    && (!Self.runtime.contains($0.name) || $0.value.contains("$"))
-            }.map(\.name)
-        )
-        if let version = self.configuration.version {
-            self.notes.append(
-                "The original runs etcd \(version); set store.binary to test that release."
-            )
-        }
+        self.keys += security + [("store", .object(store))]
+        self.addContainer()
+        self.addKubernetes(members: count)
     }
 
     package var text: String {
-        let runtime = Self.runtime.compactMap { name in
-            self.configuration.variables.last { $0.name == name && !$0.value.contains("$") }.map {
-                (name, $0.value)
-            }
-        }
-        let parts = [
-            ("flags", JSONText.settings(self.flags.sorted { $0.key < $1.key })),
-            ("environment", JSONText.settings(runtime)),
-        ]
-        let store = parts.compactMap { key, value in value.map { (key, $0) } }
+        let dropped = self.input.dropped.map { $0.replacing(/[\u{E000}-\u{E003}]/, with: "") }
+            .sorted()
         let comments =
             ["A local copy, with the lab's own names, addresses, directories and certificates."]
-            + self.notes
-            + (self.dropped.isEmpty
-                ? [] : ["Dropped: \(self.dropped.sorted().joined(separator: ", "))."])
+            + self.notes + (dropped.isEmpty ? [] : ["Dropped: \(dropped.joined(separator: ", "))."])
         return comments.flatMap {
             TextWrap.wrapped("# " + UnitText.comment($0)).split(separator: "\n")
-        }.map { "# \($0.drop { "# ".contains($0) })\n" }.joined()
-            + JSONText.object(self.keys + (store.isEmpty ? [] : [("store", .object(store))])).yaml
-            + Self.zonesHint
+        }
+        .map { "# \($0.drop { "# ".contains($0) })\n" }.joined()
+            + JSONText.object(self.keys).yaml + Self.zonesHint
     }
 
-    private func values(_ name: String) -> [String] {
-        self.configuration.settings.filter { $0.name == name }.map(\.value)
+    /// The members of the cluster that `--member` selects, or of the only one.
+    private func oneCluster(among all: [Member]) throws(YAMLError) -> [Member] {
+        let file = SourcePosition.none(in: self.input.files[0].path)
+        func names(_ member: Member) -> [String] {
+            [member.launch.name, member["name"]].compactMap(\.self)
+        }
+        guard let chosen = all.first(where: { self.options.member.map(names($0).contains) ?? true })
+        else {
+            let paths = self.input.files.map(\.path).joined(separator: ", ")
+            throw YAMLError(
+                at: file,
+                "there is no \(self.options.member.map { "member \($0)" } ?? "etcd setting") in \(paths)"
+            )
+        }
+        // Members belong together if they share a peer's entry, or if their peers are known only at run time.
+        func entries(_ member: Member) -> Set<Substring> {
+            guard !member.discovers, (try? member.peers()) != nil else { return ["?"] }
+            return Set((member["initial-cluster"] ?? "").split { $0 == "," || $0.isWhitespace })
+        }
+        let own = all.filter {
+            $0.launch.position == chosen.launch.position && names($0) == names(chosen)
+                || !entries($0).isDisjoint(with: entries(chosen))
+        }
+        guard own.count == all.count || self.options.member != nil else {
+            let isNamed = Set(all.map(\.launch.name)).count == all.count
+            let list = all.prefix(12).map {
+                isNamed ? $0.launch.name : $0["name"] ?? $0.launch.name
+            }.joined(separator: ", ")
+            throw YAMLError(
+                at: file,
+                "the members in \(file.file) form several clusters; choose one by a member with --member NAME (\(list))"
+            )
+        }
+        return own
     }
 
-    private mutating func countMembers(_ nodes: Int?) {
-        let names = Set(
-            self.values("initial-cluster").flatMap { $0.split(separator: ",") }.map {
-                $0.drop(while: \.isWhitespace).prefix { $0 != "=" }
+    /// A file that may or may not exist is needed if nothing else lists the members.
+    private mutating func checkMissingFiles() throws(YAMLError) {
+        for member in self.members {
+            for (path, position) in member.launch.missingFiles {
+                let hasOtherFile = self.input.files.contains {
+                    $0.kind == .variables || $0.kind == .yaml
+                }
+                guard member["initial-cluster"] != nil || hasOtherFile else {
+                    throw YAMLError(missing: path, at: position)
+                }
+                self.input.note(
+                    "The settings in \(path) are missing, if that file exists; give a copy of it too."
+                )
             }
-        )
-        self.keys.append(("members", .integer(nodes ?? max(1, names.count))))
-        guard nodes == nil else { return }
-        if names.count < 2 {
-            self.notes.append(
+        }
+    }
+
+    private mutating func memberCount() throws(YAMLError) -> Int {
+        let first = self.members[0]
+        let started = self.members.map { $0.launch.replicas ?? 1 }.reduce(0) {
+            $0 + min(max($1, 0), 1_000)
+        }
+        let isCounted = self.members.count > 1 || first.launch.replicas != nil
+        var peers: Set<Substring> = []
+        for member in self.members {
+            do { peers.formUnion(try member.peers()) } catch {
+                guard isCounted else { throw error }
+            }
+        }
+        if first.discovers, !isCounted, peers.count < 2 {
+            throw YAMLError(
+                at: first.launch.position,
+                "the input does not list the members; give their number with --nodes"
+            )
+        }
+        let hasPeers = first.discovers || first["initial-cluster"] != nil
+        let count = max(1, peers.count, hasPeers ? started : 1)
+        guard count <= 99 else {
+            throw YAMLError(
+                at: first.launch.position,
+                "a copy has at most 99 members; give --nodes"
+            )
+        }
+        if isCounted, started != count || !peers.isEmpty && peers.count != count,
+            self.members.count > 1 || started > 1
+        {
+            self.input.note(
+                "The input starts \(started) members and lists \(max(1, peers.count)) in initial-cluster; --nodes sets the count."
+            )
+        } else if count == 1, !isCounted {
+            self.input.note(
                 "The input lists no other member (a first kubeadm node never does); --nodes sets the count."
             )
-        } else if self.values("initial-cluster-state").contains("existing") {
-            self.notes.append(
-                "The input may lack members that joined later; --nodes sets the count."
+        } else if !isCounted,
+            first["initial-cluster-state"] == "existing" || first.launch.isControlPlane
+        {
+            self.input.note("The input may lack members that joined later; --nodes sets the count.")
+        }
+        return count
+    }
+
+    private mutating func release() -> String {
+        let all = Set(self.members.compactMap(\.launch.release)).sorted()
+        if all.count > 1 {
+            self.input.note(
+                "The members run etcd \(all.joined(separator: " and ")); the copy has \(self.options.release ?? all[0])."
             )
         }
+        if let release = self.options.release ?? all.first { return release }
+        self.input.note("The input does not name etcd's release; --release sets it.")
+        return EtcdRelease.unknown
     }
 
-    private mutating func copyTuning() throws(YAMLError) {
-        for (name, all) in Dictionary(grouping: self.configuration.settings, by: \.name).sorted(
-            by: { $0.key < $1.key })
-        {
-            let stem = name.trimmingPrefix("experimental-")
-            let source = all.map(\.source).max()
-            let strongest = all.filter { $0.source == source }
-            guard Self.tuning.contains(stem) || MemberStore.gates[name] != nil,
-                let setting = strongest.last
-            else {
-                let isReplaced =
-                    ClusterSpec.automaticFlags.contains(name)
-                    || ClusterSpec.derivedFlags.contains { $0.flag == name }
-                if !isReplaced { self.dropped.insert(name) }
-                continue
-            }
-            guard setting.value.wholeMatch(of: /[\w.,=-]+/) != nil else {
-                throw YAMLError([
-                    YAMLProblem(
-                        setting.position,
-                        "\(name) has no plain value; replace any variable or template in it"
-                    )
-                ])
-            }
-            if strongest.contains(where: { $0.value != setting.value }) {
-                self.notes.append("The input has several values of \(name); the last one is used.")
-            }
-            let isNanoseconds = Self.durations.contains(stem) && Int(setting.value) != nil
-            self.flags[name] = setting.value + (isNanoseconds ? "ns" : "")
+    /// The keys for TLS; the flags that do not fit the lab's certificates are dropped.
+    private mutating func security(
+        _ tunings: inout [Member.Tuning]
+    ) throws(YAMLError) -> [(String, JSONText)] {
+        var modes: Set<Member.Security> = []
+        for member in self.members {
+            for port in MemberPort.allCases { modes.insert(try member.security(of: port)) }
         }
-        // The lab translates the older form of a feature gate for every release.
-        var gates: [Substring] = []
-        for gate in self.flags["feature-gates"]?.split(separator: ",") ?? [] {
-            let flag = MemberStore.gates.first { gate.hasPrefix("\($0.value)=") }
-            if let flag {
-                self.flags[flag.key] = String(gate.dropFirst(flag.value.count + 1))
-            } else {
-                gates.append(gate)
-            }
-        }
-        self.flags["feature-gates"] = gates.isEmpty ? nil : gates.joined(separator: ",")
-    }
-
-    private mutating func copySecurity() {
-        let secure = MemberPort.allCases.filter { port in
-            let urls = self.values("listen-\(port.rawValue)-urls")
-            return urls.isEmpty
-                ? !self.values(port.flag("cert-file")).isEmpty
-                : urls.contains { $0.contains("https:") }
-        }
-        let mutual = secure.filter { !self.values($0.flag("trusted-ca-file")).isEmpty }
-        guard !secure.isEmpty else {
-            for name in ["cipher-suites", "tls-max-version", "tls-min-version"]
-            where self.flags.removeValue(forKey: name) != nil { self.dropped.insert(name) }
-            return
-        }
-        if mutual.isEmpty {
-            self.keys.append(("scheme", .string("https")))
-            for port in MemberPort.allCases {
-                self.flags[port.flag("auto-tls")] = "true"
-            }
-        } else {
-            self.keys.append(("tls", .string("auto")))
-        }
-        if secure.count == 1 || mutual.count == 1 {
-            self.notes.append(
+        var mode = modes.max() ?? .none
+        if modes.count > 1 {
+            self.input.note(
                 "Clients and peers are secured differently; the copy uses the stronger mode for both."
             )
         }
+        if mode == .selfSigned, self.options.addsKubernetes {
+            self.input.note(
+                "The copy uses mutual TLS, because kube-apiserver accepts no self-signed certificate."
+            )
+            mode = .mutual
+        }
+        for index in tunings.indices {
+            // The lab's certificates and etcd's own have ECDSA keys.
+            let fitsKeys = tunings[index].flags["cipher-suites"]?.contains("ECDSA") == true
+            for name in mode == .none
+                ? ["cipher-suites", "tls-max-version", "tls-min-version"]
+                : fitsKeys ? [] : ["cipher-suites"]
+            where tunings[index].flags.removeValue(forKey: name) != nil {
+                self.input.dropped.insert(name)
+            }
+            for port in MemberPort.allCases where mode == .selfSigned {
+                tunings[index].flags[port.flag("auto-tls")] = "true"
+            }
+        }
+        if self.members.contains(where: { $0["root-password"] != nil }) {
+            self.input.note(
+                "ETCD_ROOT_PASSWORD suggests that the cluster has authentication; if so, add users: auto."
+            )
+        }
+        return mode == .mutual
+            ? [("tls", .string("auto"))] : mode == .selfSigned ? [("scheme", .string("https"))] : []
+    }
+
+    /// The tuning that all members share, and the key `members`, which has the rest.
+    private mutating func divide(
+        _ tunings: [Member.Tuning],
+        among count: Int
+    ) -> (common: Member.Tuning, members: JSONText) {
+        let common = tunings.reduce(tunings[0]) { $0.filtered(by: $1, isEqual: true) }
+        let own = tunings.map { $0.filtered(by: common, isEqual: false) }
+        guard own.contains(where: { !$0.keys.isEmpty }) else { return (common, .integer(count)) }
+        guard own.count == count else {
+            let names = Set(own.flatMap { Array($0.flags.keys) + $0.environment.keys }).sorted()
+                .joined(separator: ", ")
+            self.input.note(
+                "The members differ in \(names); all of the copy have the settings of the first."
+            )
+            return (tunings[0], .integer(count))
+        }
+        return (
+            common, .array(zip(1..., own).map { .object([("name", .string("n\($0)"))] + $1.keys) })
+        )
+    }
+
+    private mutating func addContainer() {
+        let all = self.members.map { $0.container(&self.input) }
+        if Set(all).count > 1 {
+            self.input.note(
+                "The members have different probes or memory limits; the copy has those of the first."
+            )
+        }
+        if let container = all[0] {
+            self.keys.append(("container", ContainerDescription.container.document(container)))
+        }
+    }
+
+    private mutating func addKubernetes(members: Int) {
+        if self.options.addsKubernetes {
+            self.keys.append(
+                (
+                    "kubernetes",
+                    .object([
+                        ("topology", .string("stacked")),
+                        ("controllerManagers", .integer(min(members, 9))),
+                    ])
+                )
+            )
+        } else if self.members[0].launch.isControlPlane {
+            self.input.note(
+                "This is the etcd of a Kubernetes cluster; --kubernetes adds a control plane to the copy."
+            )
+        }
+    }
+}
+
+extension Member.Tuning {
+    /// Its keys in a cluster file.
+    fileprivate var keys: [(String, JSONText)] {
+        [("flags", self.flags), ("environment", self.environment)].compactMap { key, values in
+            JSONText.settings(values.sorted { $0.key < $1.key }).map { (key, $0) }
+        }
+    }
+
+    /// The settings that another tuning has with the same value, or the others.
+    fileprivate func filtered(by other: Self, isEqual: Bool) -> Self {
+        Self(
+            flags: self.flags.filter { (other.flags[$0.key] == $0.value) == isEqual },
+            environment: self.environment.filter {
+                (other.environment[$0.key] == $0.value) == isEqual
+            }
+        )
     }
 }

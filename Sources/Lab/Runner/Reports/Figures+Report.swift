@@ -8,14 +8,6 @@ extension Figures {
         return text.hasSuffix(".0") ? String(text.dropLast(2)) : text
     }
 
-    /// A size in decimal units, as etcd gives that of a database.
-    static func decimalBytes(_ value: Int64) -> String {
-        let (unit, scale) =
-            value < 1_000_000 ? ("kB", 1e3) : value < 1_000_000_000 ? ("MB", 1e6) : ("GB", 1e9)
-        let amount = Double(value) / scale
-        return "\(Self.fixed(amount, amount < 100 ? 1 : 0)) \(unit)"
-    }
-
     /// A size in bytes with a binary unit.
     package static func bytes(_ value: Int) -> String {
         var amount = Double(value)

@@ -9,7 +9,7 @@ extension VerdictJSON {
             ("title", details.title), ("description", details.description),
             ("links", details.links),
             ("conditions", details.conditions), ("data", details.data),
-            ("kubernetes", details.kubernetes),
+            ("kubernetes", details.kubernetes), ("differences", report.differences),
         ]
         return texts.map { ($0, $1.isEmpty ? JSONText.null : .string($1)) } + [
             ("zones", .object(setup.zones.map { ($0.name, .strings($0.members)) })),
@@ -40,7 +40,24 @@ extension VerdictJSON {
             ("databaseSize", size ?? .null),
             ("roundTrips", .array(trips)),
             ("components", .array(assessment.components.map(Self.component))),
-        ]
+        ] + (assessment.review.map(Self.review) ?? [])
+    }
+
+    private static func review(_ review: ClusterReview) -> [(String, JSONText)] {
+        let answers = review.answers.map {
+            JSONText.object([
+                ("question", .string($0.question.rawValue)), ("sentence", .string($0.text)),
+                ("isTested", .boolean($0.isTested)),
+                ("command", $0.command.map(JSONText.string) ?? .null),
+            ])
+        }
+        let advice = review.advice.map {
+            JSONText.object([
+                ("kind", .string($0.kind.rawValue)), ("change", .string($0.change)),
+                ("evidence", .string($0.evidence)), ("source", .string($0.source)),
+            ])
+        }
+        return [("answers", .array(answers)), ("advice", .array(advice))]
     }
 
     /// Further fields of a fault.

@@ -41,7 +41,8 @@ struct Tern: AsyncParsableCommand {
     ]
 
     private static let setupCommands: [any ParsableCommand.Type] = [
-        DoctorCommand.self, InitCommand.self, ImportCommand.self, ConfigCommand.self,
+        DoctorCommand.self, InitCommand.self, ImportCommand.self, FetchCommand.self,
+        ConfigCommand.self,
         SchemaCommand.self, UnitsCommand.self,
         PKICommand.self,
     ]

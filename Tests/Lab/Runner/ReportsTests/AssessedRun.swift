@@ -10,11 +10,17 @@ import Verdicts
 struct AssessedRun {
     private var history = History()
     private var faults = 0
+    /// The error of the request that hangs.
+    var error = "timeout"
 
     init(_ header: KeyValuePairs<String, String> = [:]) {
         self.history.header = header.map { .init($0.key, $0.value) }
         for name in ["n1", "n2", "n3"] { _ = self.history.member(name) }
         self.add(LeaderEvent(member: "n1", term: 2), at: 0)
+    }
+
+    mutating func set(_ name: String, _ value: String) {
+        self.history.header.append(.init(name, value))
     }
 
     mutating func add(_ event: some RunEvent, at time: Int64) {
@@ -63,7 +69,7 @@ struct AssessedRun {
                     at: time * 1_000_000
                 )
                 if hangs {
-                    history.complete(id, outcome: .info, error: history.label("timeout"), at: 0)
+                    history.complete(id, outcome: .info, error: history.label(self.error), at: 0)
                 } else {
                     revision += 1
                     history.complete(

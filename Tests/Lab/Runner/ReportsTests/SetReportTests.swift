@@ -137,7 +137,7 @@ import Verdicts
         )
         #expect(
             SetReport(self.set([1, 2, 3], [901, 902, 903])).sentence.hasPrefix(
-                "Holds: The samples cannot tell"
+                "Holds: In these runs, <b>=1 was slower than <b>=0 to fail over, by 900 ms. They are too few"
             )
         )
     }

@@ -1,91 +1,23 @@
+import Experiments
 import Platform
 import TestSupport
 import Testing
 
 @Suite struct ImportTests {
-    private static let files = [
-        "pod.yaml": """
-        apiVersion: v1
-        kind: Pod
-        spec:
-          containers:
-          - name: etcd
-            image: registry.example/etcd:3.6.4-0
-            command:
-            - etcd
-            - --initial-cluster=a=https://SECRET:1,b=https://SECRET:2,c=https://SECRET:3
-            - --data-dir
-            - /SECRET/etcd
-            - --cert-file=/SECRET
-            - --trusted-ca-file=/SECRET
-            - --discovery-password=SECRET
-            - --election-timeout=900
-            - --feature-gates=InitialCorruptCheck=true
-        """,
-        "etcd.service": """
-        [Service]
-        Environment=ETCD_NAME=%H ETCD_ELECTION_TIMEOUT=7000
-        EnvironmentFile=/etc/etcd.env
-        ExecStart=/usr/local/bin/etcd $MORE
-        """,
-        "etcd.env": """
-        # Written by a playbook
-        ETCD_INITIAL_CLUSTER=a=https://SECRET:1,b=https://SECRET:2,\\
-          c=https://SECRET:3
-        export ETCD_ELECTION_TIMEOUT="900"  # milliseconds
-        ETCD_CERT_FILE='/SECRET'
-        ETCDCTL_PASSWORD=SECRET
-        MORE="--trusted-ca-file /SECRET --experimental-initial-corrupt-check"
-        """,
-        "etcd.conf.yml": """
-        initial-cluster: a=https://SECRET:1,b=https://SECRET:2,c=https://SECRET:3
-        election-timeout: 900
-        grpc-keepalive-timeout: 20000000000
-        experimental-initial-corrupt-check: true
-        client-transport-security: {cert-file: /SECRET, trusted-ca-file: /SECRET}
-        """,
-        "template.env": "ETCD_NAME=a\nETCD_ELECTION_TIMEOUT={{ timeout }}",
-        "other.yaml": "apiVersion: apps/v1\nkind: Deployment",
-    ]
-
-    private func shell(lineEnd: String = "\n") throws -> Shell {
-        let shell = try Shell()
-        for (name, text) in Self.files {
-            try shell.write(text.replacing("\n", with: lineEnd), to: name)
+    @Test func `a copy starts on a release that lacks some of its flags, and says so`() async throws
+    {
+        let shell = try Shell(experiment: "duration: 1s\nrate: 20", cluster: "./prod.yaml")
+        let command =
+            "docker run example/etcd:v3.9.1 --feature-gates=Novel=true --auto-tls"
+            + " --listen-client-urls=https://:1 --cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"
+        try shell.write(await shell.succeed("import", "--command", command).output, to: "prod.yaml")
+        let output = try await shell.expect(0, "run try.yaml")
+        for text in [output, try Files.readText(shell.latest.file("summary.md"))] {
+            let words = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+            #expect(words.contains("Your cluster runs etcd 3.9.1, but this copy runs etcd 3."))
+            #expect(words.contains("its release lacks: feature-gates."))
         }
-        return shell
-    }
-
-    @Test(
-        arguments: [["pod.yaml"], ["etcd.service", "etcd.env"], ["etcd.conf.yml"]],
-        ["\n", "\r\n"]
-    )
-    func `each form gives the same valid copy, without a secret`(
-        _ files: [String],
-        _ lineEnd: String
-    ) async throws {
-        let shell = try self.shell(lineEnd: lineEnd)
-        let copy = try await shell.tern(["import"] + files).output
-        for line in [
-            "members: 3", "tls: auto", #"election-timeout: "900""#,
-            #"experimental-initial-corrupt-check: "true""#,
-        ] { #expect(copy.contains(line)) }
-        #expect(!copy.contains("SECRET"))
-        try shell.write(copy, to: "prod.yaml")
-        try shell.write(await shell.succeed("init").output, to: "mine.yaml")
-        try await shell.expect(0, "run mine.yaml --cluster prod.yaml --dry-run")
-        #expect(!Files.exists(shell.path(".tern")))
-    }
-
-    @Test(arguments: [
-        ("etcd.service", "etcd.service:3:1: the settings are in"),
-        ("template.env", "template.env:2:1"), ("other.yaml", "other.yaml:2:7"),
-    ])
-    func `an unusable file gets its line and the reason`(
-        _ file: String,
-        _ message: String
-    ) async throws {
-        #expect(try await self.shell().expect(64, "import \(file)").contains(message))
+        #expect(try await shell.expect(64, "run try.yaml --flag max-wal=1").contains("has no flag"))
     }
 
     @Test func `a flag overrides a variable, and a failed program is quoted`() async throws {

@@ -36,6 +36,7 @@ import Testing
             let report = try Files.readText("\(shell.scratch.path)/.tern/runs/latest/report.html")
             for words in [
                 "kill @zone:c", "restart n3", "replace @any", "restore backup.db", "a snapshot of",
+                "Assessment of prod. Nothing needs changing.", "not even a power loss",
             ] { #expect(report.contains(words), "\(words)") }
         }
     }

@@ -45,7 +45,7 @@ extension FaultKind {
 
     public static let moveLeader: FaultKind = FaultKind(
         "move-leader",
-        operands: FaultOperands("TARGET", "Name of a voter, or @followers for a random follower."),
+        operands: FaultOperands("TARGET", "Name of a voter, or @follower for a random one."),
         traits: [.maintenance, .movesLeader],
         buttons: [.member("Make leader", if: .awake, .voter, .follower)],
         example: "n2",

@@ -21,7 +21,12 @@ package struct Assessment: Sendable {
     package let components: [ComponentCourse]
     /// The judgement's remarks, without those that repeat `notRun`.
     package let remarks: [String]
+    package let controllerGaps: [ControllerGap]
+    /// The planned steps of `schedule: assessment`; empty for other runs.
+    package let steps: [AssessedStep]
     package private(set) var findings: [MeasuredFinding] = []
+    /// Nil unless there are such steps.
+    package private(set) var review: ClusterReview?
 
     package init(of judgement: Judgement) {
         let (course, history) = (judgement.course, judgement.course.history)
@@ -36,9 +41,15 @@ package struct Assessment: Sendable {
         self.samples = history.events(of: SampleEvent.self).sorted { $0.time < $1.time }
         self.roundTrips = history.events(of: RoundTripEvent.self).map(\.event)
         self.components = course.setup.components.map { ComponentCourse(of: $0, in: course) }
+        self.controllerGaps = ControllerGap.all(
+            among: self.components,
+            until: min(course.timeline.loadEnd, course.duration)
+        )
+        self.steps = history.events(of: AssessedStep.self).map(\.event)
         let omissions = UnsupportedEvent.remarks(on: history)
         self.remarks = judgement.remarks.filter { !omissions.contains($0) }
         self.findings = MeasuredFinding.all(of: judgement, self)
+        if !self.steps.isEmpty { self.review = ClusterReview(of: judgement, self) }
     }
 
     /// The first sample of a database's size and the largest, in bytes.

@@ -45,3 +45,31 @@ package struct ComponentCourse: Sendable {
             ? nil : self.changes.last?.change == .acquiredLease
     }
 }
+
+/// A time in which no controller-manager was active, after one had been.
+package struct ControllerGap: Sendable {
+    package let time: Range<Int64>
+    /// Whether one acquired the lease again.
+    package let isClosed: Bool
+
+    var text: String { (self.isClosed ? "" : "over ") + SpanText.rounded(Int64(self.time.count)) }
+
+    static func all(among components: [ComponentCourse], until end: Int64) -> [ControllerGap] {
+        let changes = components.flatMap { component in
+            component.changes.map { (time: $0.time, name: component.name, change: $0.change) }
+        }
+        var gaps: [ControllerGap] = []
+        var holder: String?
+        var since: Int64?
+        for (time, name, change) in changes.sorted(by: { $0.time < $1.time }) {
+            if change == .acquiredLease {
+                if let since { gaps.append(ControllerGap(time: since..<time, isClosed: true)) }
+                (holder, since) = (name, nil)
+            } else if name == holder {
+                (holder, since) = (nil, time)
+            }
+        }
+        if let since, since < end { gaps.append(ControllerGap(time: since..<end, isClosed: false)) }
+        return gaps
+    }
+}

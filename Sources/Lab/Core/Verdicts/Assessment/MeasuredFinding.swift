@@ -4,8 +4,8 @@ import Faults
 /// A statement that follows from the measurements or counts of a run, and is no violation.
 package struct MeasuredFinding: Sendable, Hashable {
     package enum Kind: String, Sendable {
-        case lostWrites, zoneQuorum, zoneTolerance, alarm
-        case lostLease, expiredLease, keptLease, componentExit, apiFailures
+        case lostWrites, noSync, memberQuorum, zoneQuorum, zoneTolerance, alarm, containerKill
+        case lostLease, expiredLease, keptLease, componentExit, noController, apiFailures
         case externalPause, electionsWithoutFault, repeatedElections, outagesWithoutFault,
             longestOutage, roundTrip
     }
@@ -29,12 +29,29 @@ package struct MeasuredFinding: Sendable, Hashable {
                 )
             )
         }
-        all +=
-            Self.externalPauses(course) + Self.zones(course)
-            + Self.alarms(assessment.samples, course.clock)
-        all +=
-            assessment.components.flatMap { Self.component($0, course.clock) }
-            + Self.apiFailures(course)
+        if course.setup.skipsSyncs {
+            all.append(
+                Self(
+                    .noSync,
+                    "With unsafe-no-fsync, the members do not sync the writes that they acknowledge."
+                )
+            )
+        }
+        if !assessment.steps.isEmpty, let sentence = course.lackOfTolerance {
+            all.append(Self(.memberQuorum, sentence))
+        }
+        all += Self.externalPauses(course) + Self.containerKills(course) + Self.zones(course)
+        all += Self.alarms(assessment.samples, course.clock)
+        all += assessment.components.flatMap { Self.component($0, course) }
+        if let gap = assessment.controllerGaps.max(by: { $0.time.count < $1.time.count }) {
+            all.append(
+                Self(
+                    .noController,
+                    "No controller-manager was active for \(gap.text), from \(course.clock.moment(gap.time.lowerBound))."
+                )
+            )
+        }
+        all += Self.apiFailures(course)
         // The faults of a cluster that the lab only observes are unknown.
         if course.availability == nil { all += Self.elections(course) + Self.outages(course) }
         return all + assessment.roundTrips.compactMap(Self.deviation)
@@ -55,12 +72,22 @@ package struct MeasuredFinding: Sendable, Hashable {
         }
     }
 
-    private static func zones(_ course: RunCourse) -> [Self] {
-        let voters = course.timeline.voters(at: course.timeline.start(of: .load) ?? 0)
-        let zones = course.setup.zones.map {
-            (name: $0.name, voters: voters.count(where: $0.members.contains))
+    private static func containerKills(_ course: RunCourse) -> [Self] {
+        let kills = course.history.events(of: ContainerEvent.self).compactMap { time, event in
+            event.cause.map { (time: time, phrase: "\(event.member) was killed \($0)") }
         }
-        let critical = zones.filter { $0.voters > 0 && $0.voters * 2 >= voters.count }
+        return Dictionary(grouping: kills, by: \.phrase).sorted { $0.key < $1.key }.map {
+            phrase,
+            own in
+            let count = own.count > 1 ? "\(Figures.count(own.count)) times, first " : ""
+            return Self(.containerKill, "\(phrase) \(count)at \(course.clock.moment(own[0].time)).")
+        }
+    }
+
+    private static func zones(_ course: RunCourse) -> [Self] {
+        let (voters, zones, critical) = (
+            course.initialVoters, course.zoneVoters, course.criticalZones
+        )
         if critical.isEmpty, let most = zones.map(\.voters).max(), most > 0,
             zones.map(\.voters).reduce(0, +) == voters.count
         {
@@ -94,7 +121,8 @@ package struct MeasuredFinding: Sendable, Hashable {
         }
     }
 
-    private static func component(_ component: ComponentCourse, _ clock: LoadClock) -> [Self] {
+    private static func component(_ component: ComponentCourse, _ course: RunCourse) -> [Self] {
+        let clock = course.clock
         func times(_ change: ComponentEvent.Change) -> String? {
             let count = component.count(change)
             return component.changes.first { $0.change == change }.map {
@@ -112,7 +140,8 @@ package struct MeasuredFinding: Sendable, Hashable {
             Self(
                 .expiredLease,
                 "The lease of \(name) expired while it was frozen for \(SpanText.rounded(Int64($0.count)))."
-                    + " A second instance would have taken over."
+                    + (course.setup.managerCount == 1
+                        ? " A second instance would have taken over." : "")
             )
         }
         return [

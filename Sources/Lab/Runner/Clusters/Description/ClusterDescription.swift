@@ -39,6 +39,11 @@ package enum ClusterDescription {
         rule: "as in SIGTERM"
     )
     static let wordForm = YAMLText("a word without spaces", pattern: "[^ \\t,=]+")
+    static let releaseForm = YAMLText(
+        "a release",
+        pattern: #"unknown|[0-9]+\.[0-9]+(\.[0-9]+)?"#,
+        rule: "a version in quotes, such as \"3.5.24\", or unknown"
+    )
     static let pathForm = YAMLText("a path")
     static let accountForm = YAMLText("an account name", pattern: "[A-Za-z_][A-Za-z0-9_-]*")
     static let unitForm = YAMLText("the name of a service", pattern: "[A-Za-z0-9][A-Za-z0-9:_.@-]*")
@@ -98,7 +103,8 @@ package enum ClusterDescription {
                         kind: $0.storeKind,
                         profile: $0.profile,
                         binary: $0.binary,
-                        version: $0.version
+                        version: $0.version,
+                        release: $0.release
                     )
                 )
             }
@@ -219,9 +225,18 @@ package enum ClusterDescription {
             write: { $0.syncTime.map { .string(SpanText.whole($0)) } }
         )
         keys.add(
+            "container",
+            ContainerDescription.container.shape,
+            "The memory limit and the probes of the container that runs each member.",
+            check: {
+                $0.container = ContainerDescription.container.read($1, over: Container(), &$2)
+            },
+            write: { $0.container.map(ContainerDescription.container.document) }
+        )
+        keys.add(
             "kubernetes",
             ControlPlane.keys.shape,
-            "kube-apiservers and a controller-manager on top of the members.",
+            "kube-apiservers and controller-managers on top of the members.",
             check: { $0.kubernetes = ControlPlane.keys.read($1, over: ControlPlane(), &$2) },
             write: { $0.kubernetes.map(ControlPlane.keys.document) }
         )
@@ -263,6 +278,14 @@ package enum ClusterDescription {
                 + " executable reports.",
             read: { $0.version = $1.string },
             write: { $0.version.map(JSONText.string) }
+        )
+        keys.add(
+            "release",
+            .text(Self.releaseForm),
+            "The etcd release of the real cluster that this file copies, or unknown. The lab runs the"
+                + " nearest release at hand, and says if it differs. Not for a single member.",
+            read: { $0.release = $1.string },
+            write: { $0.release.map(JSONText.string) }
         )
         keys.add(
             "profile",

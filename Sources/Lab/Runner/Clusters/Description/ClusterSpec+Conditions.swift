@@ -103,8 +103,7 @@ extension ClusterSpec {
         if case .snapshot(let path, _) = data, !Files.isFile(path) {
             return "there is no snapshot file \(path); a size is written as 500MB or 2GB"
         }
-        guard data.bytes >= cluster.quota else { return nil }
-        return
-            "\(data.text) does not fit the quota of \(Quantity.text(ofBytes: cluster.quota)); raise the flag quota-backend-bytes"
+        // Only an inspection tells how much of a snapshot is free space.
+        return cluster.hasPrivateData ? nil : cluster.quotaProblem(ofDataBytes: data.bytes)
     }
 }

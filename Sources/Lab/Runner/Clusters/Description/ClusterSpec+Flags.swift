@@ -4,6 +4,9 @@ package import ClusterModel
 import Platform
 
 extension ClusterSpec {
+    /// The start of Go's message for a flag that a program lacks.
+    private static let unknownFlag = "flag provided but not defined"
+
     /// The same cluster with a flag on every member; `position` is its place in another file.
     package func setting(_ flag: ServerFlag, from position: SourcePosition?) -> ClusterSpec {
         var cluster = self
@@ -25,8 +28,11 @@ extension ClusterSpec {
     /// With `--version` etcd parses its whole command line, prints its version and ends; the first
     /// flag that it does not know, or whose value it cannot read, it refuses. So it is asked again
     /// without that one.
-    func flagProblems(of cluster: ResolvedCluster) throws -> [YAMLProblem] {
+    ///
+    /// A substitute for the real cluster's release runs without the file's flags that it lacks.
+    func checkFlags(of cluster: inout ResolvedCluster) throws -> [YAMLProblem] {
         var problems: [YAMLProblem] = []
+        var omitted: Set<String> = []
         var seen: Set<[String]> = []
         for (index, member) in cluster.members.enumerated() where member.isLocal {
             let store = cluster.store(of: member)
@@ -45,10 +51,21 @@ extension ClusterSpec {
                     problems.append(self.problem("store.flags", message))
                     break
                 }
-                let problem = self.problem(of: flags.remove(at: refused), index, line, store)
-                if !problems.contains(problem) { problems.append(problem) }
+                let flag = flags.remove(at: refused)
+                let problem = self.problem(of: flag, index, line, store)
+                if cluster.hasSubstituteRelease, line.hasPrefix(Self.unknownFlag),
+                    problem.position.file == self.file
+                {
+                    omitted.insert(flag.name)
+                } else if !problems.contains(problem) {
+                    problems.append(problem)
+                }
             }
         }
+        for index in cluster.members.indices {
+            cluster.members[index].extraFlags.removeAll { omitted.contains($0.name) }
+        }
+        cluster.omittedFlags = omitted.isEmpty ? nil : omitted.sorted()
         return problems
     }
 
@@ -69,7 +86,7 @@ extension ClusterSpec {
         let store = [program.kind.rawValue, program.version].compactMap(\.self).joined(
             separator: " "
         )
-        guard refusal.hasPrefix("flag provided but not defined") else {
+        guard refusal.hasPrefix(Self.unknownFlag) else {
             let message =
                 "\(store) cannot parse \"\(flag.value)\" as the value of --\(flag.name)"
                 + (["election-timeout", "heartbeat-interval"].contains(flag.name)

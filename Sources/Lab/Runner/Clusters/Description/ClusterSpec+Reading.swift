@@ -110,6 +110,13 @@ extension MemberSpec {
                 flags.problem("terndFlags belongs to the cluster's store; give this member flags")
             )
         }
+        if let release = value["release"] {
+            problems.append(
+                release.problem(
+                    "release belongs to the cluster's store; give this member a version"
+                )
+            )
+        }
         if let profile = value["profile"] {
             problems.append(
                 profile.problem("a profile belongs to the cluster's store, not to a member's")

@@ -88,6 +88,7 @@ extension ClusterSpec {
         )
         cluster.openFilesCeiling = settings.openFilesMax
         cluster.profile = self.store.profile
+        (cluster.release, cluster.container) = (self.store.release, self.container)
         cluster.dependencies =
             self.dependencies.isEmpty
             ? nil : self.dependencies.map { $0.placed(besides: self.file) }
@@ -103,7 +104,7 @@ extension ClusterSpec {
             self.variableProblems(in: cluster)
             + self.conditionProblems(in: cluster, previous: options.previous)
         if binary.isHere, cluster.storeKind.has(.likeEtcd) {
-            problems += try self.flagProblems(of: cluster)
+            problems += try self.checkFlags(of: &cluster)
         }
         guard problems.isEmpty else { throw YAMLError(problems) }
         return cluster
@@ -198,9 +199,9 @@ extension ClusterSpec {
                 return (path, version ?? store.version, true)
             }
             let found = try StoreBinary.find(
-                store.kind,
-                asWritten: store.binary,
-                in: self.search(options)
+                store,
+                in: self.search(options),
+                previous: options.previous
             )
             try self.checkVersion(store.version, of: found, at: key)
             return (found.path, found.version, true)
@@ -231,17 +232,23 @@ extension ClusterSpec {
             && self.store.profile == nil && self.store.version == nil
             && options.previous?.storeKind != .etcd
             && self.members.allSatisfy { self.isLocal($0, options) }
-        return isOpen && self.search(options).hasOnlyOwnStore ? self.running(.tern) : self
+        guard isOpen, self.search(options).hasOnlyOwnStore,
+            self.store.release == nil || self.search(options).etcdReleases.isEmpty
+        else { return self }
+        return self.running(.tern)
     }
 
-    /// The same cluster on a store of another kind, whose binary and version the file cannot know.
-    package func running(_ kind: StoreKind) -> ClusterSpec {
-        guard kind != self.store.kind, kind != .custom else { return self }
+    /// The same cluster on another store, whose binary and version the file cannot know.
+    package func running(_ choice: StoreChoice) -> ClusterSpec {
+        guard choice.kind != self.store.kind || choice.version != nil, choice.kind != .custom else {
+            return self
+        }
         var other = self
-        other.store.kind = kind
+        other.store.kind = choice.kind
         other.store.binary = nil
         other.store.profile = nil
-        other.store.version = nil
+        other.store.version = choice.version
+        other.positions["store.version"] = .none(in: self.file)
         // Told on the command line: what is wrong with it stands nowhere in the file.
         other.positions["store.kind"] = .none(in: self.file)
         return other
@@ -252,7 +259,9 @@ extension ClusterSpec {
         of found: StoreBinary,
         at key: String
     ) throws(YAMLError) {
-        guard let wanted, wanted != found.version else { return }
+        guard let wanted, wanted != found.version,
+            EtcdRelease(wanted)?.includes(found.version) != true
+        else { return }
         let message = "the file requires version \(wanted), but \(found.path) is \(found.version)"
         throw YAMLError([self.problem("\(key).version", message)])
     }

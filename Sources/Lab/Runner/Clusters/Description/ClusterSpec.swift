@@ -38,6 +38,7 @@ package struct ClusterSpec: Sendable {
     package var zones: Zones?
     package var kubernetes: ControlPlane?
     package var syncTime: Duration?
+    package var container: Container?
     /// Where things stand in the file, by path, such as `store.flags.cert-file`.
     var positions: [String: SourcePosition] = [:]
 }
@@ -49,6 +50,8 @@ package struct StoreSpec: Sendable, Equatable {
     package var binary: String?
     /// The version that must be found, when told.
     package var version: String?
+    /// The release of the real cluster, which the lab comes as close to as it can.
+    package var release: String?
     /// The flags of the members that run `ternd`.
     package var terndFlags: [ServerFlag] = []
     /// Further flags, in the order of the file.

@@ -6,7 +6,7 @@ import Platform
 extension ControlPlane {
     static let keys = FileKeys<ControlPlane, ControlPlane>(
         "kubernetes",
-        "kube-apiservers and a controller-manager."
+        "kube-apiservers and controller-managers."
     ) { keys in
         keys.add(
             "topology",
@@ -21,6 +21,13 @@ extension ControlPlane {
             "The number of apiservers in the external topology. Default: 2.",
             read: { $0.count = $1.integer },
             write: { $0.count.map(JSONText.integer) }
+        )
+        keys.add(
+            "controllerManagers",
+            .integer(1...9),
+            "The number of controller-managers, at most one for each apiserver. Default: 1.",
+            read: { $0.managerCount = $1.integer },
+            write: { $0.managerCount.map(JSONText.integer) }
         )
         keys.add(
             "binaries",
@@ -39,7 +46,7 @@ extension ControlPlane {
         keys.add(
             "controllerManagerFlags",
             ClusterDescription.flags,
-            "Additional flags of the controller-manager.",
+            "Additional flags of the controller-managers.",
             read: { $0.controllerManagerFlags = $1.settings(ServerFlag.init) },
             write: { JSONText.settings($0.controllerManagerFlags.map { ($0.name, $0.value) }) }
         )
@@ -101,6 +108,10 @@ extension ClusterSpec {
             (
                 plane.topology == .stacked && plane.count ?? plane.ports.count != plane.ports.count,
                 "the stacked topology has one apiserver for each member; remove apiservers"
+            ),
+            (
+                plane.managers.count > plane.ports.count,
+                "each controller-manager needs an apiserver of its own; lower controllerManagers"
             ),
             (taken != nil, "\(taken ?? "") is the name of a Kubernetes component; choose another"),
             (reserved != nil, "--\(reserved?.name ?? "") is derived by Tern; remove it"),

@@ -4,7 +4,7 @@ import Platform
 import TLS
 
 extension ResolvedCluster {
-    /// The apiservers, and then the controller-manager.
+    /// The apiservers, and then the controller-managers.
     package var components: [Service] {
         guard let plane = self.kubernetes, let secrets = KubernetesSecrets(self) else { return [] }
         func component(
@@ -32,20 +32,27 @@ extension ResolvedCluster {
             service.readiness.port = server.1
             return service
         }
-        let flags: KeyValuePairs = [
-            "kubeconfig": secrets.kubeconfig, "secure-port": "0",
-            "root-ca-file": secrets.pair("ca").certificate,
-            "service-account-private-key-file": secrets.pair("service-account").key,
-            "flex-volume-plugin-dir": "\(secrets.path)/plugins",
-        ]
-        var manager = component(
-            ControlPlane.controllerManager,
-            "kube-controller-manager",
-            flags.map { ServerFlag($0, $1) },
-            plane.controllerManagerFlags
-        )
-        manager.readiness.output = "acquired lease"
-        return apiservers + [manager]
+        let managers = zip(plane.managers, plane.ports).map { name, port in
+            let flags: KeyValuePairs = [
+                "kubeconfig": secrets.kubeconfig, "master": "https://127.0.0.1:\(port)",
+                "secure-port": "0", "root-ca-file": secrets.pair("ca").certificate,
+                "service-account-private-key-file": secrets.pair("service-account").key,
+                "flex-volume-plugin-dir": "\(secrets.path)/plugins",
+            ]
+            var manager = component(
+                name,
+                "kube-controller-manager",
+                flags.map { ServerFlag($0, $1) },
+                plane.controllerManagerFlags
+            )
+            manager.announcement = plane.electsLeader ? "acquired lease" : nil
+            // Of several, all but one only wait for the lease.
+            let isStandby = plane.electsLeader && plane.managers.count > 1
+            manager.readiness.output =
+                isStandby ? "to acquire leader lease" : manager.announcement ?? "Caches are synced"
+            return manager
+        }
+        return apiservers + managers
     }
 
     private func apiserverFlags(

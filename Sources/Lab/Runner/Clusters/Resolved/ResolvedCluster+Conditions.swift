@@ -59,6 +59,18 @@ extension ResolvedCluster {
     /// The lowest quota of its members, in bytes; a negative setting turns the quota off.
     package var quota: Int { self.members.map(\.quota).min() ?? .max }
 
+    /// The complaint about initial data that takes so many bytes; nil if it fits.
+    package func quotaProblem(ofDataBytes bytes: Int) -> String? {
+        guard let data = self.data, bytes >= self.quota else { return nil }
+        return
+            "\(data.text) does not fit the quota of \(Quantity.text(ofBytes: self.quota)); raise the flag quota-backend-bytes"
+    }
+
+    /// Whether a member acknowledges writes without syncing them.
+    package var skipsSyncs: Bool {
+        self.members.contains { ServerFlag("", $0.setting("unsafe-no-fsync") ?? "").isOn }
+    }
+
     /// An upper estimate of the size that a database of etcd has in `ternd`.
     package static func sizeInTernd(ofEtcds bytes: Int) -> Int { bytes + bytes / 2 }
 

@@ -4,11 +4,7 @@ import Platform
 extension MemberStore {
     /// Finds the store that an upgrade asks for by kind, by executable, or by both.
     package static func find(kind: StoreKind?, binary: String?) throws -> MemberStore {
-        let search = StoreBinary.SearchPath(
-            environment: Environment.all(),
-            directory: "/",
-            programs: StoreBinary.SearchPath.ownDirectory
-        )
+        let search = StoreBinary.SearchPath.current
         guard let binary else {
             let found = try StoreBinary.find(kind ?? .etcd, asWritten: nil, in: search)
             return MemberStore(kind: kind ?? .etcd, binary: found.path, version: found.version)

@@ -7,6 +7,11 @@ package struct StoreBinary: Sendable, Hashable {
     /// What it answered to `--version`, such as `3.4.23`.
     package var version: String
 
+    package init(path: String, version: String) {
+        self.path = path
+        self.version = version
+    }
+
     package struct SearchPath: Sendable, Hashable {
         /// The environment: `TERN_ETCD`, `TERN_TERND`, `PATH`, `XDG_CACHE_HOME` and `HOME` count.
         package var environment: [String: String]
@@ -21,22 +26,30 @@ package struct StoreBinary: Sendable, Hashable {
             self.programs = programs
         }
 
+        /// The search path of this process, outside any cluster file.
+        package static var current: SearchPath {
+            SearchPath(environment: Environment.all(), directory: "/", programs: Self.ownDirectory)
+        }
+
         /// The directory of the running program.
         package static var ownDirectory: String? {
             (try? Executables.current()).map { Files.parent(of: $0) }
         }
 
-        fileprivate func told(_ variable: String) -> String? {
+        func told(_ variable: String) -> String? {
             self.environment[variable].flatMap { $0.isEmpty ? nil : $0 }
         }
 
         fileprivate var path: String { self.environment["PATH"] ?? "" }
 
-        /// Where Debian's packages of etcd may have been unpacked.
-        fileprivate var etcdCache: String {
+        /// The lab's directory in the user's cache.
+        package var cache: String {
             let home = self.told("HOME") ?? "/root"
-            return "\(self.told("XDG_CACHE_HOME") ?? "\(home)/.cache")/tern/etcd"
+            return "\(self.told("XDG_CACHE_HOME") ?? "\(home)/.cache")/tern"
         }
+
+        /// Where Debian's packages of etcd may have been unpacked.
+        var etcdCache: String { "\(self.cache)/etcd" }
 
         /// Whether ternd is here, and no etcd is here or asked for.
         package var hasOnlyOwnStore: Bool {

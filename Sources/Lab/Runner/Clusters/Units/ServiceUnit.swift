@@ -137,19 +137,19 @@ extension UnitFile {
             throw self.error("ExecStart= must begin with the absolute path of an executable")
         }
         // systemd looks variables up in arguments only, never in the executable's path.
-        return try [executable] + self.expanding(Array(words.dropFirst()), environment: environment)
+        let values = Dictionary(environment.map { ($0.name, $0.value) }) { _, last in last }
+        return try [executable] + self.expanding(Array(words.dropFirst())) { values[$0] ?? "" }
     }
 
     package func expanding(
         _ words: [String],
-        environment: [EnvironmentVariable]
+        value: (String) -> String
     ) throws(UnitFileError) -> [String] {
         var arguments: [String] = []
-        let values = Dictionary(environment.map { ($0.name, $0.value) }) { _, last in last }
         var bytesLeft = Self.expansionBytesMax
         for word in words {
             arguments += Self.expandingVariables(word) { name in
-                let value = values[String(name)] ?? ""
+                let value = value(String(name))
                 bytesLeft -= value.utf8.count
                 return bytesLeft < 0 ? "" : value
             }
@@ -169,7 +169,7 @@ extension UnitFile {
         value: (Substring) -> String
     ) -> [String] {
         if word.first == "$", word.count > 1, word.dropFirst().allSatisfy(Self.isNamePart) {
-            return value(word.dropFirst()).split(whereSeparator: \.isWhitespace).map(String.init)
+            return Self.words(ofVariable: value(word.dropFirst()))
         }
         var result = ""
         var rest = word[...]

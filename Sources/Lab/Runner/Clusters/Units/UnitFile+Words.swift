@@ -19,9 +19,29 @@ extension UnitFile {
         return expanded
     }
 
+    /// Splits the value of `$NAME` at whitespace outside quotes; a backslash only protects the next character.
+    static func words(ofVariable value: String) -> [String] {
+        var words: [String] = []
+        var word: String?
+        var quote: Character?
+        var rest = value[...]
+        while let character = rest.popFirst() {
+            if character == "\\" {
+                word = (word ?? "") + (rest.popFirst().map(String.init) ?? "")
+            } else if character == quote || quote == nil && "\"'".contains(character) {
+                (quote, word) = (quote == nil ? character : nil, word ?? "")
+            } else if quote == nil, character.isWhitespace {
+                if let finished = word.take() { words.append(finished) }
+            } else if word?.append(character) == nil {
+                word = String(character)
+            }
+        }
+        return words + (word.map { [$0] } ?? [])
+    }
+
     /// Replaces `%n`, `%N`, `%p`, `%i`, `%j` and `%%`; throws for specifiers the lab does not know,
     /// because guessing would start something else than systemd does.
-    func expandingSpecifiers(
+    package func expandingSpecifiers(
         _ text: String,
         in directive: String
     ) throws(UnitFileError) -> String {

@@ -137,7 +137,10 @@ package struct UnitRenderer: Sendable {
 
     /// The command line: what Tern derives in a fixed order, then the file's own flags.
     private func command(for member: ResolvedMember) -> String {
-        let extra = member.extraFlags.map(self.cluster.store(of: member).translated)
+        var extra = member.extraFlags.map(self.cluster.store(of: member).translated)
+        if let url = self.cluster.probedMetricsURL(of: member) {
+            extra.append(ServerFlag("listen-metrics-urls", "\(url)"))
+        }
         let flags =
             (self.cluster.arguments(of: member)
             + (self.cluster.securityFlags(of: member) + extra).map(\.argument)).map(

@@ -13,7 +13,7 @@ package struct Experiment: Sendable, Hashable {
     /// The cluster file, as a path that can be opened from here.
     package var clusterFile: String
     /// The kind of store that wins over the cluster file's.
-    package var store: StoreKind?
+    package var store: StoreChoice?
     package var flags: [Flag] = []
     /// The initial data that overrides the cluster file's.
     package var data: InitialData?
@@ -37,6 +37,8 @@ package struct Experiment: Sendable, Hashable {
     /// The seed that everything is drawn from; nil until it is drawn.
     package var seed: UInt64?
     package var disturbance = Disturbance.none
+    /// The store that an assessment upgrades to.
+    package var upgradeTarget: MemberStore?
     package var expectations = Expectations()
     package var programs: [Program] = []
     /// The changes that the lab has made to it, a sentence each.

@@ -78,10 +78,10 @@ package enum ExperimentDescription {
         )
         keys.add(
             "store",
-            .choice(StoreKind.allCases.map(\.rawValue)),
-            "The store kind. Overrides the cluster file.",
-            read: { $0.store = $1.word() },
-            write: { $0.store.map(JSONText.word) }
+            .text(YAMLText("a store", pattern: StoreChoice.pattern, rule: StoreChoice.rule)),
+            "The store, such as etcd, etcd@3.5.24 or tern. Overrides the cluster file.",
+            read: { $0.store = $1.string.flatMap(StoreChoice.init(parsing:)) },
+            write: { $0.store.map { .string("\($0)") } }
         )
         keys.add(
             "flags",

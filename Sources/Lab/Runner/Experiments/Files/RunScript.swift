@@ -10,6 +10,8 @@ package struct RunScript: Hashable, Sendable {
     package var schedule: FaultSchedule
     /// The faults that were taken out of the schedule.
     package var unsupported: [UnsupportedEvent] = []
+    /// The steps of an assessment, including those that were taken out; empty for other experiments.
+    package var assessed: [AssessedStep] = []
     package let workloadSeed: UInt64
     /// The initial members, and then those that the schedule adds.
     package var members: [String]

@@ -1,3 +1,4 @@
+import Platform
 import Verdicts
 import Checkers
 import ClusterModel
@@ -56,20 +57,15 @@ extension ResolvedCluster {
                 "\($0.topology.rawValue) etcd, \(Figures.quantity($0.ports.count, "apiserver"))"
             },
             .components: self.componentNames.headerValue,
-            .controllerLease: self.kubernetes?.controllerLease,
+            .controllerLease: self.kubernetes?.lease.map { "\($0.duration) \($0.retryPeriod)" },
+            .controllerManagers: self.kubernetes?.managers.headerValue,
+            .differences: self.differences.isEmpty ? nil : self.differences.joined(separator: " "),
+            .quota: self.quota == .max ? nil : "\(self.quota)",
+            .roundTrip: self.zonePairs.isEmpty ? nil : "\(self.longestRoundTrip.nanoseconds)",
+            .syncTime: self.syncTime.map { "\($0.nanoseconds)" },
+            .skipsSyncs: self.skipsSyncs ? "yes" : nil,
+            .memoryLimit: self.enforcedContainer?.memoryLimit.map { "\($0)" },
+            .startLimit: self.enforcedContainer?.startLimit.map { "\($0.nanoseconds)" },
         ])
-    }
-}
-
-extension ControlPlane {
-    /// The duration of the controller-manager's lease and its retry period, in nanoseconds.
-    fileprivate var controllerLease: String? {
-        let times = [("leader-elect-lease-duration", "15s"), ("leader-elect-retry-period", "2s")]
-            .compactMap { name, standard in
-                try? SpanText.parse(
-                    self.controllerManagerFlags.last { $0.name == name }?.value ?? standard
-                )
-            }
-        return times.count == 2 ? "\(times[0]) \(times[1])" : nil
     }
 }

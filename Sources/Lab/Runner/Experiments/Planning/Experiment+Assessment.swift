@@ -16,79 +16,51 @@ extension Experiment {
         names: [String]? = nil,
         skipsUnsupported: Bool
     ) throws -> RunScript {
-        let omitted =
+        let assessed =
             self.disturbance == .assessment ? try self.scheduleAssessment(on: cluster, use) : []
         let members = cluster.members.map(\.name)
         var script = RunScript(self, members: names ?? members, faulted: members, seed: seed)
-        script.unsupported = omitted
+        script.assessed = assessed.map(\.record)
+        script.unsupported = assessed.compactMap { step in
+            step.obstacle.map { UnsupportedEvent(step: step.record.fault, reason: $0) }
+        }
         try self.fit(&script, to: cluster, use, skipsUnsupported: skipsUnsupported)
         return script
     }
 
-    /// Divides the duration among the events of an assessment, and returns those that the cluster cannot do.
+    /// Divides the duration among the steps of an assessment that the cluster can do, and returns all steps.
     private mutating func scheduleAssessment(
         on cluster: ResolvedCluster,
         _ use: Capabilities.Use
-    ) throws -> [UnsupportedEvent] {
-        let election = cluster.electionTimeout.nanoseconds
-        var omitted: [UnsupportedEvent] = []
-        var faults: [Fault] = []
-        for text in Self.assessedEvents(on: cluster) {
-            let fault = try Fault(parsing: text)
-            let votersMin = fault.has(.removesMember) ? 3 : fault.kind == .isolate ? 2 : 1
-            if let reason = cluster.voters.count < votersMin
-                ? "it needs \(votersMin) voters" : cluster.capabilities(use).obstacle(to: fault)
-            {
-                omitted.append(UnsupportedEvent(step: text, reason: reason))
-            } else {
-                faults.append(fault)
-            }
-        }
-        if cluster.zoneNames.isEmpty {
-            omitted.append(
-                UnsupportedEvent(
-                    step: "the loss of a zone",
-                    reason: "the cluster file has no zones"
-                )
-            )
-        }
-        omitted.append(
-            UnsupportedEvent(
-                step: "power-loss @leader",
-                reason:
-                    "it needs intercepted writes, which would slow all other steps; the experiment power has it"
-            )
-        )
+    ) throws -> [AssessmentSteps.Step] {
+        let all = try AssessmentSteps(of: cluster, use, upgradingTo: self.upgradeTarget).all
+        let steps = all.filter { $0.obstacle == nil }
         let second: Int64 = 1_000_000_000
-        let share =
-            self.duration / Int64(faults.count + faults.count { !$0.isInstant } + 1) / second
-            * second
+        let parts = Int64(steps.count + steps.count { !$0.fault.isInstant } + 1)
+        let share = max(second, self.duration / parts / second * second)
+        let election = cluster.electionTimeout.nanoseconds
         // A split vote takes up to four election timeouts, and a heal can cause one more election.
-        let (length, rest) = (max(share, 5 * election, second), max(share, 3 * election, second))
+        let (failure, rest) = (max(share, 5 * election), max(share, 3 * election))
         var time = rest
-        self.steps = faults.map { fault in
-            defer { time += fault.isInstant ? rest : length + rest }
-            return ScheduledFault(at: time, fault: fault, duration: fault.isInstant ? nil : length)
+        self.steps = steps.map { step in
+            var (length, pause) = (failure, rest)
+            if let sync = step.record.syncTime {
+                length = max(share, 6 * min(sync, election))
+                pause = max(share, 3 * min(sync, election))
+            } else if [.member, .zone].contains(step.record.topic) {
+                length = max(failure, cluster.takeoverTime)
+            }
+            defer { time += step.fault.isInstant ? pause : length + pause }
+            return ScheduledFault(
+                at: time,
+                fault: step.fault,
+                duration: step.fault.isInstant ? nil : length
+            )
         }
         (self.duration, self.isSequential) = (time, true)
-        self.clientTimeout =
-            self.clientTimeout
-            ?? max(
-                second,
-                10 * (cluster.longestRoundTrip + (cluster.syncTime ?? .zero)).nanoseconds
-            )
-        return omitted
-    }
-
-    private static func assessedEvents(on cluster: ResolvedCluster) -> [String] {
-        let sync = max(.milliseconds(100), (cluster.syncTime ?? .zero) * 3)
-        var events = ["kill", "stop", "pause", "blackhole", "isolate"].map { "\($0) @leader" }
-        events += cluster.zoneNames.map { "kill @zone:\($0)" }
-        events.append("slow-disk @leader \(SpanText.whole(sync))")
-        events += cluster.members.map { "restart \($0.name)" }
-        return events + [
-            "replace @any", "defrag @all", "backup backup.db",
-            "restore backup.db --bump-revision 1000000 --mark-compacted",
-        ]
+        let standardTimeout = self.moveLoadToAPI(of: cluster) ?? second
+        let latency = (cluster.longestRoundTrip + (cluster.syncTime ?? .zero)).nanoseconds
+        self.clientTimeout = self.clientTimeout ?? max(standardTimeout, 10 * latency)
+        return all
     }
 }

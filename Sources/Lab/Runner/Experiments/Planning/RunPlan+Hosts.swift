@@ -26,7 +26,7 @@ extension RunPlan.Options {
         if try self.cluster != nil || ClusterSpec.load(experiment.clusterFile).launcher != nil,
             let cluster = try self.installed(named: spec.name, in: catalog)
         {
-            var request = UpRequest(spec.running(cluster.storeKind))
+            var request = UpRequest(spec.running(StoreChoice(cluster.storeKind)))
             try request.choose(self.launcher, in: catalog)
             try request.checkIsUpAsAsked(in: request.directory(in: catalog), of: catalog)
             return try await self.checked(cluster)

@@ -27,7 +27,7 @@ package struct RunPlan: Sendable {
         /// The cluster that wins over the experiment's: a file, or the name of a shipped one.
         package var cluster: String?
         /// The kind of store that wins over the cluster file's.
-        package var store: StoreKind?
+        package var store: StoreChoice?
         /// The `tern` that supervises; this process's own file when nil.
         package var executable: String?
         /// Whether the experiment's schedule or nemesis is ignored.
@@ -41,6 +41,8 @@ package struct RunPlan: Sendable {
         /// The initial data and the timeout in nanoseconds that override the files.
         package var data: InitialData?
         package var clientTimeout: Int64?
+        /// The release or executable that an assessment upgrades to.
+        package var upgradeTarget: String?
         /// The command, the number of instances and the wait that override the experiment's program.
         package var program: [String] = []
         package var instances: Int?
@@ -61,7 +63,7 @@ package struct RunPlan: Sendable {
             directory: String? = nil,
             keepsData: Bool = false,
             cluster: String? = nil,
-            store: StoreKind? = nil,
+            store: StoreChoice? = nil,
             executable: String? = nil
         ) {
             self.argument = argument
@@ -167,6 +169,15 @@ extension RunPlan.Options {
         if self.dropsPercentiles || self.dropsFaults { experiment.expectations.percentiles = [] }
         experiment.data = self.data ?? experiment.data
         experiment.clientTimeout = self.clientTimeout ?? experiment.clientTimeout
+        if let target = self.upgradeTarget {
+            guard experiment.disturbance == .assessment else {
+                throw UnfitExperiment(
+                    description:
+                        "--upgrade-to needs an assessment, as in tern run assess --upgrade-to \(target)"
+                )
+            }
+            experiment.upgradeTarget = try MemberStore.find(upgradeTarget: target)
+        }
         try experiment.adaptToPrograms(self)
         return experiment
     }
@@ -211,7 +222,7 @@ extension RunPlan.Options {
         // As if it had been told, so that the run is repeated on this store where etcd is, too.
         let atHand = written.onStoreAtHand().store.kind
         if self.store == nil, experiment.store == nil, atHand != written.store.kind {
-            self.store = atHand
+            self.store = StoreChoice(atHand)
         }
         // The store of an experiment must not silently replace the one that a profile is to test.
         experiment.store =
@@ -250,12 +261,13 @@ extension RunPlan.Options {
         if let seed { words += ["--seed", "\(seed)"] }
         if let duration = self.duration { words += ["--duration", SpanText.print(duration)] }
         if let cluster = self.cluster { words += ["--cluster", cluster] }
-        if let store = self.store { words += ["--store", store.rawValue] }
+        if let store = self.store { words += ["--store", "\(store)"] }
         if let launcher = self.launcher { words += ["--launcher", launcher.rawValue] }
         if let data = self.data { words += ["--data", data.argument] }
         if let timeout = self.clientTimeout {
             words += ["--client-timeout", SpanText.print(timeout)]
         }
+        if let target = self.upgradeTarget { words += ["--upgrade-to", target] }
         if self.dropsFaults { words.append("--no-faults") }
         if self.skipsUnsupported { words.append("--skip-unsupported") }
         for flag in self.flags { words += ["--flag", "\(flag.name)=\(flag.value)"] }
@@ -271,7 +283,8 @@ extension Experiment {
         about schedule: FaultSchedule,
         on cluster: ResolvedCluster
     ) -> [String] {
-        var warnings = ScheduleForecast(schedule, of: self, on: cluster).sentences
+        var warnings =
+            cluster.differences + ScheduleForecast(schedule, of: self, on: cluster).sentences
         if !self.isSequential,
             let step = schedule.steps.first(where: { $0.end ?? 0 > self.duration })
         {

@@ -1,13 +1,13 @@
 import Clusters
 import Glibc
-import Platform
+package import Platform
 
 /// Runs a program to its end and collects its output.
-enum CapturedCommand {
+package enum CapturedCommand {
     /// The standard output of a program that succeeds.
     ///
     /// - Throws: `ClustersError` with `operation` and the program's last message if it fails, or is killed at `limit`.
-    static func output(
+    package static func output(
         of plan: ProcessPlan,
         for operation: String,
         within limit: Duration? = nil

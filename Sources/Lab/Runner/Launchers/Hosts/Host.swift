@@ -11,7 +11,7 @@ package protocol UnitControl: Sendable {
     func absence(of member: String) async throws -> String?
     /// The launcher of a process that is a child of the lab; nil under systemd.
     func launcher(of member: String) async -> ProcessLauncher?
-    /// Whether a watchdog may restart a paused member.
+    /// Whether a watchdog or a liveness probe may restart a paused member.
     var mayHaveWatchdog: Bool { get async }
     /// Starts a member, unless it has a process.
     func start(_ member: String) async throws

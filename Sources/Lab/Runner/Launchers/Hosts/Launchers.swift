@@ -10,6 +10,7 @@ package struct Launchers: UnitControl {
     /// `members`, if systemd runs them.
     package private(set) var systemd: SystemdHost?
     package let services: ProcessLauncher
+    private let hasContainer: Bool
 
     package init(
         _ access: ClusterAccess,
@@ -26,6 +27,7 @@ package struct Launchers: UnitControl {
             )
         }
         self.services = try local()
+        self.hasContainer = access.cluster.enforcedContainer != nil
         if access.cluster.usesSystemd {
             let host = try SystemdHost(
                 access.cluster,
@@ -43,7 +45,9 @@ package struct Launchers: UnitControl {
         await self.services.launcher(of: name) ?? self.members
     }
 
-    package var mayHaveWatchdog: Bool { get async { await self.members.mayHaveWatchdog } }
+    package var mayHaveWatchdog: Bool {
+        get async { await self.members.mayHaveWatchdog || self.hasContainer }
+    }
 
     package func condition(of invocation: UnitInvocation) async -> UnitInvocation.Condition {
         invocation.member == nil

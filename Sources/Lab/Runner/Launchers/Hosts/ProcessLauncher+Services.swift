@@ -54,6 +54,7 @@ extension ProcessLauncher {
     package func install(_ service: Service, unit: UnitRenderer.Unit) throws {
         try self.install(MemberService(member: service.name, unitName: unit.name, text: unit.text))
         self.members[service.name]?.readiness = service.readiness
+        self.members[service.name]?.announcement = service.announcement
     }
 
     package func wasReady(_ name: String) -> Bool { self.members[name]?.wasReady ?? false }
@@ -62,7 +63,13 @@ extension ProcessLauncher {
     func output(ofService managed: Managed) throws -> ServiceOutput? {
         guard let readiness = managed.readiness else { return nil }
         let (name, forwardsLines) = (managed.service.member, managed.forwardsLines)
+        let announcement = managed.announcement
         return try ServiceOutput(log: managed.log, awaiting: readiness.output) { line in
+            if let text = announcement, line.contains(text) {
+                return self.broadcast.send(
+                    MemberEvent(.status, member: name, pid: nil, detail: text)
+                )
+            }
             // One line past the limit tells the run that the rest is missing.
             guard forwardsLines,
                 line.drop(while: { $0.isWhitespace || $0 == "\u{FEFF}" }).prefix(5).lowercased()

@@ -24,6 +24,10 @@ package actor ProcessLauncher {
         var isSignalled = false
         /// Whether its `tern:` lines become events.
         var forwardsLines = false
+        /// A text that makes a line of a service an event.
+        var announcement: String?
+        /// The delay of the restart after `evict`, which overrides the restart policy.
+        var evictionDelay: Duration?
         /// Whether any of its processes has been ready.
         var wasReady = false
         var state = MemberState.stopped
@@ -226,6 +230,7 @@ extension ProcessLauncher {
         self.members[name]?.statusText = nil
         let logOffset = Files.size(managed.log.path)
         self.members[name]?.isSignalled = false
+        self.members[name]?.evictionDelay = nil
         if let directory = managed.ownDirectory { try Files.makeDirectories(directory) }
         let output = try self.output(ofService: managed)
         let input = try output?.input ?? managed.log.openInput()
@@ -365,7 +370,8 @@ extension ProcessLauncher {
         self.broadcast.send(MemberEvent(exit: exit, of: name, pid: child.pid))
         if managed.state == .stopping {
             self.members[name]?.state = .stopped
-        } else if managed.isHeld || self.isEnded || !managed.service.unit.restart.applies(to: exit)
+        } else if managed.isHeld || self.isEnded
+            || managed.evictionDelay == nil && !managed.service.unit.restart.applies(to: exit)
         {
             self.members[name]?.state = exit.isClean ? .stopped : .failed
             self.tell(.failed, name, detail: managed.isHeld ? "held down" : exit.description)
@@ -376,7 +382,7 @@ extension ProcessLauncher {
 
     private func scheduleRestart(_ name: String, _ managed: Managed) {
         let unit = managed.service.unit
-        if let limit = unit.startLimit {
+        if let limit = unit.startLimit, managed.evictionDelay == nil {
             let window = MonotonicClock.now() - limit.interval.nanoseconds
             let recent = managed.recentStarts.filter { $0 > window }
             self.members[name]?.recentStarts = recent
@@ -390,7 +396,8 @@ extension ProcessLauncher {
         self.members[name]?.state = .waiting
         self.tell(.waiting, name)
         self.members[name]?.restarting = Task {
-            guard (try? await Task.sleep(for: unit.restartDelay)) != nil else { return }
+            guard (try? await Task.sleep(for: managed.evictionDelay ?? unit.restartDelay)) != nil
+            else { return }
             await self.restartAfterDelay(name)
         }
     }

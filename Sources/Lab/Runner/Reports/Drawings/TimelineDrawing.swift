@@ -24,7 +24,8 @@ struct TimelineDrawing {
     static let liveSpan: Int64 = 180_000_000_000
 
     init(_ report: RunReport, isLive: Bool) {
-        let start = isLive ? max(0, report.duration - Self.liveSpan) : 0
+        let load = report.clock.origin < report.duration ? max(0, report.clock.origin) : 0
+        let start = isLive ? max(0, report.duration - Self.liveSpan) : load
         self.report = report
         self.start = start
         self.isLive = isLive
@@ -36,7 +37,7 @@ struct TimelineDrawing {
     /// The picture, and what was left out of it.
     static func draw(_ report: RunReport, isLive: Bool) -> (svg: String, notes: [String]) {
         var drawing = TimelineDrawing(report, isLive: isLive)
-        if drawing.start > 0 {
+        if isLive, drawing.start > 0 {
             drawing.notes.append("The timeline keeps the last \(SpanText.print(Self.liveSpan)).")
         }
         drawing.violation()

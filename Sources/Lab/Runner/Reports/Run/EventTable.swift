@@ -7,7 +7,7 @@ import Verdicts
 /// The table with which a report opens: one row for each fault and operation.
 struct EventTable {
     /// The most events above the timeline.
-    private static let rowsMax = 30
+    private static let rowsMax = 50
     private static let caption =
         "Full redundancy is the time from the heal, or from the start of a restart or an operation, until the"
         + " affected voters have caught up. The time to a new leader leaves out time without a quorum."
@@ -16,12 +16,17 @@ struct EventTable {
     let report: RunReport
 
     var section: Section? {
-        let rows =
-            self.report.outages.map { row in
-                let texts = self.cells(row)
-                return [Cell(texts[0], zoomingTo: row)] + texts.dropFirst().map { Cell($0) }
-            }
-        let notRun = self.report.assessment.notRun.map { [$0.step, "not run: \($0.reason)"] }
+        let assessment = self.report.assessment
+        let rows = self.report.outages.map { row in
+            [self.name(row)] + self.cells(row).map { Cell($0) }
+        }
+        let notRun = assessment.notRun.map { event in
+            let title = assessment.steps.first { $0.fault == event.step }?.title
+            return [
+                Cell(title ?? event.step, notes: title == nil ? [] : [event.step]),
+                Cell("not run: \(event.reason)"),
+            ]
+        }
         let heads = ["Event", "Clients saw", "New leader", "Full redundancy", "Writes lost"]
         let caption = [self.report.timesNote, Self.caption].compactMap(\.self).joined(
             separator: " "
@@ -30,21 +35,56 @@ struct EventTable {
             "events",
             "Events",
             .table(Table(heads: heads, rows: rows, pageRowsMax: Self.rowsMax)),
-            .table(Table(["Event", "Reason"], texts: notRun)),
+            .table(Table(heads: ["Event", "Reason"], rows: notRun)),
             .caption(caption)
         )
     }
 
+    /// An assessment's step has a plain title, with the lab's command below it.
+    private func name(_ row: FaultOutage) -> Cell {
+        let fault = self.report.faults[row.fault]
+        let command = fault.shortTitle + (OutageWords.problem(fault).map { " (\($0))" } ?? "")
+        guard let step = self.report.assessment.step(of: fault) else {
+            let stores =
+                fault.fault.has(.changesVersion)
+                ? self.report.timeline.stores(during: row.window) : []
+            let change = stores.isEmpty ? "" : " (\(stores.joined(separator: " to ")))"
+            return Cell(command + change, zoomingTo: row)
+        }
+        var cell = Cell(step.title, zoomingTo: row)
+        cell.notes = [command]
+        return cell
+    }
+
     private func cells(_ row: FaultOutage) -> [String] {
-        let (fault, event) = (
-            self.report.faults[row.fault], self.report.assessment.events[row.fault]
-        )
-        let title = fault.shortTitle + (OutageWords.problem(fault).map { " (\($0))" } ?? "")
-        if let takeover = event.takeover { return [title, takeover.text, "-", "-", "-"] }
-        let lost = event.lostWrites.map { Figures.count($0) + ($0 > 0 ? " rolled back" : "") }
+        let event = self.report.assessment.events[row.fault]
+        if let takeover = event.takeover { return [takeover.text, "-", "-", "-"] }
+        let lost =
+            event.lostWrites.map { Figures.count($0) + ($0 > 0 ? " rolled back" : "") } ?? "unknown"
+        // The answer has one figure for a restore, and the row repeats it.
+        if self.report.assessment.step(of: self.report.faults[row.fault])?.topic == .restore,
+            let time = self.report.judgement.restores.first?.timeToResume
+        {
+            return [
+                "the first write after \(SpanText.rounded(time))", self.newLeader(row), "-", lost,
+            ]
+        }
         return [
-            title, self.effect(row), self.newLeader(row), event.redundancy.text, lost ?? "unknown",
+            self.effect(row) + self.exits(row), self.newLeader(row), event.redundancy.text, lost,
         ]
+    }
+
+    /// The panics, and the kills by a container's limits, while the event lasted.
+    private func exits(_ row: FaultOutage) -> String {
+        let history = self.report.history
+        let kills = history.events(of: ContainerEvent.self).filter { row.window.contains($0.time) }
+            .compactMap { _, event in event.cause.map { "; \(event.member) was killed \($0)" } }
+        let isExpected = self.report.status == .holds
+        let panics = history.events(of: MemberCrash.self).filter {
+            $0.event.isPanic && row.window.contains($0.time)
+        }
+        .map { "; \($0.event.member) panicked\(isExpected ? ", which this event can cause" : "")" }
+        return (kills + panics).distinct.joined()
     }
 
     private func newLeader(_ row: FaultOutage) -> String {

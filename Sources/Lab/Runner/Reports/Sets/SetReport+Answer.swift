@@ -27,10 +27,44 @@ extension SetReport {
             }
         let mismatches = self.mismatches.map(self.answer)
         guard sentences.isEmpty, mismatches.isEmpty else { return sentences + mismatches }
-        let rest =
-            self.comparisons.contains(where: \.significant)
-            ? " overall, but single faults differ" : ""
-        return ["The samples cannot tell which variant is better\(rest)."]
+        return [
+            self.faultDifference ?? self.failoverDifference
+                ?? "The samples cannot tell which variant is better."
+        ]
+    }
+
+    /// The largest significant difference in a single fault, a failover before other measures.
+    private var faultDifference: String? {
+        let all = self.comparisons.filter(\.significant)
+        let largest = all.max {
+            ($0.measure == .newLeader ? 1 : 0, $0.difference) < (
+                $1.measure == .newLeader ? 1 : 0, $1.difference
+            )
+        }
+        return largest.map { largest in
+            let subject =
+                largest.measure == .newLeader ? "to fail over" : "in its \(largest.measure.title)"
+            let isMixed = all.contains {
+                $0.slower == largest.faster && $0.faster == largest.slower
+            }
+            return
+                "\(largest.slower) is slower than \(largest.faster) \(subject) after \(largest.fault), by \(SpanText.rounded(largest.difference))"
+                + (isMixed ? ", but faster in another measure." : ".")
+        }
+    }
+
+    /// The largest difference in failover time between two variants whose few samples do not overlap.
+    private var failoverDifference: String? {
+        let times = zip(self.variants, self.overview.measures).compactMap { variant, measures in
+            measures[.failover].map { (name: variant.name, times: $0) }
+        }
+        guard let fast = times.min(by: { $0.times.median < $1.times.median }),
+            let slow = times.max(by: { $0.times.median < $1.times.median }),
+            slow.times.samples[0] - fast.times.max > LeaderTracker.pollInterval
+        else { return nil }
+        return
+            "In these runs, \(slow.name) was slower than \(fast.name) to fail over, by \(SpanText.rounded(slow.times.median - fast.times.median))."
+            + " They are too few to rule out chance; raise --repeat."
     }
 
     /// What restores cost, for each variant that had one.

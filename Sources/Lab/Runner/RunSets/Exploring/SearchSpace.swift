@@ -7,12 +7,12 @@ import Clusters
 /// The experiments of a search, one for each seed.
 package struct SearchSpace: Sendable {
     let cluster: String?
-    private let store: StoreKind?
+    private let store: StoreChoice?
     /// The drawn flags that every member's release accepts.
     private var flags: Set<String> = []
 
     /// Without `cluster`, each seed chooses a shipped one.
-    package init(cluster: String?, store: StoreKind?) throws {
+    package init(cluster: String?, store: StoreChoice?) throws {
         self.cluster = cluster
         self.store = store
         let resolved = try self.resolve(cluster ?? "one").cluster
@@ -35,18 +35,20 @@ package struct SearchSpace: Sendable {
         var drawing = SwarmDrawing(seed: seed)
         let drawn = drawing.cluster()
         let (file, cluster) = try self.resolve(self.cluster ?? drawn)
-        return drawing.experiment(
+        var experiment = drawing.experiment(
             on: cluster,
             file: file,
             flags: self.flags,
             cluster.capabilities(.planned)
         )
+        experiment.store = self.store ?? experiment.store
+        return experiment
     }
 
     /// The options that select it.
     var arguments: [String] {
         (self.cluster.map { ["--cluster", $0] } ?? [])
-            + (self.store.map { ["--store", $0.rawValue] } ?? [])
+            + (self.store.map { ["--store", "\($0)"] } ?? [])
     }
 
     private func resolve(_ name: String) throws -> (file: String, cluster: ResolvedCluster) {

@@ -62,7 +62,7 @@ struct SwarmDrawing {
     ) -> Experiment {
         var experiment = Experiment(name: "explore", file: "tern explore", clusterFile: file)
         (experiment.seed, experiment.duration) = (self.seed, Self.duration)
-        experiment.store = cluster.storeKind
+        experiment.store = StoreChoice(cluster.storeKind)
         // A search has no time limits, and some bugs need an idle store.
         experiment.hasCanary = false
         experiment.use(self.workload(on: cluster))

@@ -32,9 +32,9 @@ package struct Variation: Sendable, CustomStringConvertible {
         switch self.key {
         case "cluster": options.cluster = value
         case "store":
-            options.store = StoreKind(rawValue: value)
+            options.store = StoreChoice(parsing: value)
             if options.store == nil {
-                throw UnfitExperiment(description: "a store is etcd or tern")
+                throw UnfitExperiment(description: "a store is \(StoreChoice.rule)")
             }
         case _ where self.key.hasPrefix("flags."):
             options.flags.append(try ServerFlag(parsing: self.label(value)))

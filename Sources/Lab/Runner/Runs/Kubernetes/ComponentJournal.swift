@@ -1,8 +1,7 @@
 import Launchers
-import ClusterModel
 import Verdicts
 
-/// Records the exits and restarts of Kubernetes components, and the controller-manager's lease.
+/// Records the exits and restarts of Kubernetes components, and the controller-managers' lease.
 struct ComponentJournal {
     let session: RunSession
     let logs: String
@@ -17,7 +16,7 @@ struct ComponentJournal {
             self.signalled.insert(name)
             return
         case .started where self.exited.contains(name): change = .restarted
-        case .ready where name == ControlPlane.controllerManager: change = .acquiredLease
+        case .status: change = .acquiredLease
         case .paused: change = .paused
         case .running: change = .resumed
         case .exited:

@@ -139,9 +139,10 @@ package struct ExperimentRun: Sendable {
         self.session.enter(.setup)
         let directory = ClusterDirectory(path: self.plan.directory.path)
         try directory.prepare(self.plan.cluster, source: self.plan.experiment.clusterFile)
-        try await self.plan.cluster.seed(
+        let inspection = try await self.plan.cluster.seed(
             willRestore: self.plan.schedule.steps.contains { $0.fault.restoredFile != nil }
         ) { self.printer.say($0) }
+        if let inspection { self.session.recorder.record(inspection) }
         let supervisor = try await SupervisorProcess.start(
             in: directory,
             ownership: .owned,

@@ -50,7 +50,8 @@ struct RunPhases: Sendable {
             }
             defer { membership.cancel() }
             try await self.target.guarding(session) {
-                try await session.work(load, canary, self.supervision.map(ScheduleRunner.init))
+                let schedule = self.supervision.map { ScheduleRunner($0, target: self.target) }
+                try await session.work(load, canary, schedule)
             }
             membership.cancel()
             try await self.close(canary)

@@ -111,6 +111,7 @@ package struct RunSession: Sendable {
             hasForeignWrites: facts.prefix != nil
         )
         for event in script.unsupported { self.recorder.record(event) }
+        for event in script.assessed { self.recorder.record(event) }
     }
 
     /// Prints the run, its cluster and its workload, and then `details`.

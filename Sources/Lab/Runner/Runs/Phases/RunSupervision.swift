@@ -65,8 +65,13 @@ package struct RunSupervision: Sendable {
                 let supervision = try await RunSupervision(session, of: cluster, in: directory)
                 events = supervision.events
                 defer { supervision.end() }
-                try await supervision.awaitCluster(cluster)
-                try await body(supervision)
+                do { try await supervision.awaitCluster(cluster) } catch let error as ControlError {
+                    // An assessment can still give the advice that follows from the configuration.
+                    guard error.exitCode == 3, !session.script.assessed.isEmpty, !Task.isCancelled
+                    else { throw error }
+                    return session.doubt(.noRecovery, "The cluster did not start: \(error).")
+                }
+                try await supervision.enforcingContainers { try await body(supervision) }
             } cleanUp: {
                 await supervisor.end(isOrderly: $0 || cluster.isInstalled == true)
             }
@@ -134,6 +139,20 @@ package struct RunSupervision: Sendable {
                     measured: measured.nanoseconds
                 )
             )
+        }
+    }
+
+    /// Runs the load within the limits of the members' containers, and records their effects.
+    func enforcingContainers(_ load: () async throws -> Void) async throws {
+        guard self.roster.access.cluster.enforcedContainer != nil else { return try await load() }
+        try await self.client.send(.enforceContainers)
+        try await load()
+        guard case .containers(let records)? = try? await self.client.send(.containers) else {
+            return
+        }
+        let recorder = self.session.recorder
+        for record in records {
+            recorder.record(record.event, at: max(0, record.time - recorder.clock.origin))
         }
     }
 

@@ -18,6 +18,7 @@ final class ScheduleRunner: Sendable {
     let client: ControlClient
     private let events: RunEvents
     private let roster: RunRoster
+    private let target: any LoadTarget
     private let session: RunSession
     private let queue: FaultQueue
     private let healer: FaultHealer
@@ -28,7 +29,8 @@ final class ScheduleRunner: Sendable {
     /// How long a violation may go unnoticed, in nanoseconds.
     private static let napMax: Int64 = 100_000_000
 
-    init(_ supervision: RunSupervision) {
+    init(_ supervision: RunSupervision, target: any LoadTarget) {
+        self.target = target
         self.session = supervision.session
         self.schedule = supervision.session.script.schedule
         self.duration =
@@ -140,15 +142,20 @@ final class ScheduleRunner: Sendable {
         _ = await self.waits(until: start + overrun + self.session.experiment.duration)
     }
 
-    /// Waits until every voter serves linearizable reads, unless a fault without a duration is in force.
+    /// Waits until every voter and apiserver serves linearizable reads, unless a fault without a duration is in force.
     private func awaitRecovery() async -> Bool {
         guard
             (try? await self.client.status())?.activeFaults.allSatisfy({ $0.effectiveEnd != nil })
                 != false
         else { return true }
-        let finale = RunFinale(target: self.roster, session: self.session)
-        defer { Task { await finale.shutdown() } }
-        return (try? await finale.awaitRecovery(hasFailed: self.healer.hasFailed)) == []
+        for target in [self.target.backends, self.target].compactMap(\.self) {
+            let finale = RunFinale(target: target, session: self.session)
+            defer { Task { await finale.shutdown() } }
+            guard (try? await finale.awaitRecovery(hasFailed: self.healer.hasFailed)) == [] else {
+                return false
+            }
+        }
+        return true
     }
 
     /// Waits for a moment of the run's clock; false when the faults end before.

@@ -146,13 +146,12 @@ actor RunEvents {
             event.time = origin
             self.take(event)
         }
-        if status.services?.contains(where: {
-            $0.member == ControlPlane.controllerManager && $0.state == .running
-        }) == true {
-            self.recorder.record(
-                ComponentEvent(.acquiredLease, of: ControlPlane.controllerManager),
-                at: 0
-            )
+        // A controller-manager that has no rival is ready only with its lease.
+        if let plane = self.roster.access.cluster.kubernetes, plane.electsLeader,
+            plane.managers.count == 1,
+            status.services?.first(where: { $0.member == plane.managers[0] })?.state == .running
+        {
+            self.recorder.record(ComponentEvent(.acquiredLease, of: plane.managers[0]), at: 0)
         }
         for fault in status.activeFaults where fault.effectiveStart != nil { self.take(fault) }
     }

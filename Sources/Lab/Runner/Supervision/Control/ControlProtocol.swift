@@ -34,6 +34,10 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case launch(instances: [Service], environment: [String: String], hasProxies: Bool)
     /// How late the lab itself was so far; answered by `delays`.
     case delays
+    /// Begin to enforce the probes and the memory limit of the members' containers; answered by `done`.
+    case enforceContainers
+    /// The measurements and the kills of the containers so far; answered by `containers`.
+    case containers
     /// Measure the round-trip time between two members; answered by `roundTrip`.
     case roundTrip(from: String, to: String)
     /// Wait for the operation that an earlier supervisor left unfinished; answered by `done`.
@@ -57,6 +61,7 @@ package enum ControlResponse: Codable, Hashable, Sendable {
     case faults([FaultRecord])
     /// The lab's own delays, their times on the monotonic clock.
     case delays([LabDelay])
+    case containers([ContainerRecord])
     /// Nil if the member did not answer.
     case roundTrip(Duration?)
     case event(SupervisorEvent)

@@ -1,3 +1,5 @@
+import FoundationEssentials
+package import Verdicts
 import YAMLFiles
 import Launchers
 import Basics
@@ -12,12 +14,24 @@ extension ResolvedCluster {
     /// Writes the initial data into the directories of a cluster that has never run.
     ///
     /// `willRestore` demands space for a second copy on every member. A failure leaves no data behind.
-    package func seed(willRestore: Bool = false, progress: (String) -> Void) async throws {
-        guard let data = self.data else { return }
+    ///
+    /// - Returns: The inspection of the data, if that is a snapshot.
+    @discardableResult
+    package func seed(
+        willRestore: Bool = false,
+        progress: (String) -> Void
+    ) async throws -> SnapshotEvent? {
+        guard let data = self.data else { return nil }
         if let taken = self.localStorage.first(where: { (try? Files.list($0).isEmpty) == false }) {
             throw ControlError(
                 "cannot start from \(data.text), because \(taken) is not empty",
                 exitCode: 64
+            )
+        }
+        let inspection = self.hasPrivateData ? try await self.inspect(data.argument) : nil
+        if let alarms = inspection?.alarms, !alarms.isEmpty {
+            progress(
+                "note: the snapshot has the alarm \(alarms), which the lab disarms in its copy"
             )
         }
         try Files.makeDirectories(self.stateDirectory)
@@ -46,6 +60,33 @@ extension ResolvedCluster {
             }.value
             throw error
         }
+        return inspection
+    }
+
+    /// Throws if the snapshot is unusable, or exceeds the quota even without its free space.
+    private func inspect(_ snapshot: String) async throws -> SnapshotEvent {
+        let output = try await Self.usingSnapshot {
+            try await LocalFiles().run(
+                Ternctl.path(),
+                ["util", "snapshot", "inspect", snapshot, "--write-out", "json"]
+            )
+        }
+        let inspection = try JSONDecoder().decode(SnapshotEvent.self, from: Data(output.utf8))
+        if let problem = self.quotaProblem(ofDataBytes: Int(inspection.sizeInUse)) {
+            throw ControlError(problem, exitCode: 64)
+        }
+        return inspection
+    }
+
+    private static func usingSnapshot<Result>(
+        _ body: () async throws -> Result
+    ) async throws -> Result {
+        do { return try await body() } catch let error as ClustersError {
+            throw ControlError(
+                "cannot start from the snapshot: \(error.reason.trimmingPrefix("Error: "))",
+                exitCode: 64
+            )
+        }
     }
 
     private func load(_ data: InitialData, progress: (String) -> Void) async throws {
@@ -60,17 +101,12 @@ extension ResolvedCluster {
         for member in self.members {
             try Task.checkCancellation()
             progress("loading \(data.text) into \(member.name)")
-            do {
+            try await Self.usingSnapshot {
                 try await Ternctl.restore(
-                    [snapshot, "--initial-cluster-token", self.token],
+                    [snapshot, "--initial-cluster-token", self.token, "--disarm-alarms"],
                     as: member,
                     of: self,
                     into: self.storage(of: member)
-                )
-            } catch let error as ClustersError {
-                throw ControlError(
-                    "cannot start from the snapshot: \(error.reason.trimmingPrefix("Error: "))",
-                    exitCode: 64
                 )
             }
             for path in self.storage(of: member) where chmod(path, 0o700) != 0 {

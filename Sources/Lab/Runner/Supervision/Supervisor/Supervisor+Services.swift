@@ -25,15 +25,19 @@ extension Supervisor {
         let renderer = UnitRenderer(cluster, source: ResolvedCluster.recordName)
         for service in cluster.components {
             try await self.services.install(service, unit: renderer.service(forComponent: service))
-            if service.name != ControlPlane.controllerManager {
-                try await self.services.start(service.name)
-            }
         }
-        guard let first = cluster.apiserverNames.first else { return }
-        // The controller-manager exits unless its apiserver is healthy within ten seconds.
-        Task {
-            try? await self.services.wait(for: first, toBe: [.running], within: .seconds(180))
-            try? await self.services.start(ControlPlane.controllerManager)
+        for name in cluster.apiserverNames { try await self.services.start(name) }
+        for (manager, apiserver) in zip(cluster.kubernetes?.managers ?? [], cluster.apiserverNames)
+        {
+            // A controller-manager exits unless its apiserver is healthy within ten seconds.
+            Task {
+                try? await self.services.wait(
+                    for: apiserver,
+                    toBe: [.running],
+                    within: .seconds(180)
+                )
+                try? await self.services.start(manager)
+            }
         }
     }
 

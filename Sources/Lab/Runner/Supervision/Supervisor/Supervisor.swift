@@ -20,6 +20,7 @@ actor Supervisor {
     let isOwnedByRun: Bool
     private let name: String
     private let journal: SupervisorJournal
+    private let containers: ContainerMonitor?
     private var followers: [Task<Void, Never>] = []
     private var processes: [String: ProcessIdentity] = [:]
     /// The completion of an operation that an earlier supervisor left unfinished.
@@ -56,6 +57,7 @@ actor Supervisor {
             await launchers.members.end(isOrderly: false, leader: nil)
             throw error
         }
+        self.containers = ContainerMonitor(self.roster, journal: journal)
         self.faults = try await SupervisedFaults.make(for: self.roster, isOwnedByRun: isOwnedByRun)
     }
 
@@ -152,6 +154,7 @@ actor Supervisor {
     }
 
     private func take(_ event: MemberEvent) async {
+        await self.containers?.take(event)
         switch event.kind {
         case .started:
             if let invocation = try? await self.host.invocation(of: event.member) {
@@ -250,6 +253,8 @@ extension Supervisor {
             try await self.launch(instances, environment: environment, hasProxies: hasProxies)
         case .delays:
             return .delays(await self.roster.fabric.delays.delays + self.observer.delays)
+        case .enforceContainers: await self.containers?.enforce()
+        case .containers: return .containers(await self.containers?.records ?? [])
         case .awaitReady(let members, let limit, let advice):
             try await ClusterReadiness(client: self.directory.client).wait(
                 for: members,

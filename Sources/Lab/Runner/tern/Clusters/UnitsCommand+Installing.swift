@@ -23,8 +23,11 @@ extension UnitsCommand {
         )
         var file: String
 
-        @Option(help: "Store to run; tern selects ternd. Overrides the cluster file.")
-        var store: StoreKind?
+        @Option(
+            help:
+                "Store to run: etcd, a release such as etcd@3.5.24, or tern for ternd. Overrides the cluster file."
+        )
+        var store: StoreChoice?
 
         @OptionGroup var launcher: LauncherOption
         @OptionGroup var options: OutputOptions

@@ -1,4 +1,4 @@
-import ArgumentParser
+package import ArgumentParser
 import ClusterCommands
 import ClusterModel
 import Faults
@@ -34,8 +34,11 @@ struct UpCommand: AsyncParsableCommand {
     @Option(help: "Cluster name. Overrides the cluster file.")
     var name: String?
 
-    @Option(help: "Store to run; tern selects ternd. Overrides the cluster file.")
-    var store: StoreKind?
+    @Option(
+        help:
+            "Store to run: etcd, a release such as etcd@3.5.24, or tern for ternd. Overrides the cluster file."
+    )
+    var store: StoreChoice?
 
     @Option(help: "Link mode; with netns, faults drop packets. Overrides the cluster file.")
     var links: LinkMode?
@@ -103,9 +106,8 @@ struct UpCommand: AsyncParsableCommand {
     }
 }
 
-extension StoreKind: ExpressibleByArgument {
-    package init?(argument: String) {
-        self.init(rawValue: argument == "ternd" ? "tern" : argument)
-        if self == .custom { return nil }
-    }
+extension StoreChoice: ExpressibleByArgument {
+    package static let defaultCompletionKind = CompletionKind.list(["etcd", "tern"])
+
+    package init?(argument: String) { self.init(parsing: argument) }
 }

@@ -36,8 +36,8 @@ struct ExploreCommand: AsyncParsableCommand {
     )
     var seeds: ClosedRange<UInt64>?
 
-    @Option(help: "Store to run; tern selects ternd.")
-    var store: StoreKind?
+    @Option(help: "Store to run: etcd, a release such as etcd@3.5.24, or tern for ternd.")
+    var store: StoreChoice?
 
     @Option(
         name: .shortAndLong,

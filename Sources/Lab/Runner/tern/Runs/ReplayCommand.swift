@@ -19,8 +19,11 @@ struct ReplayCommand: AsyncParsableCommand {
     @Option(name: .customLong("repeat"), help: ArgumentHelp("Number of runs.", valueName: "count"))
     var rounds = 1
 
-    @Option(help: "Store to run; tern selects ternd. By default, that of the run.")
-    var store: StoreKind?
+    @Option(
+        help:
+            "Store to run: etcd, a release such as etcd@3.5.24, or tern for ternd. By default, that of the run."
+    )
+    var store: StoreChoice?
 
     @OptionGroup var launcher: LauncherOption
 

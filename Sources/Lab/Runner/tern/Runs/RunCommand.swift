@@ -55,8 +55,11 @@ struct RunCommand: AsyncParsableCommand {
     )
     var cluster: String?
 
-    @Option(help: "Store to run; tern selects ternd. Overrides the cluster file.")
-    var store: StoreKind?
+    @Option(
+        help:
+            "Store to run: etcd, a release such as etcd@3.5.24, or tern for ternd. Overrides the cluster file."
+    )
+    var store: StoreChoice?
 
     @Option(
         name: .customLong("flag"),
@@ -79,6 +82,14 @@ struct RunCommand: AsyncParsableCommand {
         transform: { try SpanText.parse($0) }
     )
     var clientTimeout: Int64?
+
+    @Option(
+        help: ArgumentHelp(
+            "For an assessment, the release to upgrade to and back from: a version such as 3.6.14, an executable, or tern.",
+            valueName: "release"
+        )
+    )
+    var upgradeTo: String?
 
     @OptionGroup var launcher: LauncherOption
     @OptionGroup var consent: ConsentOption
@@ -114,7 +125,7 @@ struct RunCommand: AsyncParsableCommand {
         let given: KeyValuePairs = [
             "--store": self.store != nil, "--keep": self.keep, "--repeat": self.set.rounds != nil,
             "--vary": !self.set.vary.isEmpty, "--until-violation": self.set.untilViolation,
-            "--board": self.board, "--dry-run": self.dryRun,
+            "--board": self.board, "--dry-run": self.dryRun, "--upgrade-to": self.upgradeTo != nil,
         ]
         if self.board, self.set.isSet {
             throw ValidationError(
@@ -151,6 +162,7 @@ struct RunCommand: AsyncParsableCommand {
         options.flags = self.flags
         options.data = self.initial.data
         options.clientTimeout = self.clientTimeout
+        options.upgradeTarget = self.upgradeTo
         options.program = self.program.command
         options.instances = self.program.instances
         options.wait = self.program.wait

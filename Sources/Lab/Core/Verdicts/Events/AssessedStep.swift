@@ -1,0 +1,40 @@
+package import Histories
+
+/// A step that an assessment has planned, with its subject and its plain description.
+package struct AssessedStep: RunEvent, Hashable {
+    package enum Topic: String, Sendable {
+        case member, zone, leaderDisk, followerDisk, restart, replace, defrag
+        case backup, restore, upgrade, downgrade, power
+    }
+
+    package static let eventName = "assessed"
+
+    /// The text of its fault, which no other step has.
+    package var fault: String
+    package var topic: Topic
+    /// Such as "The leader crashes".
+    package var title: String
+    /// For a slow disk, the time that is added to each sync, in nanoseconds.
+    package var syncTime: Int64?
+
+    package init(_ fault: String, _ topic: Topic, _ title: String, syncTime: Int64? = nil) {
+        self.fault = fault
+        self.topic = topic
+        self.title = title
+        self.syncTime = syncTime
+    }
+
+    package init?(_ event: LabEvent) {
+        guard let fault = event["step"], let topic = event["topic"].flatMap(Topic.init) else {
+            return nil
+        }
+        self.init(fault, topic, event["title"] ?? fault, syncTime: event.number("syncTime"))
+    }
+
+    package var fields: [LabEvent.Field] {
+        .present([
+            "step": self.fault, "topic": self.topic.rawValue, "title": self.title,
+            "syncTime": self.syncTime,
+        ])
+    }
+}

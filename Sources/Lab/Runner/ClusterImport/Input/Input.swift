@@ -1,0 +1,156 @@
+import Basics
+import Platform
+import YAMLFiles
+
+/// The files that the user has given, and the remarks that reading them collects.
+///
+/// Only these files are read. A path in one of them is looked up among the others.
+struct Input {
+    struct File {
+        enum Kind { case unit, variables, script, yaml }
+
+        let path: String
+        let text: String
+        var isUsed = false
+
+        var name: String { self.path.fileName }
+        var start: SourcePosition { SourcePosition(file: self.path, line: 1, column: 1) }
+        let kind: Kind
+
+        init(path: String, text: String) {
+            self.path = path
+            self.text = text
+            let lines = text.split(separator: "\n").map { $0.drop(while: \.isWhitespace) }
+                .filter { ![nil, "#", ";"].contains($0.first) }
+            let first = lines.first ?? "A=b"
+            self.kind =
+                if text.hasPrefix("#!") {
+                    .script
+                } else if first.prefixMatch(of: /\[(Unit|Service|Install)\]/) != nil {
+                    .unit
+                } else if first.prefixMatch(of: /---|[{%]|[\w.+"'-]+\s*:(\s|$)/) != nil {
+                    .yaml
+                } else if lines.contains(where: { $0.hasPrefix("[Service]") }) {
+                    .unit
+                } else if first.prefixMatch(of: /\[\w+\]\s*$|(export\s+)?\w+\s*=/) != nil {
+                    .variables
+                } else {
+                    .script
+                }
+        }
+    }
+
+    var files: [File]
+    let supplied: [String: String]
+    private(set) var notes: [String] = []
+    /// The names of the settings that the copy lacks.
+    var dropped: Set<String> = []
+    private var standIns: [String: File] = [:]
+    /// The characters that expansions may still produce, against scripts that double a variable again and again.
+    private var budget = 16 << 20
+
+    /// `command` is a command line that was given as arguments.
+    init(paths: [String], command: String?, supplied: [String: String]) throws(YAMLError) {
+        self.supplied = supplied
+        self.files = []
+        for path in paths {
+            let text = try StrictYAML.text(ofFile: path == "-" ? "/dev/stdin" : path)
+            let name = path == "-" ? "standard input" : path
+            self.files.append(File(path: name, text: try Self.markingTemplates(text, of: name)))
+        }
+        if let command { self.files.append(File(path: "the command line", text: command)) }
+    }
+
+    /// Replaces each `{{ name }}` by a placeholder, and refuses a template with conditions or loops.
+    private static func markingTemplates(
+        _ text: String,
+        of file: String
+    ) throws(YAMLError) -> String {
+        guard text.contains("{") else { return text }
+        var lines = text.split(separator: "\n", omittingEmptySubsequences: false)
+        for index in lines.indices
+        where lines[index].contains("{") && lines[index].drop(while: \.isWhitespace).first != "#" {
+            if lines[index].contains(
+                /\{%-?\s*(if|for|include)\b|\{\{-?\s*(if|range|with|include|template)\s/
+            ) {
+                throw YAMLError(
+                    at: SourcePosition(file: file, line: index + 1, column: 1),
+                    "this is a template with conditions or loops; import the file that it renders"
+                )
+            }
+            lines[index].replace(/\{\{[-\s.$(]{0,8}([A-Za-z_][\w.]*)[^{}]{0,200}\}\}/) {
+                Placeholder.unknown($0.1)
+            }
+        }
+        return lines.joined(separator: "\n")
+    }
+
+    mutating func note(_ sentence: String) {
+        if !self.notes.contains(sentence) { self.notes.append(sentence) }
+    }
+
+    mutating func spend(_ count: Int, at position: SourcePosition) throws(YAMLError) {
+        self.budget -= count
+        guard self.budget < 0 else { return }
+        throw YAMLError(at: position, "the variables expand to more than 16 MiB")
+    }
+
+    /// The given file that a path stands for: the one with the longest common end, if that includes its name.
+    mutating func file(
+        named path: String,
+        where fits: (File) -> Bool = { $0.kind != .unit && $0.kind != .yaml }
+    ) -> File? {
+        func likeness(_ index: Int) -> Int {
+            zip(
+                self.files[index].path.split(separator: "/").reversed(),
+                path.split(separator: "/").reversed()
+            )
+            .prefix { $0 == $1 }.count
+        }
+        let candidates = self.files.indices.filter { likeness($0) > 0 && fits(self.files[$0]) }
+        guard let index = candidates.max(by: { likeness($0) < likeness($1) }) else { return nil }
+        self.files[index].isUsed = true
+        return self.files[index]
+    }
+
+    /// The first file that nothing has used yet and that fits.
+    mutating func unusedFile(where fits: (File) -> Bool) -> File? {
+        guard let index = self.files.firstIndex(where: { !$0.isUsed && fits($0) }) else {
+            return nil
+        }
+        self.files[index].isUsed = true
+        return self.files[index]
+    }
+
+    /// The file of variables that stands for a path although it has another name.
+    mutating func variableFile(for path: String) -> File? {
+        if self.standIns[path] == nil {
+            self.standIns[path] = self.unusedFile { $0.kind == .variables && $0.name != ".env" }
+        }
+        return self.standIns[path]
+    }
+
+    /// The variables that any file refers to.
+    var references: Set<Substring> {
+        Set(
+            self.files.flatMap { file in
+                file.text.split(separator: "$").dropFirst().map { rest in
+                    rest.drop { "{(".contains($0) }.prefix {
+                        $0.isLetter || $0.isNumber || $0 == "_"
+                    }
+                }
+            }
+        )
+    }
+}
+
+extension YAMLError {
+    init(at position: SourcePosition, _ message: String) {
+        self.init([YAMLProblem(position, message)])
+    }
+}
+
+extension String {
+    /// The last component of a path.
+    var fileName: String { String(self.split(separator: "/").last ?? "") }
+}

@@ -1,0 +1,98 @@
+import YAMLFiles
+
+extension Launch {
+    /// The options of `docker run` and `podman run` that take no value.
+    private static let switches: Set<Substring> = [
+        "rm", "detach", "interactive", "tty", "privileged", "init", "read-only", "replace",
+        "publish-all",
+        "no-healthcheck", "oom-kill-disable", "quiet", "sig-proxy", "no-hosts", "rmi",
+    ]
+    /// The options for which the lab has its own names, addresses and directories, or that change nothing.
+    private static let placement: Set<Substring> = [
+        "name", "hostname", "h", "network", "net", "ip", "publish", "p", "volume", "v", "mount",
+        "rm", "detach",
+        "interactive", "tty", "replace", "expose",
+    ]
+
+    /// The process inside the container of `docker run …`; nil for another subcommand or another image.
+    func container(_ input: inout Input) throws(YAMLError) -> Launch? {
+        guard let run = self.words.prefix(4).firstIndex(of: "run") else { return nil }
+        var inner = self
+        try inner.descend(at: self.position)
+        inner.variables = Variables(supplied: input.supplied)
+        var rest = self.words[(run + 1)...]
+        var (files, assignments, entrypoint, dropped) = (
+            [String](), [String](), [String](), [String]()
+        )
+        while let word = rest.popFirst() {
+            if Placeholder.unsetName(of: word) != nil, rest.first?.hasPrefix("-") == true {
+                continue
+            }
+            guard let (name, attached) = Self.option(word) else {
+                let references = files.map { VariableFile.Reference(path: $0) }
+                let hasEtcd = Self.isEtcd(image: word) || Placeholder.firstName(in: word) != nil
+                inner.run(entrypoint, Array(rest), ofImage: word)
+                guard
+                    hasEtcd
+                        || inner.words.contains(where: { $0.fileName == "etcd" }) && !rest.isEmpty
+                            && rest.first?.first != "-"
+                else { return nil }
+                try inner.read(references, as: .docker, at: self.position, &input)
+                for word in assignments where !inner.variables.assign(word, at: self.position) {
+                    inner.variables.set(
+                        word,
+                        self.variables[word]
+                            ?? (self.variables.isOpen ? Placeholder.unknown(word) : nil),
+                        at: self.position
+                    )
+                }
+                input.dropped.formUnion(dropped)
+                return inner
+            }
+            let value = attached ?? (Self.switches.contains(name) ? "" : rest.popFirst() ?? "")
+            switch name {
+            case "e", "env": assignments.append(value)
+            case "env-file": files.append(value)
+            case "entrypoint": entrypoint = [value]
+            case "m", "memory": try inner.limitMemory(to: value, unit: 1_024, at: self.position)
+            default: if !Self.placement.contains(name) { dropped.append(String(name)) }
+            }
+        }
+        return nil
+    }
+
+    /// The name of an option, and its value if that is in the same word.
+    private static func option(_ word: String) -> (name: Substring, value: String?)? {
+        if word.wholeMatch(of: /-[ditPq]+/) != nil { return ("detach", nil) }
+        if let match = word.wholeMatch(of: /(?s)--([\w-]+)(?:=(.*))?/) {
+            return (match.1, match.2.map(String.init))
+        }
+        return word.wholeMatch(of: /(?s)-[dit]*(\w)=?(.+)?/).map { ($0.1, $0.2.map(String.init)) }
+    }
+
+    /// Sets the command of a container; that of an image is taken to be etcd.
+    mutating func run(_ entrypoint: [String], _ arguments: [String], ofImage image: String) {
+        let needsProgram = entrypoint.isEmpty && arguments.first?.hasPrefix("-") != false
+        self.words = (needsProgram ? ["etcd"] : entrypoint) + arguments
+        self.noteRelease(in: image.split(separator: "@").first.map(String.init)?.fileName ?? "")
+    }
+
+    /// Reads a size such as `512Mi` or `2g`; `unit` is the base of a suffix without `i`.
+    mutating func limitMemory(
+        to text: String,
+        unit: Double,
+        at position: SourcePosition
+    ) throws(YAMLError) {
+        let text = Placeholder.filling(text, from: self.variables.supplied)
+        if let name = Placeholder.firstName(in: text) {
+            throw YAMLError(at: position, "the memory limit \(Placeholder.complaint(about: name))")
+        }
+        guard let match = text.lowercased().wholeMatch(of: /([\d.]+(?:e\d+)?)\s*([kmgt]?)(i?)b?/),
+            var bytes = Double(match.1)
+        else { throw YAMLError(at: position, "the memory limit is not a size such as 2Gi") }
+        for _ in 0..<(["", "k", "m", "g", "t"].firstIndex(of: match.2) ?? 0) {
+            bytes *= match.3.isEmpty ? unit : 1_024
+        }
+        self.memoryLimit = (1..<1e15).contains(bytes) ? Int(bytes) : nil
+    }
+}

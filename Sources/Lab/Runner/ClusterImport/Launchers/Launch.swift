@@ -1,0 +1,211 @@
+import ClusterModel
+import YAMLFiles
+
+/// A command as a launcher runs it, on its way from a unit or a pod through shells and containers to etcd.
+struct Launch {
+    private static let depthMax = 8
+    private static let shells: Set = ["sh", "bash", "ash", "dash", "ksh", "zsh"]
+    private static let runtimes: Set = ["docker", "podman", "nerdctl"]
+    /// The programs that run the rest of their command line, and a prompt.
+    private static let wrappers: Set = [
+        "exec", "env", "sudo", "nohup", "nice", "ionice", "chrt", "taskset", "numactl", "setpriv",
+        "setsid",
+        "tini", "dumb-init", "gosu", "su-exec", "busybox", "command", "time", "$",
+    ]
+    /// The scripts of well-known images and packages that pass their arguments and variables to etcd.
+    private static let knownScripts = [
+        "/opt/bitnami/scripts/etcd/run.sh", "/usr/lib/coreos/etcd-wrapper",
+        "/usr/lib/flatcar/etcd-wrapper",
+    ]
+
+    /// The name of its unit, service or pod.
+    var name: String
+    var position: SourcePosition
+    var words: [String] = []
+    var variables: Variables
+    /// The files of ConfigMaps, by their path in the container.
+    var mounts: [String: Input.File] = [:]
+    /// The files that it reads if they exist, and that were not given.
+    var missingFiles: [(path: String, position: SourcePosition)] = []
+    var release: String?
+    /// The number of processes, if the launcher starts several from one definition.
+    var replicas: Int?
+    var memoryLimit: Int?
+    /// The container of a pod, which has the probes, and the pod's grace period.
+    var podContainer: YAMLValue?
+    var gracePeriod: Duration?
+    /// Whether it belongs to the control plane of a Kubernetes cluster.
+    var isControlPlane = false
+    /// Whether its members find each other at run time, so that only the user knows their number.
+    var findsMembers = false
+    var depth = 0
+
+    init(_ name: String, at position: SourcePosition, _ input: Input) {
+        self.name = name
+        self.position = position
+        self.variables = Variables(supplied: input.supplied)
+    }
+
+    /// Whether an image's name says that it is etcd, and not a tool such as etcd-backup.
+    static func isEtcd(image: String) -> Bool {
+        image.split(separator: "@").first.map(String.init)?.fileName
+            .wholeMatch(of: /(.*-)?etcd(-(amd64|arm64|arm|server))?(:.*)?/) != nil
+    }
+
+    /// Takes the release from an image's tag or a program's path.
+    mutating func noteRelease(in text: String) {
+        let match = text.firstMatch(of: /(?::|^|etcd[-_\/])v?([23]\.\d+(?:\.\d+)?)/)
+        self.release = match.map { String($0.1) } ?? self.release
+    }
+
+    /// Sets a shell's positional parameters.
+    mutating func pass(_ arguments: [String]) {
+        let all = arguments.map { "\(Variables.elementSeparator)\($0)" }.joined()
+        for (name, value) in zip(["@"] + (1...9).map(String.init), [all] + arguments) {
+            self.variables.set(name, value, at: self.position, exports: false)
+        }
+    }
+
+    mutating func descend(at position: SourcePosition) throws(YAMLError) {
+        self.depth += 1
+        guard self.depth > Self.depthMax else { return }
+        throw YAMLError(at: position, "the scripts call each other too deeply")
+    }
+
+    /// The members that it starts: none if it runs another program, and several for a script.
+    func members(_ input: inout Input) throws(YAMLError) -> [Member] {
+        var launch = self
+        var rest = self.words[...]
+        while let word = rest.first {
+            let isWrapped = rest.startIndex > 0
+            let isOption = isWrapped && word.wholeMatch(of: /-.*|[\d,:-]+/) != nil
+            // As in `gosu etcd etcd`, where the first is a user.
+            let isUser =
+                isWrapped && word == "etcd" && rest.dropFirst().first.map(Self.isProgram) == true
+            guard
+                Self.wrappers.contains(word.fileName) || isOption || isUser
+                    || launch.variables.assign(word, at: self.position)
+            else { break }
+            rest.removeFirst()
+        }
+        guard let program = rest.popFirst() else { return [] }
+        launch.words = Array(rest)
+        if Self.isEtcd(program: program) {
+            launch.noteRelease(in: program)
+            return try Member(launch, &input).map { [$0] } ?? []
+        }
+        if Self.runtimes.contains(program.fileName) {
+            return try launch.container(&input)?.members(&input) ?? []
+        }
+        if Self.shells.contains(program.fileName) { return try launch.membersOfShell(&input) }
+        if let script = self.mounts[program]
+            ?? (program.contains(/[.\/]/) ? input.script(named: program) : nil)
+        {
+            return try launch.members(ofScript: script.text, at: script.start, &input)
+        }
+        return try launch.membersBehind(program, &input)
+    }
+
+    private static func isEtcd(program: String) -> Bool {
+        program.fileName.wholeMatch(of: /(etcd|ternd)(-v?[\d.]+|\.exe)?/) != nil
+            || Self.knownScripts.contains(program)
+    }
+
+    private static func isProgram(_ word: String) -> Bool {
+        Self.isEtcd(program: word) || Self.shells.union(Self.runtimes).contains(word.fileName)
+    }
+
+    /// Looks for etcd behind an unknown wrapper, or behind the prompt or the columns of a pasted line.
+    private func membersBehind(
+        _ program: String,
+        _ input: inout Input
+    ) throws(YAMLError) -> [Member] {
+        guard program.wholeMatch(of: /echo|printf|p?grep|log\w*|info|debug/) == nil else {
+            return []
+        }
+        let words = [program] + self.words
+        let start = zip(words.indices, words.dropFirst()).first { index, next in
+            let isEtcd =
+                Self.isEtcd(program: words[index])
+                || index == 0 && Placeholder.firstName(in: program) != nil
+            return isEtcd && EtcdFlags.isCommon(next)
+                || Self.runtimes.contains(words[index].fileName) && next == "run"
+        }
+        guard let index = start?.0 else { return [] }
+        var launch = self
+        launch.words =
+            [Self.isProgram(words[index]) ? words[index] : "etcd"] + words[(index + 1)...]
+        return try launch.members(&input)
+    }
+
+    /// Follows `sh -c SCRIPT NAME ARGUMENT…` or `sh FILE ARGUMENT…`.
+    private func membersOfShell(_ input: inout Input) throws(YAMLError) -> [Member] {
+        var launch = self
+        var rest = self.words[...]
+        var hasScript = false
+        while let option = rest.first, option.wholeMatch(of: /[-+][a-zA-Z]+|--[a-z]*/) != nil {
+            hasScript = hasScript || !option.hasPrefix("--") && option.contains("c")
+            rest = rest.dropFirst(option.hasSuffix("o") ? 2 : 1)
+        }
+        guard hasScript, let script = rest.popFirst() else {
+            launch.words =
+                rest.isEmpty
+                ? []
+                : [
+                    rest.first?.contains("/") == true
+                        ? rest[rest.startIndex] : "./\(rest[rest.startIndex])"
+                ] + rest.dropFirst()
+            return try launch.members(&input)
+        }
+        launch.words = Array(rest.dropFirst())
+        return try launch.members(ofScript: script, at: self.position, &input)
+    }
+
+    /// The members of all commands of a script, whose arguments are `words`.
+    func members(
+        ofScript text: String,
+        at start: SourcePosition,
+        _ input: inout Input
+    ) throws(YAMLError) -> [Member] {
+        var shell = self
+        shell.pass(self.words)
+        var members: [Member] = []
+        for command in try ShellScript.commands(of: text, at: start, in: shell, &input) {
+            members += try command.members(&input)
+        }
+        return members
+    }
+
+    /// The one member of a unit or a container; of a script's alternatives, the last is the usual start.
+    func member(_ input: inout Input) throws(YAMLError) -> Member? {
+        let all = try self.members(&input)
+        let differences = all.flatMap { $0.differences(from: all[all.count - 1]) }
+        if !differences.isEmpty {
+            input.note(
+                "The script has \(all.count) etcd commands, which differ in \(Set(differences).sorted().joined(separator: ", ")); the last one is copied."
+            )
+        }
+        return all.last
+    }
+
+    /// The complaint about a launch that should lead to etcd and does not.
+    var lackOfEtcd: YAMLError {
+        let script = self.words.prefix(3).flatMap { $0.split(whereSeparator: \.isWhitespace) }.first
+        { $0.wholeMatch(of: /[\w.\/-]+\.sh/) != nil }
+        return YAMLError(
+            at: self.position,
+            script.map { "the command runs \($0); give a copy of that script too" }
+                ?? "found no etcd command here; give a copy of the script that it runs, or paste etcd's command line"
+        )
+    }
+}
+
+extension Input {
+    /// The given script that a command names.
+    fileprivate mutating func script(named path: String) -> File? {
+        let isScript = self.files.contains {
+            $0.name == path.fileName && ($0.kind == .script || $0.name.hasSuffix(".sh"))
+        }
+        return isScript ? self.file(named: path) : nil
+    }
+}

@@ -1,0 +1,158 @@
+import Platform
+import ClusterModel
+import Clusters
+import Faults
+import TerminalText
+import Verdicts
+
+/// The failures and the maintenance that an assessment takes a cluster through, in their order.
+struct AssessmentSteps {
+    struct Step {
+        var record: AssessedStep
+        var fault: Fault
+        /// The reason why this cluster cannot do it.
+        var obstacle: String?
+    }
+
+    private let cluster: ResolvedCluster
+    private let capabilities: Capabilities
+    private(set) var all: [Step] = []
+
+    init(
+        of cluster: ResolvedCluster,
+        _ use: Capabilities.Use,
+        upgradingTo target: MemberStore?
+    ) throws {
+        self.cluster = cluster
+        self.capabilities = cluster.capabilities(use)
+        try self.addFailures()
+        try self.addSlowDisks()
+        for member in cluster.members {
+            try self.add("restart \(member.name)", .restart, "\(member.name) is restarted")
+        }
+        try self.add("replace @any", .replace, "A member is replaced", votersMin: 3)
+        try self.add("defrag @all", .defrag, "The members are defragmented")
+        try self.add("backup backup.db", .backup, "A backup is saved")
+        try self.add(
+            "restore backup.db --bump-revision 1000000 --mark-compacted",
+            .restore,
+            "The backup is restored"
+        )
+        if let target { try self.addUpgrade(to: target) }
+        // A cluster that does not sync may not survive this, so it comes last.
+        try self.add("power-loss @all", .power, "All members lose power")
+    }
+
+    private mutating func add(
+        _ text: String,
+        _ topic: AssessedStep.Topic,
+        _ title: String,
+        binary: String? = nil,
+        syncTime: Duration? = nil,
+        votersMin: Int = 1,
+        obstacle: String? = nil
+    ) throws {
+        let words =
+            text.split(separator: " ").map(String.init) + (binary.map { ["--binary", $0] } ?? [])
+        let fault = try Fault(words: words)
+        let lack = self.cluster.voters.count < votersMin ? "it needs \(votersMin) voters" : nil
+        self.all.append(
+            Step(
+                record: AssessedStep("\(fault)", topic, title, syncTime: syncTime?.nanoseconds),
+                fault: fault,
+                obstacle: obstacle ?? lack ?? self.capabilities.obstacle(to: fault)
+            )
+        )
+    }
+
+    private mutating func addFailures() throws {
+        try self.add("kill @leader", .member, "The leader crashes")
+        try self.add("stop @leader", .member, "The leader is shut down")
+        try self.add("pause @leader", .member, "The leader hangs")
+        try self.add("blackhole @leader", .member, "The leader loses its network")
+        try self.add(
+            "isolate @leader",
+            .member,
+            "The leader is cut off from its peers",
+            votersMin: 2
+        )
+        try self.add(
+            "cut @leader @any",
+            .member,
+            "The leader is cut off from one follower",
+            votersMin: 3
+        )
+        for zone in self.cluster.zoneNames {
+            try self.add("kill @zone:\(zone)", .zone, "Zone \(zone) is lost")
+        }
+        // Without zones, only the loss of each node is sure to hit the active controller-manager.
+        for member in self.cluster.members
+        where self.cluster.zoneNames.isEmpty && self.cluster.nodeComponents[member.name] != nil {
+            try self.add("kill @node:\(member.name)", .member, "The node of \(member.name) crashes")
+        }
+    }
+
+    /// A ladder of sync times, whose top is well above the election timeout.
+    private mutating func addSlowDisks() throws {
+        let base = min(self.cluster.electionTimeout, .seconds(1))
+        let ladder = [base / 10, base * 3 / 10, base, self.cluster.electionTimeout * 3]
+        let obstacle = self.cluster.skipsSyncs ? "with unsafe-no-fsync the members never sync" : nil
+        let roles = [
+            (AssessedStep.Topic.leaderDisk, "@leader", "The leader's", 1),
+            (.followerDisk, "@follower", "A follower's", 2),
+        ]
+        for (topic, target, owner, votersMin) in roles {
+            for time in ladder where time > .zero {
+                try self.add(
+                    "slow-disk \(target) \(SpanText.print(time.nanoseconds))",
+                    topic,
+                    "\(owner) syncs take \(SpanText.rounded(time.nanoseconds)) longer",
+                    syncTime: time,
+                    votersMin: votersMin,
+                    obstacle: obstacle
+                )
+            }
+        }
+    }
+
+    private mutating func addUpgrade(to target: MemberStore) throws {
+        let origin = self.cluster.stores[0]
+        let (old, new) = (StoreName.text(origin.recordedName), StoreName.text(target.recordedName))
+        let (from, to) = (
+            MinorVersion(origin.version)?.minor ?? 0, MinorVersion(target.version)?.minor ?? 0
+        )
+        // ternd joins a cluster under the version that it finds, but at least 3.5.
+        let isEmulated = target.kind.has(.emulatesOlderVersions)
+        guard target != origin, isEmulated || (from...from + 1).contains(to) else {
+            let rule =
+                target == origin
+                ? "choose another release" : "etcd upgrades by at most one minor version"
+            throw UnfitExperiment(
+                description: (["--upgrade-to: the copy cannot go from \(old) to \(new); \(rule)."]
+                    + self.cluster.differences)
+                    .joined(separator: " ")
+            )
+        }
+        let objection = try self.cluster.localMembers.lazy.compactMap(target.objection(to:)).first
+        let obstacle = objection.map { "\(new) rejects the cluster's flags (\($0))" }
+        // Two members cannot spare one, and the lab would refuse to stop it.
+        let force = self.cluster.voters.count < 3 ? " --force" : ""
+        try self.add(
+            "upgrade @all\(force)",
+            .upgrade,
+            "The members go from \(old) to \(new)",
+            binary: target.binary,
+            obstacle: obstacle
+        )
+        let needsProcedure = (isEmulated ? max(from, 5) : to) > from
+        try self.add(
+            needsProcedure ? "downgrade\(force)" : "upgrade @all\(force)",
+            .downgrade,
+            "The members go back from \(new) to \(old)",
+            binary: origin.binary,
+            obstacle: obstacle
+                ?? (needsProcedure && from < 5
+                    ? "the way back to etcd 3.\(from) is the restore of a backup" : nil)
+        )
+    }
+}

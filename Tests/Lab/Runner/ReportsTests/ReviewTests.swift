@@ -1,0 +1,160 @@
+import Histories
+import Reports
+import Testing
+import Verdicts
+
+/// The answers and the advice of an assessment.
+@Suite struct ReviewTests {
+    /// An assessment of one step, with settings that call for no change unless `header` overrides them.
+    private func run(_ header: [String: String] = [:]) throws -> AssessedRun {
+        let sound = [
+            "zones": "n1=a n2=b n3=c", "election-timeout": "1000", "roundTrip": "100000000",
+            "data": "a snapshot",
+            "quota": "1000000000", "memoryLimit": "500000000", "startLimit": "20000000000",
+            "command": "tern run assess",
+        ]
+        var run = AssessedRun()
+        for (name, value) in sound.merging(header, uniquingKeysWith: { $1 }) {
+            run.set(name, value)
+        }
+        run.add(AssessedStep("pause n2", .member, "A follower hangs"), at: 0)
+        try run.fault("pause n2", on: ["n2"], 1_000..<3_000)
+        run.add(ContainerEvent(.peak, of: "n1", value: 300_000_000), at: 500)
+        run.add(ContainerEvent(.answered, of: "n1", value: 4_000_000_000), at: 500)
+        try self.addSnapshot(["size": "700000000"], to: &run, at: 1)
+        return run
+    }
+
+    /// The first snapshot of a history counts.
+    private func addSnapshot(
+        _ fields: [String: String],
+        to run: inout AssessedRun,
+        at time: Int64 = 0
+    ) throws {
+        let event = LabEvent(
+            time: 0,
+            name: "snapshot",
+            fields: fields.map { .init($0.key, $0.value) }
+        )
+        run.add(try #require(SnapshotEvent(event)), at: time)
+    }
+
+    private func advice(_ run: AssessedRun) -> [Advice.Kind]? {
+        run.report().assessment.review?.advice.map(\.kind)
+    }
+
+    private func answer(_ question: Answer.Question, _ report: RunReport) throws -> Answer {
+        try #require(report.assessment.review?.answers.first { $0.question == question })
+    }
+
+    @Test(arguments: [
+        ([:], []), (["zones": ""], []), (["zones": "n1=a n2=a n3=a"], [Advice.Kind.zones]),
+        (["roundTrip": "101000000"], [.electionTimeout]),
+        (["syncTime": "10000000"], [.electionTimeout]),
+        (["quota": "780000000"], [.quota]), (["startLimit": "7000000000"], [.startupProbe]),
+        (["memoryLimit": "350000000"], [.memoryLimit]),
+        (["skipsSyncs": "yes", "zones": "n1=a n2=a n3=b"], [.sync, .zones]),
+    ])
+    func `each defect gets its advice, and a sound cluster none`(
+        _ header: [String: String],
+        _ kinds: [Advice.Kind]
+    ) throws {
+        #expect(self.advice(try self.run(header)) == kinds)
+    }
+
+    @Test(arguments: [
+        (["alarms": "NOSPACE"], [Advice.Kind.alarm]), (["falseLearners": "1"], [.memberRecords]),
+        (["members": "4", "unknownMembers": "1"], [.memberRecords]),
+        (["members": "3", "unknownMembers": "2"], []),
+        (["sizeInUse": "200000000"], [.defragmentation]),
+    ])
+    func `a snapshot is advised on`(_ fields: [String: String], _ kinds: [Advice.Kind]) throws {
+        var run = try self.run()
+        try self.addSnapshot(fields.merging(["size": "700000000"]) { $1 }, to: &run)
+        #expect(self.advice(run) == kinds)
+    }
+
+    @Test func `a liveness probe may kill a member that hangs, but no other`() throws {
+        var run = try self.run()
+        run.add(ContainerEvent(.livenessKill, of: "n2", value: 1), at: 2_000)
+        #expect(self.advice(run) == [])
+        run.add(ContainerEvent(.livenessKill, of: "n3", value: 1), at: 2_000)
+        #expect(self.advice(run) == [.livenessProbe])
+    }
+
+    @Test func `two members are named in the first line`() throws {
+        var run = try self.run()
+        run.add(VotersEvent(members: ["n1", "n2"]), at: 0)
+        #expect(self.advice(run) == [.members])
+        #expect(
+            run.report().text(as: .markdown).prefix { $0 != "\n" }.contains(
+                "With 2 members, any failure loses the quorum."
+            )
+        )
+    }
+
+    @Test func `an answer has the figure of its row, or the command that tests it`() throws {
+        let report = try self.run().report(hang: 1_000..<2_000)
+        #expect(
+            try self.answer(.failures, report).text.hasPrefix(
+                "If a member fails, writes stop for up to 1.00 s."
+            )
+        )
+        #expect(
+            report.text(as: .markdown).contains(
+                "| A follower hangs; pause n2 | no writes for 1.00 s"
+            )
+        )
+        let upgrade = try self.answer(.upgrade, report)
+        #expect(!upgrade.isTested && upgrade.command == "tern run assess --upgrade-to VERSION")
+        // No check has run on this history.
+        #expect(try !self.answer(.data, report).isTested)
+    }
+
+    @Test func `an outage from a full quota is not blamed on a step`() throws {
+        var run = try self.run()
+        run.error = "etcdserver: mvcc: database space exceeded"
+        let report = run.report(hang: 1_000..<20_000)
+        #expect(
+            try self.answer(.failures, report).text
+                == "Not tested, because the database reached its quota."
+        )
+        #expect(report.assessment.review?.advice.map(\.kind) == [.quota])
+    }
+
+    @Test func `the disk's limit is the first rung with timeouts`() throws {
+        var run = try self.run()
+        for (index, time) in [Int64(100), 300, 900].enumerated() {
+            let (fault, start) = ("slow-disk n3 \(time)ms", 5_000 + 4_000 * Int64(index))
+            run.add(AssessedStep(fault, .followerDisk, "", syncTime: time * 1_000_000), at: 0)
+            try run.fault(fault, on: ["n3"], start..<start + 2_000)
+        }
+        #expect(
+            try self.answer(.disk, run.report()).text.hasPrefix(
+                "On a follower, syncs of 900 ms cause neither"
+            )
+        )
+        let text = try self.answer(.disk, run.report(hang: 9_500..<10_500)).text
+        #expect(
+            text.contains(
+                "syncs of 100 ms do no harm; timeouts begin at 300 ms; there is no election up to 900 ms"
+            )
+        )
+    }
+
+    @Test func `the time without a controller ends when another one takes over`() throws {
+        var run = try self.run([
+            "apiservers": "api1", "components": "api1 one two", "controllerManagers": "one two",
+        ])
+        run.add(ComponentEvent(.acquiredLease, of: "one"), at: 0)
+        run.add(ComponentEvent(.exited, of: "two"), at: 500)
+        run.add(ComponentEvent(.stopped, of: "one"), at: 1_500)
+        run.add(ComponentEvent(.restarted, of: "one"), at: 3_000)
+        run.add(ComponentEvent(.acquiredLease, of: "two"), at: 17_500)
+        #expect(
+            try self.answer(.kubernetes, run.report(through: ["api1"])).text.hasSuffix(
+                "no controller runs for up to 16.0 s."
+            )
+        )
+    }
+}
