@@ -5,7 +5,7 @@ package enum HeaderKey: String {
     case workload, reads, clients, rate, clientTimeout, prefix, otherKeys, autoCompaction
     case program, dependencies, kubernetes, apiservers, components, controllerLease
     case controllerManagers, differences, quota, roundTrip, syncTime, skipsSyncs, memoryLimit,
-        startLimit
+        startLimit, livenessCheck
     case heartbeatInterval = "heartbeat-interval"
     case electionTimeout = "election-timeout"
 

@@ -17,6 +17,7 @@ struct Copy {
         let directory = try TemporaryDirectory()
         defer { withExtendedLifetime(directory) {} }
         for (name, text) in files {
+            try Files.makeDirectories(Files.parent(of: "\(directory.path)/\(name)"))
             try Files.writeAtomically(
                 text.replacing("\n", with: lineEnd).utf8,
                 to: "\(directory.path)/\(name)"

@@ -21,6 +21,7 @@ import Testing
         #"ARGS=(--max-wals 1); ARGS+=("--name=a b" --snapshot-count $((2 * 3 + 1))); exec etcd "${ARGS[@]}""#,
         "cat >/dev/null <<EOF\netcd --max-wals 9\nEOF\netcd \\\n --max-wals 1 2>&1 | cat",
         #"set -- --max-wals 5; sh -c 'exec etcd "$@"' name "$@""#,
+        "export ETCD_MAX_TXN_OPS=7; env -u ETCD_MAX_TXN_OPS etcd --max-wals 1",
         "ETCD_NAME=a ETCD_MAX_TXN_OPS=7 etcd",
         "exec etcd --max-wals 1\netcd --max-wals 2",
         "eval \"etcd --max-wals '3'\"",

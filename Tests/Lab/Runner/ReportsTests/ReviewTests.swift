@@ -82,6 +82,17 @@ import Verdicts
         #expect(self.advice(run) == [.livenessProbe])
     }
 
+    @Test func `a start that waits for a cut link is not blamed on the startup probe`() throws {
+        var run = try self.run(["livenessCheck": "/health"])
+        try run.fault("isolate n3", on: ["n3"], 5_000..<17_000)
+        run.add(ContainerEvent(.livenessKill, of: "n3", value: 1), at: 6_000)
+        run.add(ContainerEvent(.answered, of: "n3", value: 11_500_000_000), at: 17_500)
+        let advice = try #require(run.report().assessment.review?.advice)
+        #expect(
+            advice.map(\.kind) == [.livenessProbe] && advice[0].change.contains("needs no quorum")
+        )
+    }
+
     @Test func `two members are named in the first line`() throws {
         var run = try self.run()
         run.add(VotersEvent(members: ["n1", "n2"]), at: 0)
@@ -137,7 +148,7 @@ import Verdicts
         let text = try self.answer(.disk, run.report(hang: 9_500..<10_500)).text
         #expect(
             text.contains(
-                "syncs of 100 ms do no harm; timeouts begin at 300 ms; there is no election up to 900 ms"
+                "syncs of 100 ms do no harm; timeouts begin between 100 ms and 300 ms; there is no election up to 900 ms"
             )
         )
     }

@@ -92,10 +92,20 @@ extension ReviewEvidence {
         )
     }
 
+    /// The times of the starts that waited neither for the bootstrap nor for a cut link.
+    private func startTimes(of kind: ContainerEvent.Kind) -> [Int64] {
+        let load = self.course.timeline.start(of: .load) ?? .min
+        let cuts = self.course.faults.filter { $0.fault.link != nil }.map { $0.window(until: .max) }
+        return self.containers.filter { time, event in
+            event.kind == kind && time - event.value >= load
+                && !cuts.contains { $0.overlaps(time - event.value..<time + 1) }
+        }.map(\.event.value)
+    }
+
     private var startupProbe: Advice? {
-        let kills = self.values(of: .startKill)
+        let kills = self.startTimes(of: .startKill)
         guard let limit = self.setup.startLimit,
-            let start = (self.values(of: .answered) + kills).max(),
+            let start = (self.startTimes(of: .answered) + kills).max(),
             !kills.isEmpty || 2 * start > limit
         else { return nil }
         let seconds = max(60, (4 * start + 999_999_999) / 1_000_000_000)
@@ -115,9 +125,13 @@ extension ReviewEvidence {
 
     /// A probe is right to kill a member that hangs or whose disk does, but a restart cannot mend a network.
     private var livenessProbe: Advice? {
+        let check = self.course.history[.livenessCheck] ?? ""
+        let needsQuorum =
+            check.contains(/^(read|\/readyz|\/health)/) && !check.contains("serializable=true")
         for (time, event) in self.containers where event.kind == .livenessKill {
             let fault = self.course.faults.last {
-                $0.requestedStart <= time && time <= $0.end ?? .max
+                // The last failed check may end just after the fault.
+                $0.requestedStart <= time && time - 1_000_000_000 <= $0.end ?? .max
             }
             if let fault, fault.fault.has(.stalls) || fault.fault.has(.freezes),
                 fault.hit.contains(event.member)
@@ -129,10 +143,11 @@ extension ReviewEvidence {
             }
             return Advice(
                 kind: .livenessProbe,
-                change:
-                    "Use a liveness probe that needs no quorum, such as /livez, or allow it more failures.",
+                change: needsQuorum
+                    ? "Use a liveness probe that needs no quorum, such as /livez, or allow it more failures."
+                    : "Give the liveness probe a longer timeout, or allow it more failures.",
                 evidence:
-                    "It killed \(event.member)\(step ?? ""), although nothing was wrong with that member itself.",
+                    "It killed \(event.member)\(step ?? ""), although that member was neither frozen nor on a slow disk.",
                 source: Self.probeGuide
             )
         }
@@ -192,7 +207,9 @@ extension ReviewEvidence {
         self.course.criticalZones.first.map {
             Advice(
                 kind: .zones,
-                change: "Spread the members over three zones, so that none has half of them.",
+                change: self.course.initialVoters.count == 4
+                    ? "Run three or five members, spread over three zones."
+                    : "Spread the members over three zones, so that none has half of them.",
                 evidence:
                     "Zone \($0.name) has \($0.voters) of \(self.course.initialVoters.count) voters, so its loss stops all writes.",
                 source: "etcd's FAQ, \"What is failure tolerance?\""
@@ -202,7 +219,10 @@ extension ReviewEvidence {
 
     /// The snapshot's wrong member records, in words.
     var faultyRecords: String? {
-        guard let snapshot = self.snapshot else { return nil }
+        // etcd 3.5.26 repairs the records.
+        guard let snapshot = self.snapshot,
+            self.version(at: 0).lexicographicallyPrecedes([3, 5, 26])
+        else { return nil }
         // A restore into more members can leave an outdated configuration, with no record too many.
         let surplus = min(
             snapshot.unknownMembers,

@@ -55,23 +55,23 @@ package struct ClusterReview: Sendable {
         self.answers = evidence.answers
         self.advice = evidence.advice
         let changes = Figures.quantity(self.advice.count, "change")
-        let conclusion =
+        let status: String? =
             switch judgement.status {
-            case _ where !self.advice.isEmpty:
-                "\(changes) \(self.advice.count == 1 ? "is" : "are") advised."
-            case .holds: "Nothing needs changing."
+            case .holds: self.advice.isEmpty ? "Nothing needs changing." : nil
             case .violated: "The run found a violation."
             case .inconclusive: "The run is incomplete."
             }
-        self.summary = [judgement.course.lackOfTolerance, conclusion].compactMap(\.self).joined(
-            separator: " "
-        )
+        let advised =
+            self.advice.isEmpty
+            ? nil : "\(changes) \(self.advice.count == 1 ? "is" : "are") advised."
+        self.summary = [judgement.course.lackOfTolerance, status, advised].compactMap(\.self)
+            .joined(separator: " ")
         self.unknowns = [
             judgement.course.setup.zones.isEmpty
                 ? "The placement in zones is unknown, because the cluster file has no zones." : nil,
             evidence.hasData
                 ? nil
-                : "The database was empty, so start times, memory and the room under the quota are untested; add --data.",
+                : "The database was empty, so start times and memory are lower bounds, and the room under the quota is untested; add --data.",
         ].compactMap(\.self)
     }
 }

@@ -59,7 +59,11 @@ extension ReviewEvidence {
         let power =
             self.mishap(.power)
             ?? "A power loss was not tested, because \(self.omission(.power) ?? "the load had ended")."
-        return Answer(.data, ["\(checked).", power], command: "tern run power --cluster FILE")
+        return Answer(
+            .data,
+            ["\(checked).", power],
+            command: self.judgement.status == .holds ? nil : self.command()
+        )
     }
 
     private var failures: Answer {
@@ -121,12 +125,13 @@ extension ReviewEvidence {
             $0.failures.share < Self.noticeableShare
                 ? nil : "Up to \($0.failures.text) of requests fail meanwhile."
         }
-        let isComplete = self.omission(.restart, .defrag, .replace) == nil
+        let isComplete = self.omission(.restart, .defrag, .replace) == nil && mishap == nil
         return Answer(
             .maintenance,
-            [mishap.map { "No. \($0)" } ?? (isComplete ? self.consent(to: all) : nil)] + parts + [
-                worst
-            ]
+            [
+                self.refusal(.restart, .defrag, .replace)
+                    ?? (isComplete ? self.consent(to: all) : nil), mishap,
+            ] + parts + [worst]
         )
     }
 
@@ -152,7 +157,9 @@ extension ReviewEvidence {
             )
         }
         let (up, down) = (self.trials(.upgrade), self.trials(.downgrade))
-        if let mishap = self.mishap(.upgrade) { return Answer(.upgrade, ["No.", mishap, records]) }
+        if let mishap = self.mishap(.upgrade) {
+            return Answer(.upgrade, [self.refusal(.upgrade), mishap, records])
+        }
         guard let trial = up.first else { return self.open(.upgrade, nil, self.omission(.upgrade)) }
         let stores = self.course.timeline.stores(during: trial.row.window)
         let name =
@@ -164,8 +171,12 @@ extension ReviewEvidence {
             ? self.mishap(.downgrade)
                 ?? self.omission(.downgrade).map { "Going back was not tested, because \($0)." }
             : "Going back works, and \(down.pause)."
+        let reachesNext = !self.version(at: trial.row.window.upperBound).lexicographicallyPrecedes([
+            3, 6,
+        ])
         let verdict =
-            records.map { "Not yet. \($0)" } ?? (self.isDataIntact && !down.isEmpty ? "Yes." : nil)
+            records.flatMap { reachesNext ? "Not yet. \($0)" : nil }
+            ?? (self.isDataIntact && !down.isEmpty ? self.consent(to: up + down) : nil)
         return Answer(
             .upgrade,
             [verdict, "\(name), \(up.pause).", back, self.isDataIntact ? "No write is lost." : nil]
@@ -218,10 +229,17 @@ extension ReviewEvidence {
         guard let first = [timeouts, elections].compactMap(\.self).min() else {
             return "On \(role), syncs of \(time(top)) cause neither timeouts nor elections."
         }
+        func onset(_ index: Int) -> String {
+            index > 0
+                ? "between \(time(ladder[index - 1])) and \(time(ladder[index]))"
+                : "by \(time(ladder[0]))"
+        }
         let parts = [
             first > 0 ? "syncs of \(time(ladder[first - 1])) do no harm" : nil,
-            timeouts.map { "timeouts begin at \(time(ladder[$0]))" },
-            elections.map { "elections begin at \(time(ladder[$0]))" }
+            timeouts.map {
+                "timeouts \($0 == elections ? "and elections " : "")begin \(onset($0))"
+            },
+            elections.map { $0 == timeouts ? nil : "elections begin \(onset($0))" }
                 ?? "there is no election up to \(time(top))",
         ].compactMap(\.self)
         return "On \(role), \(parts.joined(separator: "; "))."

@@ -9,12 +9,10 @@ struct ReviewEvidence {
         let step: AssessedStep
         let fault: FaultRecord
         let row: FaultOutage
-        let redundancy: Redundancy
         /// The longest write outage that it caused or that overlaps it.
         let outage: Outage?
 
         var gap: Int64 { self.outage?.gap ?? 0 }
-        var losesQuorum: Bool { self.outage?.withoutQuorum ?? 0 > 0 }
         var failures: RequestCount { self.row.failedRequests.application }
     }
 
@@ -47,7 +45,6 @@ struct ReviewEvidence {
                     step: $0,
                     fault: fault,
                     row: row,
-                    redundancy: assessment.events[row.fault].redundancy,
                     outage: outages.max { $0.gap < $1.gap }
                 )
             }
@@ -59,6 +56,23 @@ struct ReviewEvidence {
         self.all.filter {
             topics.contains($0.step.topic) && $0.fault.outcome == .effective && $0.outage != nil
         }
+    }
+
+    /// The highest version that a member runs at a time, such as [3, 5, 24]; empty if it is unknown.
+    func version(at time: Int64) -> [Int] {
+        let timeline = self.course.timeline
+        return timeline.members.compactMap { member in
+            timeline.roles(of: member.name).last { $0.time.lowerBound <= time }?.entry.version
+                .split { !$0.isNumber }.compactMap { Int($0) }
+        }.max { $0.lexicographicallyPrecedes($1) } ?? []
+    }
+
+    /// "No." if the cluster has failed a step on these topics; a step without effect shows nothing.
+    func refusal(_ topics: AssessedStep.Topic...) -> String? {
+        self.all.contains {
+            topics.contains($0.step.topic) && $0.fault.outcome != .effective
+                && ($0.fault.isOperation || $0.fault.outcome == .notHealed)
+        } ? "No." : nil
     }
 
     /// A sentence about the first step on these topics that went wrong.

@@ -87,9 +87,10 @@ extension Input {
             return []
         }
         // Commands with the same name are alternatives for one member.
-        return all.indices.filter { index in
-            !all[(index + 1)...].contains { $0["name"] == all[index]["name"] }
-        }.map { all[$0] }
+        var seen: Set<String?> = []
+        return all.filter { seen.insert($0["name"]).inserted }.compactMap { first in
+            all.filter { $0["name"] == first["name"] }.usualStart(&self)
+        }
     }
 
     /// The member that files of variables describe without their unit.
@@ -102,7 +103,9 @@ extension Input {
         }
         // Units pass a variable such as Debian's DAEMON_ARGS to etcd.
         for (name, value, position) in launch.variables.exported
-        where EtcdFlags.isCommon(value) || value.hasPrefix("--") {
+        where EtcdFlags.isCommon(value)
+            || value.hasPrefix("-") && name.contains(/(ARGS|OPTS|OPTIONS|FLAGS)$/)
+        {
             launch.words += ShellLexer.words(of: value)
             launch.position = position
             launch.variables.set(name, nil, at: position)
@@ -114,11 +117,13 @@ extension Input {
 extension Launch {
     /// The launch of a distribution with the patches of further files.
     fileprivate func merging(_ patches: ArraySlice<Launch>) -> Launch {
-        patches.reduce(into: self) { whole, patch in
-            whole.words += patch.words.dropFirst().filter { !self.words.contains($0) }
+        var whole = patches.reduce(into: self) { whole, patch in
+            whole.additions = (patch.replacesAdditions ? [] : whole.additions) + patch.additions
             (whole.release, whole.memoryLimit) = (
                 patch.release ?? whole.release, patch.memoryLimit ?? whole.memoryLimit
             )
         }
+        whole.words += whole.additions
+        return whole
     }
 }

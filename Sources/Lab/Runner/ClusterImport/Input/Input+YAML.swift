@@ -59,7 +59,9 @@ extension SourcePosition {
 
 extension YAMLValue {
     /// The value with the lines of its whole file, with its merge keys applied, and without null entries.
-    fileprivate func normalized(movedBy lines: Int) -> YAMLValue {
+    ///
+    /// In the `environment` of a Compose file, a null entry takes its value from outside, and is kept.
+    fileprivate func normalized(movedBy lines: Int, keepsNulls: Bool = false) -> YAMLValue {
         var value = self
         value.position = self.position.moved(by: lines)
         if self.isList { value.content = .list(self.items.map { $0.normalized(movedBy: lines) }) }
@@ -68,7 +70,7 @@ extension YAMLValue {
             YAMLEntry(
                 key: $0.key,
                 at: $0.position.moved(by: lines),
-                value: $0.value.normalized(movedBy: lines)
+                value: $0.value.normalized(movedBy: lines, keepsNulls: $0.key == "environment")
             )
         }
         let merged = all.filter { $0.key == "<<" }.flatMap {
@@ -77,7 +79,7 @@ extension YAMLValue {
         var seen: Set = ["<<"]
         value.content = .mapping(
             (all + merged.flatMap(\.entries)).filter {
-                seen.insert($0.key).inserted && $0.value.content != .null
+                seen.insert($0.key).inserted && (keepsNulls || $0.value.content != .null)
             }
         )
         return value

@@ -92,7 +92,7 @@ struct Input {
     mutating func spend(_ count: Int, at position: SourcePosition) throws(YAMLError) {
         self.budget -= count
         guard self.budget < 0 else { return }
-        throw YAMLError(at: position, "the variables expand to more than 16 MiB")
+        throw YAMLError(at: position, "the variables are too many, or expand to more than 16 MiB")
     }
 
     /// The given file that a path stands for: the one with the longest common end, if that includes its name.

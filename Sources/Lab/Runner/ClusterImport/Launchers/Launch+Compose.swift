@@ -137,7 +137,9 @@ struct ComposeProject {
             for entry in environment.entries {
                 launch.variables.set(
                     entry.key,
-                    try self.text(of: entry.value, &input),
+                    entry.value.content == .null
+                        ? self.variables.text(of: entry.key)
+                        : try self.text(of: entry.value, &input),
                     at: entry.position
                 )
             }

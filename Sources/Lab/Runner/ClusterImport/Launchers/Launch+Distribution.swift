@@ -85,10 +85,10 @@ extension Launch {
     private mutating func add(_ section: YAMLValue?, reading keys: [String], _ input: inout Input) {
         let arguments = section?["extraArgs"]
         self.position = arguments?.position ?? self.position
-        self.words += (arguments?.entries ?? []).map {
+        self.additions += (arguments?.entries ?? []).map {
             "--\($0.key)=\($0.value.asList.map(\.text).joined(separator: ","))"
         }
-        self.words += (arguments?.items ?? []).map {
+        self.additions += (arguments?.items ?? []).map {
             "--\($0["name"]?.text ?? "")=\($0["value"]?.text ?? "")"
         }
         input.dropped.formUnion(
@@ -110,7 +110,15 @@ extension Launch {
             Self.corruptCheck, "--election-timeout=5000", "--heartbeat-interval=500",
             "--snapshot-count=10000",
         ]
-        self.words += items.map { "--\($0.text.drop { $0 == "-" })" }
+        self.additions = items.map { "--\($0.text.drop { $0 == "-" })" }
+        self.replacesAdditions = document["etcd-arg"] != nil
+        if !document.entries.contains(where: {
+            $0.key.contains(/^(cluster-init|server|cni)$|^etcd-/)
+        }) {
+            input.note(
+                "\(document.position.file) does not turn on etcd; k3s uses SQLite unless it has cluster-init or server."
+            )
+        }
         let limits = document["control-plane-resource-limits"]?.asList.flatMap { item in
             item.text.split(separator: ",").map { ($0, item.position) }
         }

@@ -74,7 +74,11 @@ extension Launch {
     mutating func run(_ entrypoint: [String], _ arguments: [String], ofImage image: String) {
         let needsProgram = entrypoint.isEmpty && arguments.first?.hasPrefix("-") != false
         self.words = (needsProgram ? ["etcd"] : entrypoint) + arguments
-        self.noteRelease(in: image.split(separator: "@").first.map(String.init)?.fileName ?? "")
+        // The tag of another image, such as alpine:3.19, is no release of etcd.
+        let name = image.split(separator: "@").first.map(String.init)?.fileName ?? ""
+        if name.contains("etcd") || Placeholder.firstName(in: name) != nil {
+            self.noteRelease(in: name)
+        }
     }
 
     /// Reads a size such as `512Mi` or `2g`; `unit` is the base of a suffix without `i`.

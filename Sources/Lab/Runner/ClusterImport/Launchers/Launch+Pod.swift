@@ -31,9 +31,14 @@ struct KubernetesObjects {
                 ? containers.filter { Launch.isEtcd(image: $0["image"]?.text ?? "") } : named
             for container in candidates {
                 var launch = try self.launch(of: container, in: spec, of: object, &input)
-                launch.replicas =
-                    object["kind"]?.string == "DaemonSet"
-                    ? nil : try Self.replicas(of: object, input)
+                if object[path: "spec.template"] != nil {
+                    let replicas = object[path: "spec.replicas"]?.text ?? "1"
+                    launch.replicas =
+                        object["kind"]?.string == "DaemonSet"
+                        ? nil : Int(Placeholder.filling(replicas, from: input.supplied))
+                    // The list of members may be in a Secret.
+                    launch.findsMembers = launch.replicas == nil || launch.variables.isOpen
+                }
                 guard let member = try launch.member(&input) else {
                     if named.isEmpty { continue }
                     throw launch.lackOfEtcd
@@ -57,13 +62,6 @@ struct KubernetesObjects {
             }
         }
         return members
-    }
-
-    private static func replicas(of object: YAMLValue, _ input: Input) throws(YAMLError) -> Int? {
-        guard object[path: "spec.template"] != nil else { return nil }
-        return Int(
-            Placeholder.filling(object[path: "spec.replicas"]?.text ?? "1", from: input.supplied)
-        )
     }
 
     private func launch(

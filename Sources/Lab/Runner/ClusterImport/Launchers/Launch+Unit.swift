@@ -5,7 +5,8 @@ import YAMLFiles
 extension Launch {
     /// The directives that the import reads, or that only describe the service.
     private static let readDirectives: Set = [
-        "Type", "ExecStart", "Environment", "EnvironmentFile", "MemoryMax", "MemoryLimit",
+        "Type", "ExecStart", "Environment", "EnvironmentFile", "UnsetEnvironment", "MemoryMax",
+        "MemoryLimit",
     ]
 
     /// A launch for each service among the given files, with all drop-ins in the order of their names.
@@ -17,7 +18,20 @@ extension Launch {
                 || !file.name.hasSuffix(".conf") && file.text.contains("ExecStart")
         }
         let dropIns = all.filter { !isService($0) }.sorted { $0.name < $1.name }
-        let groups = all.filter(isService).map { [$0] + dropIns }
+        let services = all.filter(isService)
+        func belongs(_ dropIn: Input.File, to service: Input.File) -> Bool {
+            services.count == 1 || dropIn.path.hasSuffix("\(service.name).d/\(dropIn.name)")
+        }
+        for dropIn in dropIns
+        where services.count > 1 && !services.contains(where: { belongs(dropIn, to: $0) }) {
+            throw YAMLError(
+                at: dropIn.start,
+                "there are several units; put this drop-in in the directory of its own, such as \(services[0].name).d"
+            )
+        }
+        let groups = services.map { service in
+            [service] + dropIns.filter { belongs($0, to: service) }
+        }
         var launches: [Launch] = []
         for files in groups.isEmpty && !dropIns.isEmpty ? [dropIns] : groups {
             launches.append(try Launch(service: files, &input))
@@ -61,6 +75,13 @@ extension Launch {
             self.variables.set(variable.name, variable.value, at: position)
         }
         try self.read(references, as: .systemd, at: place(of: "EnvironmentFile"), &input)
+        for word in unit.values("UnsetEnvironment", in: "Service").flatMap(ShellLexer.words(of:)) {
+            // With a value, only that assignment is removed.
+            let name = String(word.prefix { $0 != "=" })
+            if word == name || word == "\(name)=\(self.variables[name] ?? "")" {
+                self.variables.set(name, nil, at: position)
+            }
+        }
         self.noteRelease(in: self.variables["ETCD_IMAGE_TAG"] ?? "")
         let limits = ["MemoryMax", "MemoryLimit"].compactMap { key in
             unit.value(key, in: "Service").map { (key, $0) }
@@ -72,7 +93,9 @@ extension Launch {
                 try self.limitMemory(to: limit, unit: 1_024, at: place(of: key))
             }
         }
-        let keys = unit.sections.filter { $0.name == "Service" }.flatMap(\.assignments).map(\.key)
+        // A stray line of base64 ends in equals signs, and may be a secret.
+        let keys = unit.sections.filter { $0.name == "Service" }.flatMap(\.assignments)
+            .filter { $0.key.hasPrefix("--") || !$0.value.allSatisfy { $0 == "=" } }.map(\.key)
         if let flag = keys.first(where: { $0.hasPrefix("--") }) {
             input.note(
                 "systemd ignores the line of \(flag.prefix { !$0.isWhitespace }) and any after it, because the line before it lacks a backslash."

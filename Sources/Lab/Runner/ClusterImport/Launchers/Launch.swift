@@ -8,7 +8,7 @@ struct Launch {
     private static let runtimes: Set = ["docker", "podman", "nerdctl"]
     /// The programs that run the rest of their command line, and a prompt.
     private static let wrappers: Set = [
-        "exec", "env", "sudo", "nohup", "nice", "ionice", "chrt", "taskset", "numactl", "setpriv",
+        "exec", "sudo", "nohup", "nice", "ionice", "chrt", "taskset", "numactl", "setpriv",
         "setsid",
         "tini", "dumb-init", "gosu", "su-exec", "busybox", "command", "time", "$",
     ]
@@ -38,6 +38,9 @@ struct Launch {
     var isControlPlane = false
     /// Whether its members find each other at run time, so that only the user knows their number.
     var findsMembers = false
+    /// The user's arguments in the configuration of a distribution, and whether they replace those of earlier files.
+    var additions: [String] = []
+    var replacesAdditions = false
     var depth = 0
 
     init(_ name: String, at position: SourcePosition, _ input: Input) {
@@ -77,6 +80,10 @@ struct Launch {
         var launch = self
         var rest = self.words[...]
         while let word = rest.first {
+            if word.fileName == "env" {
+                rest = launch.clearVariables(by: rest.dropFirst())
+                continue
+            }
             let isWrapped = rest.startIndex > 0
             let isOption = isWrapped && word.wholeMatch(of: /-.*|[\d,:-]+/) != nil
             // As in `gosu etcd etcd`, where the first is a user.
@@ -104,6 +111,24 @@ struct Launch {
             return try launch.members(ofScript: script.text, at: script.start, &input)
         }
         return try launch.membersBehind(program, &input)
+    }
+
+    /// Applies the options of `env`, and returns the words after them.
+    private mutating func clearVariables(by words: ArraySlice<String>) -> ArraySlice<String> {
+        var rest = words
+        while let option = rest.first, option.hasPrefix("-") {
+            rest.removeFirst()
+            if ["-", "-i", "--ignore-environment"].contains(option) {
+                self.variables = Variables(supplied: self.variables.supplied)
+            } else if let match = option.wholeMatch(of: /(?:-u|--unset=?)(\w+)?/) {
+                self.variables.set(
+                    match.1.map(String.init) ?? rest.popFirst() ?? "",
+                    nil,
+                    at: self.position
+                )
+            }
+        }
+        return rest
     }
 
     private static func isEtcd(program: String) -> Bool {
@@ -176,16 +201,9 @@ struct Launch {
         return members
     }
 
-    /// The one member of a unit or a container; of a script's alternatives, the last is the usual start.
+    /// The one member of a unit or a container.
     func member(_ input: inout Input) throws(YAMLError) -> Member? {
-        let all = try self.members(&input)
-        let differences = all.flatMap { $0.differences(from: all[all.count - 1]) }
-        if !differences.isEmpty {
-            input.note(
-                "The script has \(all.count) etcd commands, which differ in \(Set(differences).sorted().joined(separator: ", ")); the last one is copied."
-            )
-        }
-        return all.last
+        try self.members(&input).usualStart(&input)
     }
 
     /// The complaint about a launch that should lead to etcd and does not.
@@ -207,5 +225,19 @@ extension Input {
             $0.name == path.fileName && ($0.kind == .script || $0.name.hasSuffix(".sh"))
         }
         return isScript ? self.file(named: path) : nil
+    }
+}
+
+extension [Member] {
+    /// The last of a script's alternatives for one member, with a note if the others differ from it.
+    func usualStart(_ input: inout Input) -> Member? {
+        guard let last = self.last else { return nil }
+        let differences = Set(self.flatMap { $0.differences(from: last) }).sorted()
+        if !differences.isEmpty {
+            input.note(
+                "The script has \(self.count) etcd commands, which differ in \(differences.joined(separator: ", ")); the last one is copied."
+            )
+        }
+        return last
     }
 }

@@ -81,7 +81,9 @@ extension Member {
             separator: " "
         )
         // A script with branches may pass although its check fails.
-        guard !text.contains(/\bif\s|\|\|\s*(true|exit 0)/) else { return nil }
+        guard !text.contains(/\bif\s|\|\|(?!\s*(exit [1-9]|false))|;\s*(true|:|exit 0)/) else {
+            return nil
+        }
         if text.contains("/opt/bitnami/scripts/etcd/healthcheck.sh") { return Container.Probe.read }
         if let url = text.firstMatch(of: /(?:curl|wget)\s.*:2379(\/[^\s"']*)/) {
             return Self.healthPath(String(url.1))

@@ -3,7 +3,7 @@ import YAMLFiles
 
 /// The settings of one etcd process, read as etcd reads them.
 ///
-/// A configuration file replaces all others. Otherwise a flag overrides its variable.
+/// A configuration file replaces all others. Otherwise a flag overrides its variable, as it did before etcd 3.4, which refuses both together.
 struct Member {
     struct Setting {
         var value: String

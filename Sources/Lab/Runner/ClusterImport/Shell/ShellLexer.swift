@@ -275,7 +275,14 @@ extension ShellLexer {
                 $0.isLetter || $0.isNumber || "_-./".contains($0)
             }
         )
-        let name = program.isEmpty ? "command" : program.fileName
+        // A checksum tells commands apart without showing their arguments.
+        let words = command.split(whereSeparator: \.isWhitespace)
+        let checksum = words.joined(separator: " ").utf8.reduce(UInt16(0)) {
+            $0 &* 31 &+ UInt16($1)
+        }
+        let name =
+            (program.isEmpty ? "command" : program.fileName)
+            + (words.count > 1 ? "_\(checksum)" : "")
         return variables.supplied[name] ?? Placeholder.unknown(name)
     }
 

@@ -204,6 +204,8 @@ struct ShellScript {
         let (condition, earlier, isAnd) = (self.condition, self.status, self.connective == "&&")
         self.open(until: "", if: condition)
         defer { self.close("") }
+        // Each command copies the variables.
+        try input.spend(self.shell.variables.all.count * 8, at: position)
         guard !self.isSkipping else { return }
         let result = Self.result(ofTest: words)
         // After an unknown result, only a false `&&` and a true `||` are certain.

@@ -95,7 +95,9 @@ struct AssessmentSteps {
     /// A ladder of sync times, whose top is well above the election timeout.
     private mutating func addSlowDisks() throws {
         let base = min(self.cluster.electionTimeout, .seconds(1))
-        let ladder = [base / 10, base * 3 / 10, base, self.cluster.electionTimeout * 3]
+        let election = self.cluster.electionTimeout
+        let ladder =
+            [base / 10, base * 3 / 10, base] + (election > base ? [election] : []) + [election * 3]
         let obstacle = self.cluster.skipsSyncs ? "with unsafe-no-fsync the members never sync" : nil
         let roles = [
             (AssessedStep.Topic.leaderDisk, "@leader", "The leader's", 1),
@@ -107,7 +109,7 @@ struct AssessmentSteps {
                     "slow-disk \(target) \(SpanText.print(time.nanoseconds))",
                     topic,
                     "\(owner) syncs take \(SpanText.rounded(time.nanoseconds)) longer",
-                    syncTime: time,
+                    syncTime: time + (self.cluster.syncTime ?? .zero),
                     votersMin: votersMin,
                     obstacle: obstacle
                 )

@@ -65,6 +65,7 @@ extension ResolvedCluster {
             .syncTime: self.syncTime.map { "\($0.nanoseconds)" },
             .skipsSyncs: self.skipsSyncs ? "yes" : nil,
             .memoryLimit: self.enforcedContainer?.memoryLimit.map { "\($0)" },
+            .livenessCheck: self.enforcedContainer?.livenessProbe?.check,
             .startLimit: self.enforcedContainer?.startLimit.map { "\($0.nanoseconds)" },
         ])
     }

@@ -146,13 +146,17 @@ package struct RunSupervision: Sendable {
     func enforcingContainers(_ load: () async throws -> Void) async throws {
         guard self.roster.access.cluster.enforcedContainer != nil else { return try await load() }
         try await self.client.send(.enforceContainers)
-        try await load()
-        guard case .containers(let records)? = try? await self.client.send(.containers) else {
-            return
-        }
-        let recorder = self.session.recorder
-        for record in records {
-            recorder.record(record.event, at: max(0, record.time - recorder.clock.origin))
+        try await RunSession.doing(load) { _ in
+            let recorder = self.session.recorder
+            guard case .containers(let records)? = try? await self.client.send(.containers) else {
+                return recorder.doubt(
+                    .labFailure,
+                    "The kills by probes and memory limits could not be retrieved."
+                )
+            }
+            for record in records {
+                recorder.record(record.event, at: max(0, record.time - recorder.clock.origin))
+            }
         }
     }
 

@@ -31,7 +31,7 @@ extension Container.Probe {
         default:
             let response = try? await HTTPClient.get(
                 url,
-                path: self.path(for: access.cluster.store(of: member), in: access.cluster),
+                path: self.path(for: access.cluster.store(of: member)),
                 tls: metrics == nil ? access.tls(of: member, at: .client) : nil,
                 timeout: timeout,
                 on: group.any()
@@ -40,14 +40,14 @@ extension Container.Probe {
         }
     }
 
-    /// The path of the check, or its equivalent on a substitute release from before etcd 3.5.11.
+    /// The path of the check, or its equivalent on a release from before etcd 3.5.11.
     ///
     /// Those lack `/livez` and `/readyz`, and the `/health` of the oldest always needs a quorum.
-    private func path(for store: MemberStore, in cluster: ResolvedCluster) -> String {
-        guard cluster.hasSubstituteRelease, let release = EtcdRelease(store.version),
+    private func path(for store: MemberStore) -> String {
+        guard store.kind.has(.etcdRelease), let release = EtcdRelease(store.version),
             (release.minor, release.patch ?? 0) < (5, 11)
         else { return self.check }
-        if self.check.hasPrefix("/livez") || self.check.contains("serializable=true") {
+        if self.check.contains(/^\/livez|serializable=true/) {
             // Both listeners have this path, and it needs no quorum.
             return "/metrics"
         }
