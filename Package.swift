@@ -196,7 +196,10 @@ let package = Package(
         edge("Lab/Runner/Tracing", ["CTracing", "Platform"]),
         edge(
             "Lab/Runner/Disks",
-            ["Basics", "CDiskCalls", "ClusterModel", "Faults", "Platform", "Tracing"]
+            [
+                "Basics", "CDiskCalls", "ClusterModel", "Faults", "LabPlatform", "Platform",
+                "Tracing",
+            ]
         ),
         edge(
             "Store/Server/Backends",

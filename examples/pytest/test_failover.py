@@ -1,6 +1,6 @@
 """A test that runs during the faults.
 
-    tern run quick --wait 1m -- pytest examples/pytest
+    tern run app-recovery --ready "set up" --wait 1m -- pytest -s examples/pytest/test_failover.py
 """
 import os
 import time
@@ -18,6 +18,8 @@ def retry(path, **request):
 
 
 def test_every_saved_order_can_be_read():
+    retry("kv/put", key=encode("shop/open"), value=encode("yes"))
+    print("set up")
     end = time.monotonic() + int(os.environ["TERN_DURATION"])
     count = 0
     while time.monotonic() < end:

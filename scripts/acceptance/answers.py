@@ -3,8 +3,9 @@
 
     answers.py TERN CHECK [DIRECTORY]
 
-CHECK is failover, shrink, examples, recipes or patroni. The runs stay in DIRECTORY if it is given.
+CHECK is failover, shrink, examples, recipes, patroni, recovery or systems. The runs stay in DIRECTORY if it is given.
 The checks recipes and patroni install pytest and Patroni from PyPI, and patroni needs PostgreSQL's server.
+The check systems needs the packages that docs/lab/systems.md lists.
 """
 import datetime
 import json
@@ -114,7 +115,9 @@ def install(directory: pathlib.Path, *packages: str) -> pathlib.Path:
 
 def recipes() -> None:
     pytest = [install(pathlib.Path("venv"), "pytest"), "-m", "pytest"]
-    require(tern("run quick --wait 1m --out passing", *pytest, EXAMPLES / "pytest")["verdict"] == "holds", "pytest")
+    result = tern("run app-recovery --ready set --wait 1m --out passing", *pytest, "-s", EXAMPLES / "pytest/test_failover.py")
+    require(result["verdict"] == "holds", "pytest")
+    subprocess.run([*map(str, pytest), EXAMPLES / "pytest/test_fixture.py"], check=True)
     require("1 passed" in pathlib.Path("passing/logs/app1.log").read_text(), "pytest's output is missing")
     pathlib.Path("test_wrong.py").write_text("def test_wrong():\n    assert False\n")
     require(tern("run quick --wait 1m", *pytest, "test_wrong.py")["verdict"] == "violated", "a failed test passed")
@@ -135,8 +138,25 @@ def patroni() -> None:
             require(sum("tern: act" in log.read_text() for log in logs) == 2, "the replica did not take over")
 
 
+def recovery() -> None:
+    for bug in "none", "now", "compaction", "lease":
+        result = tern("run app-recovery --ready watching", sys.executable, EXAMPLES / "recovery/service.py", bug)
+        require(result["verdict"] == ("holds" if bug == "none" else "violated"), bug)
+
+
+def systems() -> None:
+    for name in "redis", "patroni", "nats":
+        shutil.copytree(EXAMPLES / name, name, dirs_exist_ok=True)
+    for unsafe in "redis/failover.yaml", "patroni/failover.yaml", "nats/power-loss.yaml":
+        losses = sum("missing from the final reads" in tern(f"run {unsafe}")["sentence"] for _ in range(5))
+        require(losses >= 4, f"{unsafe} lost writes in only {losses} of 5 runs")
+    for safe in "patroni/failover.yaml --flag synchronous=true", "nats/power-loss.yaml --flag sync=always":
+        require(all(tern(f"run {safe}")["verdict"] == "holds" for _ in range(5)), safe)
+    require(tern("run patroni/etcd-outage.yaml")["verdict"] == "holds", "the outage of etcd")
+
+
 def main() -> None:
-    checks = {check.__name__: check for check in (failover, shrink, examples, recipes, patroni)}
+    checks = {check.__name__: check for check in (failover, shrink, examples, recipes, patroni, recovery, systems)}
     if len(sys.argv) not in (3, 4) or sys.argv[2] not in checks:
         sys.exit(__doc__)
     os.environ["PATH"] = f"{pathlib.Path(sys.argv[1]).resolve().parent}:{os.environ['PATH']}"

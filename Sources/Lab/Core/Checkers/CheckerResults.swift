@@ -15,10 +15,27 @@ package struct CheckerResults: Sendable {
     package var outcomes: [Subject: CheckOutcome] = [:]
     /// The acknowledged writes that the final reads miss; nil if that was not checked.
     package var lostWrites: [OperationID]?
+    /// The counts of a system's sets; nil for other histories.
+    package var sets: SetCheck?
     /// The open questions that no single checker gives.
     package var undecided: [Undecided] = []
 
     package init(sweep: SweepReport = SweepReport(verdict: .valid)) { self.sweep = sweep }
+
+    /// Checks the registers or the sets of a system.
+    package init(ofSystem history: History) {
+        let sets = history.hasSets ? SetCheck(of: history) : nil
+        let verdict =
+            sets.map { ($0.invention ?? $0.staleRead).map(Verdict.invalid) ?? .valid }
+            ?? RegisterCheck(of: history).verdict
+        self.init(sweep: SweepReport(verdict: verdict))
+        (self.order, self.sets, self.lostWrites) = (verdict, sets, sets?.lost)
+        let outcomes = history.operations.map(\.outcome)
+        self.sweep.operations = outcomes.count
+        self.sweep.ok = outcomes.count { $0 == .ok }
+        self.sweep.failed = outcomes.count { $0 == .fail }
+        self.sweep.unknown = outcomes.count { $0 == .info }
+    }
 
     /// Checks a history without restores, and sweeps it only once.
     ///

@@ -26,7 +26,9 @@ struct Wording: Sendable {
         switch operation.outcome {
         case .ok:
             parts.append("returned at \(self.moment(operation.ret))")
-            if operation.kind != .access { parts.append("revision \(operation.revision)") }
+            if operation.kind != .access, !self.history.isOfSystem {
+                parts.append("revision \(operation.revision)")
+            }
             if operation.term > 0 { parts.append("term \(operation.term)") }
         case .fail:
             let error = self.history.labels[Int(operation.error)]
@@ -100,7 +102,8 @@ struct Wording: Sendable {
     /// A key with what an answer said of it.
     func keyValue(_ got: KeyValue) -> String {
         "\(self.text(got.key)) = \(self.text(got.value)) (mod revision \(got.modRevision), "
-            + "create revision \(got.createRevision), version \(got.version)"
+            + "create revision \(got.createRevision)"
+            + (self.history.lacksVersions ? "" : ", version \(got.version)")
             + (got.lease == 0 ? ")" : ", lease \(got.lease))")
     }
 
@@ -131,6 +134,8 @@ struct Wording: Sendable {
         case .range(let range):
             let at = range.revision > 0 ? " at revision \(range.revision)" : ""
             return "read \(self.keys(range.key, range.rangeEnd))\(at)"
+        case .put(let key, let value, _, _) where self.history.hasSets:
+            return "add \(self.text(value)) to \(self.text(key))"
         case .put(let key, let value, _, _):
             return "write \(self.keys(key, nil)) = \(self.text(value))"
         case .delete(let key, let end, _): return "delete \(self.keys(key, end))"

@@ -39,6 +39,7 @@ package struct Capabilities: Sendable {
 
     /// The reason why a fault cannot work; nil if it can.
     package func obstacle(to fault: Fault) -> String? {
+        if let obstacle = self.systemObstacle(to: fault) { return obstacle }
         for case .node(let name) in fault.targets {
             guard self.cluster.kubernetes?.topology == .stacked else {
                 return "a node needs kubernetes: {topology: stacked} in the cluster file"
@@ -73,6 +74,24 @@ package struct Capabilities: Sendable {
                 + " isolated, or cut off from members in both directions"
         }
         return fault.needsLeader ? self.lack(of: .store(.leader)) : nil
+    }
+
+    private func systemObstacle(to fault: Fault) -> String? {
+        let services = Set(self.cluster.memberServices.values).sorted()
+        for case .service(let name) in fault.targets where !services.contains(name) {
+            return services.isEmpty
+                ? "the cluster file has no system"
+                : "there is no service \(name); the services are \(services.joined(separator: ", "))"
+        }
+        guard self.cluster.system != nil else { return nil }
+        guard fault.suitsSystems else {
+            return "a system takes only process, link, disk, power and CPU faults, without --at"
+        }
+        for case .member(let name) in fault.targets
+        where self.cluster[name] == nil && name.wholeMatch(of: /c\d+/) != nil {
+            return "the clients of a system share one address; use @clients"
+        }
+        return nil
     }
 
     /// The reason why a capability is missing; nil if it is there.
@@ -112,6 +131,8 @@ package struct Capabilities: Sendable {
             return "a run never changes the members or the data of an installed cluster"
         case .changes(mustBeScheduled: true) where self.use == .boardOfRun:
             return "a run can check this only as a part of its schedule"
+        case .store(.leader) where cluster.system?.hasRoles == false:
+            return "the first service of the system has no role command"
         case .store(let feature) where cluster.lacks.contains(feature):
             return "the profile of \(store) lacks \"\(feature.rawValue)\""
         case .store(.membership)

@@ -51,7 +51,7 @@ package struct PendingOperation: Codable, Hashable, Sendable {
 }
 
 extension ResolvedCluster {
-    package var voters: [ResolvedMember] { self.members.filter { $0.isLearner != true } }
+    package var voters: [ResolvedMember] { self.storeMembers.filter { $0.isLearner != true } }
 
     /// The same cluster without a member that is still being added.
     package var established: ResolvedCluster {

@@ -53,6 +53,8 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
     /// The flags of the cluster file that a substitute for that release lacks.
     package var omittedFlags: [String]?
     package var container: Container?
+    /// The system whose members follow those of the store.
+    package var system: ReplicatedSystem?
 
     package init(
         name: String,
@@ -93,8 +95,10 @@ package struct ResolvedCluster: Codable, Hashable, Sendable {
 
     /// `--initial-cluster`: every member's name and advertised peer URL.
     package var initialCluster: String {
-        self.members.filter { $0.isUnlisted != true }.map { "\($0.name)=\($0.advertisePeerURL)" }
-            .joined(separator: ",")
+        self.storeMembers.filter { $0.isUnlisted != true }.map {
+            "\($0.name)=\($0.advertisePeerURL)"
+        }
+        .joined(separator: ",")
     }
 
     /// The URLs that clients use, in the order of the members.
@@ -140,6 +144,8 @@ package struct ResolvedMember: Codable, Hashable, Sendable {
     package var zone: String?
     /// True from a `force-new-cluster` of another member until this one is added again.
     package var isUnlisted: Bool?
+    /// The service of the system that it belongs to; nil for a member of the store.
+    package var service: String?
 
     package init(
         name: String,

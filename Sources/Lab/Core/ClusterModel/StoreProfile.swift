@@ -82,15 +82,17 @@ extension StoreKind {
 }
 
 extension ResolvedCluster {
-    package var lacks: [StoreFeature] { self.profile?.lacks ?? [] }
+    package var lacks: [StoreFeature] {
+        self.system.map { $0.hasRoles ? [] : [.leader] } ?? self.profile?.lacks ?? []
+    }
 
     package func profile(of member: ResolvedMember) -> StoreProfile {
-        self.profile ?? self.store(of: member).kind.profile
+        member.service == nil ? self.profile ?? self.store(of: member).kind.profile : StoreProfile()
     }
 
     /// The directory that the lab creates for a store without etcd's files.
     package func ownDirectory(of member: ResolvedMember) -> String? {
-        self.lacks.contains(.etcdFiles)
+        self.profile(of: member).lacks.contains(.etcdFiles)
             ? "\(member.dataDirectory)/\(StoreProfile.ownDirectory)" : nil
     }
 
@@ -99,9 +101,11 @@ extension ResolvedCluster {
         var values = [
             "name": member.name,
             "dataDirectory": self.ownDirectory(of: member) ?? member.dataDirectory,
-            "initialCluster": self.initialCluster, "token": self.token,
-            "initialState": (member.joins == true ? .existing : self.initialState).rawValue,
+            "address": member.host,
         ]
+        guard member.service == nil else { return values }
+        (values["initialCluster"], values["token"]) = (self.initialCluster, self.token)
+        values["initialState"] = (member.joins == true ? .existing : self.initialState).rawValue
         let urls: KeyValuePairs = [
             "listenClient": member.listenClientURL, "advertiseClient": member.advertiseClientURL,
             "listenPeer": member.listenPeerURL, "advertisePeer": member.advertisePeerURL,
@@ -115,8 +119,13 @@ extension ResolvedCluster {
     }
 
     package func arguments(of member: ResolvedMember) -> [String] {
+        self.group(of: member).map { Array($0.service.command.dropFirst()) }
+            ?? self.expanding(self.profile(of: member).arguments, for: member)
+    }
+
+    func expanding(_ words: [String], for member: ResolvedMember) -> [String] {
         let values = self.placeholders(of: member)
-        return self.profile(of: member).arguments.map { word in
+        return words.map { word in
             word.replacing(/\$?\{([A-Za-z.]+)\}/) { match in
                 (match.0.first == "$" ? nil : values[String(match.1)]) ?? String(match.0)
             }

@@ -54,6 +54,12 @@ extension Fault {
                 ? [.changes(mustBeScheduled: true), .localLinks, .builtInStore] : [])
     }
 
+    /// Whether it knows nothing of etcd, and so can hit the members of any system.
+    package var suitsSystems: Bool {
+        [.process, .link, .disk, .powerLoss, .cpu].contains(self.mechanism)
+            && self.crashPoint == nil
+    }
+
     /// Whether it can hit the services among its targets.
     package func suits(services isService: (Target) -> Bool) -> Bool {
         guard self.rules.suitsServices, !self.endsAtSnapshot else { return false }

@@ -6,6 +6,8 @@ public struct Reachability: Hashable, Sendable {
     public var down: Set<String> = []
     public var frozen: Set<String> = []
     public var silent: Set<Link> = []
+    /// Whether a leader needs a majority; otherwise it only must not be cut off from all others.
+    package var needsMajority = true
 
     /// A cluster in which everybody runs and hears everybody.
     public init(members: [String]) {
@@ -35,8 +37,10 @@ public struct Reachability: Hashable, Sendable {
 
     /// Whether a member is awake and exchanges bytes with a majority, itself included if it votes.
     package func reachesMajority(_ member: String) -> Bool {
-        !self.down.contains(member) && !self.frozen.contains(member)
-            && self.awake.count { self.hear(member, $0) } * 2 > self.members.count
+        guard !self.down.contains(member), !self.frozen.contains(member) else { return false }
+        let reached = self.awake.count { self.hear(member, $0) }
+        return self.needsMajority
+            ? reached * 2 > self.members.count : reached >= min(2, self.awake.count)
     }
 
     /// Whether a member runs and yet hears nobody who could lead: what it says may be old.

@@ -22,6 +22,8 @@ public enum Target: Hashable, Sendable {
     case holder
     /// The running members of a zone.
     case zone(String)
+    /// The running members of one service of a system.
+    case service(String)
     /// A node of a stacked control plane, by the name of its member or as `leader`.
     case node(String)
     /// The member that met the condition of a step.
@@ -46,6 +48,7 @@ extension Target: CustomStringConvertible {
         case .holder: "@holder"
         case .trigger: "@trigger"
         case .zone(let name): "@zone:\(name)"
+        case .service(let name): "@service:\(name)"
         case .node(let name): "@node:\(name)"
         }
     }
@@ -64,11 +67,13 @@ extension Target: CustomStringConvertible {
             self = role
             return
         }
-        if text.hasPrefix("@zone:") || text.hasPrefix("@node:"),
-            case let name = String(text.dropFirst(6)),
-            PlannedRoster.isName(name)
+        let name = String(text.drop { $0 != ":" }.dropFirst())
+        if PlannedRoster.isName(name),
+            let group = [Target.zone(name), .node(name), .service(name)].first(where: {
+                $0.description == text
+            })
         {
-            self = text.hasPrefix("@zone:") ? .zone(name) : .node(name)
+            self = group
             return
         }
         guard text.first != "@" else {

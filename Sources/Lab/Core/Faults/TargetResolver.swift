@@ -24,6 +24,10 @@ public struct TargetResolver: Sendable {
     package var holder: String?
     /// The zone of each member that has one.
     package var zones: [String: String] = [:]
+    /// The service of each member of a system.
+    package var memberServices: [String: String] = [:]
+    /// The members that roles such as `@any` choose from; nil for all.
+    package var mainMembers: [String]?
     /// The Kubernetes components on the node of each member.
     package var components: [String: [String]] = [:]
     /// Whether halves and rings are drawn, which simulated members, all alike, do not need.
@@ -65,39 +69,42 @@ public struct TargetResolver: Sendable {
 
     /// The members a target stands for, in the cluster's order.
     mutating func members(of target: Target) throws(UnfitFault) -> [String] {
+        let candidates = self.running.filter { self.mainMembers?.contains($0) != false }
         switch target {
         case .member(let name):
             return self.former.contains(name) ? [] : [try self.known(name)]
         case .leader: return [try self.theLeader()]
         case .followers:
             let leader = try self.theLeader()
-            return try self.someone(self.running.filter { $0 != leader }, as: target)
+            return try self.someone(candidates.filter { $0 != leader }, as: target)
         case .follower:
             let followers = try self.members(of: .followers)
             return [followers[self.random.below(followers.count)]]
         case .any:
-            let running = try self.someone(self.running, as: target)
+            let running = try self.someone(candidates, as: target)
             return [running[self.random.below(running.count)]]
         case .majority:
-            let majority = self.members.count / 2 + 1
-            guard self.running.count >= majority else {
+            let majority = (self.mainMembers ?? self.members).count / 2 + 1
+            guard candidates.count >= majority else {
                 throw UnfitFault(
                     "cannot resolve \(target): \(self.census), and a majority is \(majority)"
                 )
             }
-            let drawn = self.drawn(self.running).prefix(majority)
+            let drawn = self.drawn(candidates).prefix(majority)
             return self.running.filter { drawn.contains($0) }
-        case .all: return try self.someone(self.running, as: target)
+        case .all: return try self.someone(candidates, as: target)
         case .clients:
             throw UnfitFault("@clients is not valid here: give a member name")
         case .node(let name):
             return try self.members(of: name == "leader" ? .leader : .member(name))
         case .trigger:
             throw UnfitFault("@trigger is valid only in a step that has the key \"when\"")
-        case .zone(let zone):
-            let all = self.members.filter { self.zones[$0] == zone }
-            guard !all.isEmpty else { throw UnfitFault("no member is in zone \(zone)") }
-            // A zone that is down must still be a target of `tern start`.
+        case .zone(let name), .service(let name):
+            let (groups, noun) =
+                target == .zone(name) ? (self.zones, "zone") : (self.memberServices, "service")
+            let all = self.members.filter { groups[$0] == name }
+            guard !all.isEmpty else { throw UnfitFault("no member is in \(noun) \(name)") }
+            // A group that is down must still be a target of `tern start`.
             return all.contains(where: self.running.contains)
                 ? all.filter(self.running.contains) : all
         case .apps where !self.instances.isEmpty: return self.instances
@@ -117,7 +124,9 @@ public struct TargetResolver: Sendable {
         switch target {
         case .clients: return [.clients]
         case .any:
-            let free = self.running.filter { !other.contains(.member($0)) }
+            let free = self.running.filter {
+                !other.contains(.member($0)) && self.mainMembers?.contains($0) != false
+            }
             guard !free.isEmpty else { return [] }
             return [.member(free[self.random.below(free.count)])]
         case .member(let name) where !(self.members + self.services).contains(name):

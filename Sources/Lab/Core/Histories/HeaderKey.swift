@@ -1,7 +1,7 @@
 /// The fields of a history's header; `docs/reference/history-format.md` describes them.
 package enum HeaderKey: String {
     case run, experiment, title, description, seed, startedAt, command, lab, epoch, expected
-    case cluster, store, lacks, security, links, zones, conditions, data, privateData
+    case cluster, store, system, lacks, security, links, zones, conditions, data, privateData
     case workload, reads, clients, rate, clientTimeout, prefix, otherKeys, autoCompaction
     case program, dependencies, kubernetes, apiservers, components, controllerLease
     case controllerManagers, differences, quota, roundTrip, syncTime, skipsSyncs, memoryLimit,
@@ -34,6 +34,12 @@ extension History {
     }
 
     package func storeLacks(_ feature: String) -> Bool { self.words(of: .lacks).contains(feature) }
+
+    /// Whether a client program made its requests, whose responses have values but no revisions.
+    package var isOfSystem: Bool { self[.system] != nil }
+
+    /// Whether its keys are sets: a put adds an element, and a read returns one key-value for each.
+    package var hasSets: Bool { self.isOfSystem && self[.workload] == "set" }
 
     /// Whether the `version` of a key in a response means nothing.
     package var lacksVersions: Bool { self.storeLacks("version") }

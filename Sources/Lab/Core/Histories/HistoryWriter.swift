@@ -43,8 +43,10 @@ public struct HistoryWriter: Sendable {
     public static let formatVersionWithTypedEvents: Int64 = 5
     /// The version with the canary's requests.
     public static let formatVersionWithCanary: Int64 = 6
+    /// The version of the history of a system, whose responses have no revisions.
+    public static let formatVersionWithSystems: Int64 = 7
     /// The newest version; see "Versions" in `docs/reference/history-format.md`.
-    public static let formatVersionMax: Int64 = 6
+    public static let formatVersionMax: Int64 = 7
 
     public init() {}
 
@@ -58,6 +60,9 @@ public struct HistoryWriter: Sendable {
         self.begin("header")
         var needed = hasUsers ? Self.formatVersionWithUsers : Self.formatVersion
         if hasForeignWrites { needed = Self.formatVersionWithForeignWrites }
+        if fields.contains(where: { $0.name == HeaderKey.system.rawValue }) {
+            needed = Self.formatVersionWithSystems
+        }
         self.number("version", max(needed, versionMin))
         if hasForeignWrites { self.field(Self.foreignWrites) }
         for field in fields { self.field(field) }

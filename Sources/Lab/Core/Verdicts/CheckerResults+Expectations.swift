@@ -27,6 +27,14 @@ extension CheckerResults {
         case .invalid(let violation): outcome.violations = [violation]
         case .unknown(let undecided): outcome.append(undecided)
         }
+        // No promise about staleness excuses an invented element.
+        if !expectations.linearizable, let invention = self.sets?.invention {
+            outcome.violations.append(invention)
+        }
+        if let loss = self.sets?.loss, (self.lostWrites ?? []).count > expectations.lostAcks ?? .max
+        {
+            outcome.violations.insert(loss, at: 0)
+        }
         let expected: [Subject: Bool] = [
             .watch: expectations.watch, .lease: expectations.lease, .users: expectations.users,
         ]

@@ -21,6 +21,9 @@ extension Expectations {
         if let limit = self.failedRequests { words.append("failedRequests=\(limit)") }
         if let status = self.exitStatus { words.append("exitStatus=\(status)") }
         if self.exclusive { words.append("exclusive") }
+        if let limit = self.convergesWithin {
+            words.append("convergesWithin=\(SpanText.print(limit))")
+        }
         if self.serializableReadsMayBeStale { words.append("staleReads") }
         if self.clockDriftMax > 0 { words.append("clockDrift=\(self.clockDriftMax)") }
         if self.agreement { words.append("agreement") }
@@ -77,6 +80,9 @@ extension Expectations {
         case "newLeaderWithin":
             guard let limit = try? SpanText.parse(value) else { return false }
             self.newLeaderWithin = limit
+        case "convergesWithin":
+            guard let limit = try? SpanText.parse(value) else { return false }
+            self.convergesWithin = limit
         case "writeOutage":
             guard let limit = try? SpanText.parse(value) else { return false }
             self.writeOutage = limit

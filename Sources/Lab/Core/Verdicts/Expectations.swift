@@ -24,6 +24,8 @@ package struct Expectations: Sendable, Hashable {
     package var exitStatus: Int?
     /// Whether it is a violation if a holder in the user's program acts after a later one.
     package var exclusive = false
+    /// The time without a fault in which the user's program must agree with its keys, in nanoseconds; nil for the default.
+    package var convergesWithin: Int64?
 
     /// Whether serializable reads only have to agree with the store as it was at their revision.
     package var serializableReadsMayBeStale = false

@@ -147,7 +147,13 @@ extension Judgement {
     }
 
     private var busyMachine: [String] {
-        guard self.status == .inconclusive, let delay = self.course.delay,
+        // A delay explains no line that a program has not printed.
+        let isOfProgram =
+            self.undecided.allSatisfy { $0.reason == .expectation }
+            && self.results.allSatisfy {
+                $0.status != .inconclusive || ["exclusive", "exitStatus"].contains($0.name)
+            }
+        guard self.status == .inconclusive, !isOfProgram, let delay = self.course.delay,
             delay.length >= 100_000_000,
             delay.isLong || !self.course.faults.contains(where: \.missedItsPoint)
         else { return [] }

@@ -110,10 +110,12 @@ extension Judgement {
             stores.isEmpty
             ? ""
             : "The store went from \(stores.prefix(4).joined(separator: " to "))\(stores.count > 4 ? ", and on" : "")."
-        return [met, faults, completed, versions, exits, self.omissions, self.restores.summary]
-            .filter {
-                !$0.isEmpty
-            }
+        let first = [met, self.course.program.interruption].compactMap(\.self).joined(
+            separator: " "
+        )
+        let others = [faults, completed, versions, exits, self.omissions, self.restores.summary]
+        return [first] + others.filter { !$0.isEmpty }
+            + MappedFilesEvent.sentences(on: self.course.history)
     }
 }
 

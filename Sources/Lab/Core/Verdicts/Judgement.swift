@@ -83,7 +83,7 @@ package struct Judgement: Sendable {
         self.remarks =
             (self.status == .holds ? [] : course.exits.sentences) + crashes.remarks + pauses.remarks
             + effects.remarks.filter { !outcome.undecided.map(\.sentence).contains($0) }
-            + self.advice
+            + (self.status == .holds ? [] : MappedFilesEvent.sentences(on: history)) + self.advice
             + UnsupportedEvent.remarks(on: history)
     }
 
@@ -92,6 +92,9 @@ package struct Judgement: Sendable {
         held expectations: Expectations,
         effort: Effort
     ) -> (CheckerResults, [RestoreOutcome]) {
+        guard !course.history.isOfSystem else {
+            return (CheckerResults(ofSystem: course.history), [])
+        }
         guard course.epochs.all.count > 1 else {
             let leases = LeaseOptions(expectations, of: course.history)
             let results = CheckerResults(

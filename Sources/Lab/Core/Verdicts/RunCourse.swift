@@ -122,7 +122,9 @@ package struct RunCourse: Sendable {
     }
 
     /// The greatest error of an election's length, in nanoseconds.
-    package var electionResolution: Int64 { Leaderships.resolution }
+    package var electionResolution: Int64 {
+        Leaderships.resolution + (self.history.isOfSystem ? 2 * RoleTracker.pollInterval : 0)
+    }
 
     /// The number of the workload's acknowledged writes.
     package var workloadWrites: Int {

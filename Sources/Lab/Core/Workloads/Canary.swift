@@ -16,6 +16,8 @@ public struct Canary: Sendable {
 
     /// The most writes, and the most reads, that may be open at one member.
     public static let openMax = 128
+    /// The same on a system, where each takes a process.
+    public static let systemOpenMax = 2
     /// With more unread keys than this, the oldest is written again.
     private static let unreadMax = 64
 
@@ -27,9 +29,29 @@ public struct Canary: Sendable {
     private var unread: [Int] = []
     private var count: Int32 = 0
 
-    public init() {}
+    /// The workload of a system, whose requests replace the guarded ones.
+    private let plain: WorkloadOptions.Kind?
+
+    public init(beside workload: WorkloadOptions = WorkloadOptions()) {
+        self.plain = workload.isOnSystem == true ? workload.kind : nil
+    }
+
+    /// The most writes, and the most reads, that may be open at one member of this run.
+    public var openMax: Int { self.plain == nil ? Self.openMax : Self.systemOpenMax }
 
     public mutating func write(symbols: inout SymbolTable) -> Request {
+        if let kind = self.plain {
+            let key = symbols.intern(
+                kind == .set ? "canary\(Int(self.count) / (2 * ValueWorkload.setSize))" : "canary"
+            )
+            let put = Step.put(
+                key: key,
+                value: symbols.intern("canary.\(self.count)"),
+                lease: 0,
+                wantsPrevious: false
+            )
+            return self.request("canary-write", Transaction(success: [put]), key: 0, isWrite: true)
+        }
         if self.free.isEmpty, self.unread.count > Self.unreadMax {
             self.free.append(self.unread.removeFirst())
         } else if self.free.isEmpty {
@@ -50,11 +72,13 @@ public struct Canary: Sendable {
     public mutating func read(symbols: inout SymbolTable) -> Request {
         let number = self.unread.first ?? self.free.last ?? 0
         if !self.unread.isEmpty { self.unread.append(self.unread.removeFirst()) }
-        let transaction = Transaction(success: [.range(RangeStep(key: Self.key(number, &symbols)))])
+        let key = self.plain == nil ? Self.key(number, &symbols) : symbols.intern("canary")
+        let transaction = Transaction(success: [.range(RangeStep(key: key))])
         return self.request("canary-read", transaction, key: number, isWrite: false)
     }
 
     public mutating func completed(_ request: Request, result: WorkloadResult) {
+        guard self.plain == nil else { return }
         guard case .answered(let answer) = result else {
             guard request.isWrite else { return }
             if result == .unknown {

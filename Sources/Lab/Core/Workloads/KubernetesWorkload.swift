@@ -1,8 +1,10 @@
 import Basics
 public import Histories
 
-/// What Kubernetes' API servers ask of etcd: guarded creates, updates and deletes with the current
-/// object as the else-branch; lists in pages at one revision; watches from where a list ended.
+/// The requests of kube-apiserver, as in `pkg/storage/etcd3` of k8s.io/apiserver.
+///
+/// Writes are guarded by a revision, and a failed update or delete reads the object. The pages of a
+/// list share one revision, and a watch with previous values starts where the list ended.
 public struct KubernetesWorkload: Workload {
     /// What a client may do when it is not in the middle of a list.
     public enum Action: String, CaseIterable, Sendable {
@@ -84,8 +86,10 @@ public struct KubernetesWorkload: Workload {
     }
 
     private mutating func action(client: Int, symbols: inout SymbolTable) -> WorkloadOperation {
-        let action = self.actions.draw(&self.clients[client].drawing.random)
+        var action = self.actions.draw(&self.clients[client].drawing.random)
         let key = self.clients[client].drawing.random.below(self.options.keys)
+        // kube-apiserver deletes only an object that it has read.
+        if action == .delete, self.known[key] == nil { action = .get }
         let symbol = self.known.symbol(of: key, symbols: &symbols)
         let read = Step.range(RangeStep(key: symbol))
         switch action {
@@ -95,7 +99,7 @@ public struct KubernetesWorkload: Workload {
         case .get:
             return self.open(
                 "get",
-                Transaction(success: [read]),
+                Transaction(success: [.range(RangeStep(key: symbol, limit: 1))]),
                 client: client,
                 isSerializable: self.options.reads == .serializable
             )
@@ -113,7 +117,11 @@ public struct KubernetesWorkload: Workload {
             let guardian = Comparison(key: symbol, target: .modRevision, number: modRevision)
             return self.open(
                 action.rawValue,
-                Transaction(compares: [guardian], success: [write], failure: [read]),
+                Transaction(
+                    compares: [guardian],
+                    success: [write],
+                    failure: action == .create ? [] : [read]
+                ),
                 client: client
             )
         }
@@ -154,7 +162,14 @@ public struct KubernetesWorkload: Workload {
         let range = KeyRange.prefix(Self.prefix, symbols: &symbols)
         return WorkloadOperation(
             "watch",
-            .watch(WatchRequest(key: range.key, rangeEnd: range.end, startRevision: revision))
+            .watch(
+                WatchRequest(
+                    key: range.key,
+                    rangeEnd: range.end,
+                    startRevision: revision,
+                    wantsPrevious: true
+                )
+            )
         )
     }
 

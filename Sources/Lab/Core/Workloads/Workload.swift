@@ -47,6 +47,8 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         case lock
         /// Objects of the Kubernetes API, through real apiservers.
         case api
+        /// Adds to sets, and reads of all their elements; only on a system.
+        case set
 
         public var hasWatches: Bool { [.kubernetes, .watch, .lease, .api].contains(self) }
         /// Whether its requests go to apiservers instead of members.
@@ -103,6 +105,8 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
     public var readDelay: Int64?
     /// Whether another client adds and removes a learner.
     public var changesMembers: Bool?
+    /// Whether it runs on a system, whose registers have only reads, writes and compare-and-set.
+    package var isOnSystem: Bool?
 
     /// Options, with the defaults of an experiment file that gives none.
     public init(
@@ -158,6 +162,8 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
         }
         let defaults =
             switch self.kind {
+            case .set: ValueWorkload.setWeights
+            case .register where self.isOnSystem == true: ValueWorkload.registerWeights
             case .register: RegisterWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
             case .kubernetes:
                 KubernetesWorkload.Action.allCases.map { Weight($0.rawValue, $0.weight) }
@@ -206,6 +212,8 @@ public struct WorkloadOptions: Codable, Hashable, Sendable {
     public func workload(clients: Int, seed: UInt64) -> any Workload {
         switch self.kind {
         case _ where self.mix != nil: MixedWorkload(self, clients: clients, seed: seed)
+        case .register where self.isOnSystem == true, .set:
+            ValueWorkload(self, clients: clients, seed: seed)
         case .register: RegisterWorkload(self, clients: clients, seed: seed)
         case .kubernetes: KubernetesWorkload(self, clients: clients, seed: seed)
         case .watch: WatchWorkload(self, clients: clients, seed: seed)

@@ -37,6 +37,12 @@ struct BoardRecording: Sendable {
         guard let cluster = try directory.cluster() else {
             throw ControlError("cluster \(directory.name) is down")
         }
+        guard cluster.system == nil else {
+            throw ControlError(
+                "the board's workload needs etcd's API; test a system with tern run",
+                exitCode: 64
+            )
+        }
         var experiment = Self.experiment
         experiment.clusterFile = directory.clusterPath
         if cluster.lacks.contains(where: experiment.workload.features.contains) {

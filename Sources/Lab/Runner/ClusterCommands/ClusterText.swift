@@ -31,7 +31,7 @@ package enum ClusterText {
             \(TextTable.lay(["MEMBER", "ROLE", "PID", "CLIENT URL"], rows))
             \(security)\(self.network(status).map { "\n\($0)" } ?? "")
             use it:   \(ClientSettings(of: status).greeting)
-            etcdctl:  tern exec -c \(status.name) -- etcdctl member list
+            \(status.system == nil ? "etcdctl:  tern exec -c \(status.name) -- etcdctl member list\n" : "")\
             next:     tern status \(status.name)   or   tern down \(status.name)
             """
     }
@@ -74,7 +74,8 @@ package enum ClusterText {
         status.lacksLeader == true
             ? "leader not reported"
             : status.leader.isEmpty
-                ? "no leader" : "\(status.leader) leads in term \(status.term)"
+                ? "no leader"
+                : "\(status.leader) leads" + (status.system == nil ? " in term \(status.term)" : "")
     }
 
     /// What `tern down` prints.
@@ -143,7 +144,8 @@ package enum ClusterText {
         }
         let heading =
             self.warnings(status)
-            + "cluster \(status.name): \(self.leadership(status)), revision \(status.revision), "
+            + "cluster \(status.name): \(self.leadership(status)), "
+            + (status.system == nil ? "revision \(status.revision), " : "")
             + self.faultCount(status.activeFaults)
         let ignored =
             isVerbose ? UnsupportedDirectives.sentence(status.unsupportedDirectives) : nil
@@ -177,6 +179,7 @@ package enum ClusterText {
     }
 
     private static func lostQuorum(_ status: ClusterStatus) -> String? {
+        guard status.system == nil, status.lacksLeader != true else { return nil }
         var cluster = status.reachability
         cluster.members.removeAll { status[$0]?.isRemoved == true }
         let (running, voters) = (cluster.awake.count, cluster.members.count)
@@ -270,6 +273,7 @@ package enum ClusterText {
 
     private static func role(_ member: MemberStatus, in status: ClusterStatus) -> String {
         guard member.process.state.hasProcess else { return "-" }
+        if status.system != nil { return member.observation?.role ?? "-" }
         if member.isLeader { return "leader" }
         guard let answer = member.observation, answer.isReachable else { return "unreachable" }
         if member.isForeign == true { return "other cluster" }
@@ -282,7 +286,7 @@ package enum ClusterText {
     package static func cells(_ member: MemberStatus, of status: ClusterStatus) -> [String] {
         let process = member.process
         let answer = member.observation.flatMap {
-            $0.isReachable && process.state.hasProcess ? $0 : nil
+            $0.isReachable && process.state.hasProcess && status.system == nil ? $0 : nil
         }
         let store = self.store(of: member, in: status)
         return [

@@ -155,7 +155,7 @@ package struct ImportedCluster {
             )
         } else if count == 1, !isCounted {
             self.input.note(
-                "The input lists no other member (a first kubeadm node never does); --nodes sets the count."
+                "The input lists no other member\(first.launch.isControlPlane ? " (a first kubeadm node never does)" : ""); --nodes sets the count."
             )
         } else if !isCounted,
             first["initial-cluster-state"] == "existing" || first.launch.isControlPlane

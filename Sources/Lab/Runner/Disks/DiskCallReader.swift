@@ -1,3 +1,4 @@
+import LabPlatform
 import CDiskCalls
 import Glibc
 import Platform
@@ -10,7 +11,7 @@ struct DiskCallReader {
     private let directories: [String]
 
     init(directories: [String]) {
-        self.directories = directories.map(Self.canonical)
+        self.directories = directories.map(Files.canonical)
     }
 
     /// Nil for a call on another file, and for one that changes nothing.
@@ -85,18 +86,6 @@ struct DiskCallReader {
         }
         guard let name = path.split(separator: "/").last else { return nil }
         let parent = "/" + path.split(separator: "/").dropLast().joined(separator: "/")
-        return "\(self.canonical(parent))/\(name)"
-    }
-
-    /// A path with the links resolved in its existing part.
-    private static func canonical(_ path: String) -> String {
-        if let resolved = realpath(path, nil) {
-            defer { free(resolved) }
-            return String(cString: resolved)
-        }
-        let parts = path.split(separator: "/")
-        guard let name = parts.last else { return path }
-        let parent = self.canonical("/" + parts.dropLast().joined(separator: "/"))
-        return "\(parent == "/" ? "" : parent)/\(name)"
+        return "\(Files.canonical(parent))/\(name)"
     }
 }

@@ -23,6 +23,7 @@ package final class MemberDisk: Sendable {
         /// The number of calls that each condition has delayed or failed.
         var hits: [Int: Int] = [:]
         var hasSeenWrites = false
+        var wasReady = false
         var trap: FileCallTrap?
         var changes = UnsyncedChanges()
         /// The number of the current process, to ignore the late syncs of an earlier one.
@@ -80,12 +81,13 @@ package final class MemberDisk: Sendable {
         return child
     }
 
-    /// Makes the changes of the first process durable, as the kernel's writeback does in a cluster of any age.
+    /// Makes the changes before the first readiness durable, as the kernel's writeback does in a cluster of any age.
     ///
     /// A store that never syncs would otherwise lose its membership, and serve nothing that could be checked.
     package func bootstrapped() {
         self.state.withLock { state in
-            if state.process == 0, state.outage == nil { state.changes.commitAll() }
+            if !state.wasReady, state.outage == nil { state.changes.commitAll() }
+            state.wasReady = true
         }
     }
 

@@ -52,7 +52,8 @@ struct OperationText {
             if let answer = self.history.leaseCall(of: operation)?.answer {
                 return self.answer(answer, operation)
             }
-            return "\(self.result(operation)) at revision \(operation.revision)"
+            return self.result(operation)
+                + (self.history.isOfSystem ? "" : " at revision \(operation.revision)")
         case .fail: return "failed: \(self.error(operation))"
         case .info: return "unknown: \(self.error(operation))"
         }
@@ -68,6 +69,7 @@ struct OperationText {
             if let answer = self.history.leaseCall(of: operation)?.answer {
                 return answer.ttl == 0 ? "done" : "\(answer.ttl) s"
             }
+            if self.history.isOfSystem { return self.result(operation) }
             if !operation.compares.isEmpty, !operation.succeeded {
                 return "compare failed · rev \(operation.revision)"
             }
@@ -157,6 +159,8 @@ struct OperationText {
             let at = range.revision == 0 ? "" : " at revision \(range.revision)"
             let limit = range.limit == 0 ? "" : " limit \(range.limit)"
             return "\(verb) \(self.span(range.key, range.rangeEnd))\(at)\(limit)"
+        case .put(let key, let value, _, _) where self.history.hasSets:
+            return "add \(self.symbol(value)) to \(self.symbol(key))"
         case .put(let key, let value, _, _):
             return "write \(self.symbol(key)) = \(self.symbol(value))"
         case .delete(let key, let end, _): return "delete \(self.span(key, end))"
@@ -199,6 +203,12 @@ struct OperationText {
     }
 
     private func keyValues(_ operation: Operation, short: Bool) -> String {
+        if self.history.hasSets {
+            return Figures.quantity(
+                self.history.results[operation.results].first?.keyValues.count ?? 0,
+                "element"
+            )
+        }
         var texts: [String] = []
         var omitted = 0
         for position in operation.results {
@@ -218,6 +228,7 @@ struct OperationText {
     private func text(_ position: Int, _ short: Bool) -> String {
         let keyValue = self.history.keyValues[position]
         let value = self.symbol(keyValue.value)
+        if self.history.isOfSystem { return value }
         if short { return "\(value)@\(keyValue.modRevision)" }
         return "\(self.symbol(keyValue.key)) = \(value) (mod revision \(keyValue.modRevision))"
     }

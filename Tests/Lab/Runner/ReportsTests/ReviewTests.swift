@@ -53,6 +53,7 @@ import Verdicts
         (["syncTime": "10000000"], [.electionTimeout]),
         (["quota": "780000000"], [.quota]), (["startLimit": "7000000000"], [.startupProbe]),
         (["memoryLimit": "350000000"], [.memoryLimit]),
+        (["livenessCheck": "/health"], [.livenessProbe]), (["livenessCheck": "/livez"], []),
         (["skipsSyncs": "yes", "zones": "n1=a n2=a n3=b"], [.sync, .zones]),
     ])
     func `each defect gets its advice, and a sound cluster none`(
@@ -164,7 +165,7 @@ import Verdicts
         run.add(ComponentEvent(.acquiredLease, of: "two"), at: 17_500)
         #expect(
             try self.answer(.kubernetes, run.report(through: ["api1"])).text.hasSuffix(
-                "no controller runs for up to 16.0 s."
+                "the controllers pause for up to 16.0 s."
             )
         )
     }

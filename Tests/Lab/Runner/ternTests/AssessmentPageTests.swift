@@ -35,7 +35,8 @@ import Testing
             #expect(result.status == 0, "\(result.output)\(result.errors)")
             let report = try Files.readText("\(shell.scratch.path)/.tern/runs/latest/report.html")
             for words in [
-                "kill @zone:c", "restart n3", "replace @any", "restore backup.db", "a snapshot of",
+                "kill @zone:c", "restart n3", "replace @follower", "restore backup.db",
+                "a snapshot of",
                 "Assessment of prod. Nothing needs changing.", "not even a power loss",
             ] { #expect(report.contains(words), "\(words)") }
         }

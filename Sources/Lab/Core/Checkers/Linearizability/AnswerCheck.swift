@@ -289,6 +289,8 @@ extension AnswerCheck {
     ) -> Mismatch.Detail? {
         var position = result.keyValues.lowerBound
         var next = ranks.lowerBound
+        // kube-apiserver ignores previous values that it has not asked for.
+        if !wanted, !result.keyValues.isEmpty, history.storeLacks("put") { return nil }
         while wanted, let rank = self.store.firstLive(from: next, below: ranks.upperBound) {
             next = rank + 1
             if position == result.keyValues.upperBound

@@ -98,8 +98,13 @@ extension WatchTrial {
         guard self.checks(.previous) else { return }
         let isMissing = event.previous == nil && change.before.exists
         if isMissing, self.mayBeCompacted(before: event.keyValue.modRevision, message) { return }
+        var previous = event.previous
+        // kube-apiserver never reads the create revision of a previous value.
+        if previous?.createRevision == 0, self.history.storeLacks("put") {
+            previous?.createRevision = change.before.create
+        }
         let agrees =
-            event.previous.map { change.before.exists && self.agrees($0, change.before) }
+            previous.map { change.before.exists && self.agrees($0, change.before) }
             ?? !change.before.exists
         if agrees { return }
         let said = event.previous.map { self.wording.keyValue($0) } ?? "no key-value"

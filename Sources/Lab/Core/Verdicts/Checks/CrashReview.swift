@@ -14,6 +14,9 @@ struct CrashReview {
     /// The signals that end neither store: SIGPIPE, SIGCHLD to SIGURG, and SIGWINCH.
     private static let harmlessSignals: Set<Int32> = [13, 17, 18, 19, 20, 21, 22, 23, 28]
 
+    /// A line of a JSON log can hold a whole stack trace.
+    private static let quoteMax = 200
+
     private(set) var outcome = CheckOutcome()
     /// The panics and fatal signals that are no violation.
     private(set) var remarks: [String] = []
@@ -59,7 +62,9 @@ struct CrashReview {
     private mutating func name(_ crash: MemberCrash, at moment: String, excuse: String) {
         // A member in a crash loop says the same each time.
         if let line = crash.firstLine,
-            self.remarks.contains(where: { $0.hasPrefix("\(crash.member) ") && $0.hasSuffix(line) })
+            self.remarks.contains(where: {
+                $0.hasPrefix("\(crash.member) ") && $0.hasSuffix(line.prefix(Self.quoteMax))
+            })
         {
             return
         }
@@ -68,7 +73,7 @@ struct CrashReview {
         let time = crash.hasExit ? " at \(moment)" : ""
         self.remarks.append(
             "\(crash.member) \(verb)\(time). This is not counted as a violation, because \(excuse)."
-                + (crash.firstLine.map { " Its log says: \($0)" } ?? "")
+                + (crash.firstLine.map { " Its log says: \($0.prefix(Self.quoteMax))" } ?? "")
         )
     }
 

@@ -11,9 +11,15 @@ extension Expectations {
             self.watch ? WatchChecker(report: checks.outcomes[.watch]) : nil,
             self.lease ? LeaseChecker(report: checks.outcomes[.lease], load: load) : nil,
             self.users ? PermissionChecker(report: checks.outcomes[.users]) : nil,
-            self.lostAcks.map { LostWriteChecker(limit: $0, lost: checks.lostWrites, load: load) },
+            self.lostAcks.map { LostWriteChecker(limit: $0, checks: checks, load: load) },
             self.exitStatus.map { ExitChecker(status: $0) },
             self.exclusive ? course.program.exclusivity : nil,
+            self.convergesWithin != nil || course.program.declaresKeys
+                ? ConvergenceCheck(
+                    course.history,
+                    faults: course.faults,
+                    limit: self.convergesWithin
+                ) : nil,
             self.newLeaderWithin.map { TimeLimit(subject: .newLeaderWithin, limit: $0) },
             self.writeOutage.map { TimeLimit(subject: .writeOutage, limit: $0) },
         ]
@@ -21,7 +27,7 @@ extension Expectations {
         checkers.append(self.failedRequests)
         if self.agreement { checkers.append(AgreementChecker()) }
         if self.progress { checkers.append(ProgressChecker()) }
-        let results = checkers.compactMap(\.self).map { checker in
+        var results = checkers.compactMap(\.self).map { checker in
             guard let feature = checker.feature, course.history.storeLacks(feature.rawValue) else {
                 return checker.result(of: course)
             }
@@ -29,6 +35,13 @@ extension Expectations {
                 checker.name,
                 expected: checker.expected
             )
+        }
+        if course.history.events(of: ProgressEvent.self).isEmpty,
+            results.contains(where: { $0.status == .violated }),
+            let index = results.firstIndex(where: { $0.name == "progress" })
+        {
+            results[index] = ExpectationResult.notApplicable("the run ended at its violation")
+                .named("progress", expected: "yes")
         }
         let versions = ExpectationResult.notApplicable("the store lacks version").named(
             "keyVersions",

@@ -6,13 +6,21 @@ struct OrderChecker: Checker {
     let checks: CheckerResults
     let load: LoadTally
 
-    var name: String { self.checks.outcomes[.lock] == nil ? "linearizable" : "lock" }
+    var name: String {
+        self.checks.sets != nil
+            ? "set" : self.checks.outcomes[.lock] == nil ? "linearizable" : "lock"
+    }
 
     func check(_ course: RunCourse) -> ExpectationResult {
-        if let failure = ExpectationResult(self.checks.order) { return failure }
+        if var failure = ExpectationResult(self.checks.order) {
+            if let sets = self.checks.sets {
+                failure.observed = "\(sets.stale) stale and \(sets.unexpected) unexpected"
+            }
+            return failure
+        }
         let (history, load) = (course.history, self.load)
         let unread = load.reads.failure("read", in: history)
-        let unwritten = load.puts.failure("put", in: history)
+        let unwritten = load.puts.failure(history.putNoun, in: history)
         if unread ?? unwritten == nil, let failure = load.failedAction(in: history) {
             return .undecided(failure)
         }
@@ -23,6 +31,7 @@ struct OrderChecker: Checker {
                     Evidence(load.reads.served, "read", ifNone: unread),
                     Evidence(load.writes, "write", ifNone: unwritten),
                 ],
+            observed: self.checks.sets == nil ? "yes" : "0 stale and 0 unexpected",
             note: lock?.note ?? ""
         )
     }
@@ -84,13 +93,16 @@ struct PermissionChecker: Checker {
 struct LostWriteChecker: Checker {
     let name = "lostAcks"
     let limit: Int
-    let lost: [OperationID]?
+    let checks: CheckerResults
     let load: LoadTally
 
     var expected: String { "\(self.limit)" }
 
     func check(_ course: RunCourse) -> ExpectationResult {
-        guard let lost = self.lost else {
+        guard !course.history.isOfSystem || course.history.hasSets else {
+            return .notApplicable("only the workload set counts them")
+        }
+        guard let lost = self.checks.lostWrites else {
             return .undecided(
                 "The run has no final read, so lost writes cannot be detected.",
                 observed: "unknown"
@@ -100,8 +112,8 @@ struct LostWriteChecker: Checker {
             let revision = course.history.operations[first].revision
             return .violated(
                 "Acknowledged writes are missing from the final reads.",
-                witness:
-                    "The first lost write is operation \(first), acknowledged at revision \(revision).",
+                witness: self.checks.sets?.loss?.detail
+                    ?? "The first lost write is operation \(first), acknowledged at revision \(revision).",
                 observed: "\(lost.count)"
             )
         }
@@ -111,11 +123,15 @@ struct LostWriteChecker: Checker {
             [
                 Evidence(
                     puts.served,
-                    "acknowledged put",
-                    ifNone: puts.failure("put", in: course.history)
+                    "acknowledged \(course.history.putNoun)",
+                    ifNone: puts.failure(course.history.putNoun, in: course.history)
                 )
             ],
             observed: "\(lost.count)"
         )
     }
+}
+
+extension History {
+    fileprivate var putNoun: String { self.hasSets ? "add" : self.isOfSystem ? "write" : "put" }
 }

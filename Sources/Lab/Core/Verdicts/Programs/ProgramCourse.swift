@@ -12,6 +12,23 @@ package struct ProgramCourse: Sendable {
     /// Nil if there is no action. `isLast` is true if no action followed.
     package private(set) var longestGap: (length: Int64, isLast: Bool)?
 
+    /// Whether any instance has reported a value or a registration.
+    var declaresKeys: Bool { self.events.contains { $0.kind == .value || $0.kind == .registered } }
+
+    /// A sentence that names the instances which the lab stopped at the end; nil if all exited by themselves.
+    var interruption: String? {
+        let names = self.instances.filter { name in
+            self.events.last { $0.instance == name && $0.endsProcess }.map {
+                [.stopped, .killed].contains($0.kind)
+            } == true
+        }
+        guard !names.isEmpty else { return nil }
+        let list =
+            names.count > 3
+            ? "\(names[0]) and \(names.count - 1) other instances" : names.joined(separator: ", ")
+        return "The lab stopped \(list), which had not finished."
+    }
+
     init(of history: History, faults: [FaultRecord], _ timeline: RunTimeline, lastRequest: Int64) {
         let events = history.events.compactMap { ProgramEvent($0) }
         var seen: Set<String> = []

@@ -15,6 +15,8 @@ package struct ProgramEvent: RunEvent, Hashable {
         /// The process did not exit within the time that it was given.
         case overdue
         case claim, act, release, note
+        /// The value that the program believes a key to have, and a key that it keeps in the store.
+        case value, registered
         /// A claim, an action or a release with invalid arguments.
         case malformed
     }
@@ -51,11 +53,11 @@ package struct ProgramEvent: RunEvent, Hashable {
         let words = line.split { $0.isWhitespace || $0 == "\u{FEFF}" }
         guard words.count >= 2, words[0].lowercased() == "tern:",
             let kind = Kind(rawValue: words[1].lowercased()),
-            [.claim, .act, .release, .note].contains(kind)
+            [.claim, .act, .release, .note, .value, .registered].contains(kind)
         else { return nil }
         let number = words.count == 4 ? Int64(words[3]) : nil
-        if kind == .note {
-            self.init(.note, of: instance, at: time, text: words[2...].joined(separator: " "))
+        if kind == .note || kind == .value && words.count > 2 {
+            self.init(kind, of: instance, at: time, text: words[2...].joined(separator: " "))
         } else if words.count == 3 || number != nil {
             self.init(kind, of: instance, at: time, text: String(words[2]), number: number)
         } else {
@@ -83,6 +85,15 @@ package struct ProgramEvent: RunEvent, Hashable {
         }
         return fields
     }
+
+    /// The key of a value or a registration.
+    package var key: String { String(self.text.prefix { $0 != " " }) }
+
+    /// The value that the program reports; empty for none.
+    package var value: String { String(self.text.drop { $0 != " " }.dropFirst()) }
+
+    /// Whether a run has so many of its kind that reports do not list them.
+    package var isFrequent: Bool { self.kind == .act || self.kind == .value }
 
     package var endsProcess: Bool { [.exited, .restarting, .stopped, .killed].contains(self.kind) }
 

@@ -113,7 +113,7 @@ extension ReviewEvidence {
             "A start took \(kills.contains(start) ? "over " : "")\(SpanText.rounded(start)) on this machine"
         return Advice(
             kind: .startupProbe,
-            change: "Allow a start at least \(seconds) s, with a startup probe.",
+            change: "Allow at least \(seconds) s for a start, with a startup probe.",
             evidence:
                 "\(measured), and the probe can kill a member \(limit == 0 ? "at once" : "after \(SpanText.rounded(limit))")."
                 + (kills.isEmpty
@@ -151,7 +151,14 @@ extension ReviewEvidence {
                 source: Self.probeGuide
             )
         }
-        return nil
+        guard needsQuorum else { return nil }
+        return Advice(
+            kind: .livenessProbe,
+            change: "Use a liveness probe that needs no quorum, such as /livez.",
+            evidence:
+                "Its check fails without a quorum, so a long partition or outage restarts healthy members.",
+            source: Self.probeGuide
+        )
     }
 
     private var alarm: Advice? {

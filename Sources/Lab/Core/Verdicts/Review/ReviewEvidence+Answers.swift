@@ -13,6 +13,11 @@ extension ReviewEvidence {
         ]
     }
 
+    /// The way to test what this run did not reach.
+    private var repetition: String? {
+        self.command().map { (self.advice.isEmpty ? "" : "make the changes below, then ") + $0 }
+    }
+
     /// The answer to a question of which no step has a result.
     private func open(_ question: Answer.Question, _ mishap: String?, _ omission: String?) -> Answer
     {
@@ -20,7 +25,7 @@ extension ReviewEvidence {
             question,
             [mishap ?? "Not tested, because \(omission ?? "no client made a request")."],
             isTested: mishap != nil,
-            command: mishap == nil && self.judgement.status != .holds ? self.command() : nil
+            command: mishap == nil && self.judgement.status != .holds ? self.repetition : nil
         )
     }
 
@@ -37,7 +42,10 @@ extension ReviewEvidence {
         if self.course.setup.skipsSyncs {
             let cause =
                 "No. With unsafe-no-fsync the members never sync, so a power loss can lose acknowledged writes."
-            return Answer(.data, [cause, violation])
+            let lost = self.judgement.missingWrites.flatMap {
+                $0 > 0 ? "This run lost \(Figures.count($0))." : nil
+            }
+            return Answer(.data, [cause, lost ?? violation])
         }
         if let violation {
             let isLost = self.judgement.missingWrites ?? 0 > 0
@@ -48,7 +56,7 @@ extension ReviewEvidence {
                 .data,
                 ["Not tested, because the run is incomplete."],
                 isTested: false,
-                command: self.command()
+                command: self.repetition
             )
         }
         let checked =
@@ -62,7 +70,7 @@ extension ReviewEvidence {
         return Answer(
             .data,
             ["\(checked).", power],
-            command: self.judgement.status == .holds ? nil : self.command()
+            command: self.judgement.status == .holds ? nil : self.repetition
         )
     }
 
@@ -114,7 +122,8 @@ extension ReviewEvidence {
             )
         }
         let topics: KeyValuePairs<AssessedStep.Topic, String> = [
-            .restart: "rolling restart", .defrag: "defragmentation", .replace: "replacement",
+            .restart: "rolling restart", .defrag: "defragmentation",
+            .replace: "follower's replacement",
         ]
         let parts = topics.map { topic, name -> String? in
             let own = self.trials(topic)
@@ -214,7 +223,8 @@ extension ReviewEvidence {
         let ladders = [
             ("the leader", self.trials(.leaderDisk)), ("a follower", self.trials(.followerDisk)),
         ]
-        let timeout = "Clients wait for \(SpanText.rounded(self.course.setup.clientTimeout))."
+        let timeout =
+            "A request times out after \(SpanText.rounded(self.course.setup.clientTimeout))."
         return Answer(.disk, ladders.map { self.limits(of: $1, on: $0) } + [timeout, mishap])
     }
 
@@ -286,7 +296,7 @@ extension ReviewEvidence {
             }
         }
         return gaps.max { $0.time.count < $1.time.count }.map {
-            "no controller runs for \($0.isClosed ? "up to " : "")\($0.text)"
+            "the controllers pause for \($0.isClosed ? "up to " : "")\($0.text)"
         }
             ?? "the controllers keep running"
     }

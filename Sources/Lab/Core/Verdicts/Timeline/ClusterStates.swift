@@ -74,6 +74,7 @@ struct ClusterStates: Sendable {
     ) -> State {
         let now = time.lowerBound
         var state = State(time: time, cluster: Reachability(members: timeline.voters(at: now)))
+        state.cluster.needsMajority = timeline.hasQuorums
         for fault in faults where fault.isVerified { state.cluster.impair(by: fault) }
         // So far only disks have frozen a member.
         swap(&state.stalled, &state.cluster.frozen)
@@ -96,7 +97,8 @@ struct ClusterStates: Sendable {
         var worst = best
         worst.down.formUnion(unobserved)
         for fault in faults where !fault.isVerified { worst.impair(by: fault) }
-        if !worst.possibleLeaders.isEmpty {
+        // A store without a quorum cannot lose it, so all of its outages count.
+        if !worst.possibleLeaders.isEmpty || !timeline.hasQuorums {
             state.hasQuorum = true
         } else if best.possibleLeaders.isEmpty, !best.members.isEmpty {
             state.hasQuorum = false

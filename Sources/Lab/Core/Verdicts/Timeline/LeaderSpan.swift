@@ -81,7 +81,10 @@ extension LeaderSpan {
         var newest = (member: "", term: Int64.min, death: Int64.max)
         for span in reports {
             let (start, stop) = (span.time.lowerBound, span.time.upperBound)
-            if !span.member.isEmpty, span.term > newest.term || span.term == 0 {
+            // Members that have lost their votes in a power loss can use a term again.
+            let isReused =
+                span.term == newest.term && span.member != newest.member && newest.death <= start
+            if !span.member.isEmpty, span.term > newest.term || span.term == 0 || isReused {
                 let times = deaths[span.member] ?? []
                 let death = times[times.countInFront { $0 <= start }...].first
                 newest = (span.member, span.term, death ?? .max)

@@ -39,11 +39,14 @@ package struct RunTimeline: Sendable {
     ///
     /// Each begins a new epoch, in which terms start again.
     package var restores: [Int64] = []
+    /// Whether the store is known to serve with a majority of its voters, and only then.
+    let hasQuorums: Bool
     /// Nil if the history records no roster.
     private let roster: [String: [RoleSpan]]?
 
     /// Reads the events of a history that ends at `end`.
     package init(of history: History, until end: Int64) {
+        self.hasQuorums = !history.isOfSystem && !history.storeLacks("leader")
         self.roster = RoleSpan.all(in: history, until: end)
         self.phases = history.events(of: RunPhase.self).filter { $0.time <= end }
         var voters = history.events(of: VotersEvent.self).map { ($0.time, $0.event.members) }

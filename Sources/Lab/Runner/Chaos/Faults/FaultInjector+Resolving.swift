@@ -49,7 +49,11 @@ extension FaultInjector {
         (self.cluster?.dependencies ?? []) + (self.cluster?.components ?? []) + self.instances
     }
 
-    func service(_ name: String) -> Service? { self.services.first { $0.name == name } }
+    /// The service, or the system's member, whose readiness check replaces a request in probes.
+    func service(_ name: String) -> Service? {
+        self.services.first { $0.name == name }
+            ?? self.cluster?[name].flatMap { self.cluster?.group(of: $0)?.service }
+    }
 
     func isInstance(_ name: String) -> Bool { self.instances.contains { $0.name == name } }
 
@@ -101,6 +105,8 @@ extension FaultInjector {
             random: SeededRandom(seed: seed)
         )
         resolver.zones = self.cluster?.memberZones ?? [:]
+        resolver.memberServices = self.cluster?.memberServices ?? [:]
+        resolver.mainMembers = self.cluster?.system?.mainMembers
         resolver.components = self.cluster?.nodeComponents ?? [:]
         resolver.services = self.services.map(\.name)
         resolver.instances = self.instances.map(\.name)

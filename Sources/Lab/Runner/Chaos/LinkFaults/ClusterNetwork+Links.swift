@@ -21,6 +21,13 @@ extension ClusterNetwork: PacketNetwork {
             let source = try self.place(of: link.source),
             var target = try self.place(of: link.target)?.address
         else { return .refused }
+        guard member.service == nil else {
+            return try await ExchangeProbe.reply(
+                from: source,
+                to: (self.namespace(of: member), target),
+                within: limit
+            )
+        }
         let isPeer = self.rules.member(link.source) != nil
         target.port = (isPeer ? member.advertisePeerURL : member.advertiseClientURL).port
         let tls = await injector.member(member.name)?.tls[isPeer ? .peer : .client]

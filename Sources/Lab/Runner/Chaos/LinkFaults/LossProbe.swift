@@ -29,9 +29,9 @@ struct LossProbe {
 
     /// Returns the number that arrived.
     private static func send(_ count: Int, _ source: Place, _ target: Place) throws -> Int {
-        let (sender, _) = try self.open(at: source)
+        let (sender, _) = try self.open(Int32(SOCK_DGRAM.rawValue), at: source)
         defer { close(sender) }
-        let (receiver, address) = try self.open(at: target)
+        let (receiver, address) = try self.open(Int32(SOCK_DGRAM.rawValue), at: target)
         defer { close(receiver) }
         var (received, byte) = (0, UInt8(0))
         func drain() {
@@ -48,10 +48,11 @@ struct LossProbe {
         return received
     }
 
-    private static func open(at place: Place) throws -> (Int32, SocketEnd) {
+    /// A socket of a type that is bound to a free port, and its address.
+    static func open(_ type: Int32, at place: Place) throws -> (Int32, SocketEnd) {
         try place.namespace.enter {
-            let descriptor = socket(AF_INET, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-            guard descriptor >= 0 else { throw PlatformError("opening", "a UDP socket") }
+            let descriptor = socket(AF_INET, type | Int32(SOCK_CLOEXEC.rawValue), 0)
+            guard descriptor >= 0 else { throw PlatformError("opening", "a socket") }
             guard place.address.withAddress({ bind(descriptor, $0, $1) }) == 0,
                 let address = SocketEnd({ getsockname(descriptor, $0, &$1) })
             else {

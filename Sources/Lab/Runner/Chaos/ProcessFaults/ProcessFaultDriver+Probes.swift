@@ -105,6 +105,17 @@ extension ProcessFaultDriver {
                 preventedBy: "\(other.title) interferes"
             )
         }
+        // A member of a system may not be ready until it reaches its peers.
+        if state == .starting, await self.injector.member(name) != nil,
+            let reason = await self.separation(of: name, besides: fault.id)
+        {
+            return ProbeResult(
+                phase: phase,
+                name: result.name,
+                passed: true,
+                detail: "\(name) is starting, \(reason)"
+            )
+        }
         // A program may finish as soon as it runs again.
         let mayHaveEnded = await self.injector.isInstance(name) && phase == .after
         result.passed = state == .running || mayHaveEnded && !state.hasProcess
@@ -143,7 +154,7 @@ extension ProcessFaultDriver {
     ) async -> ProbeResult {
         let answer = await self.version(of: member, within: silence)
         let condition = await self.units.condition(of: process)
-        let isMember = await self.injector.member(member) != nil
+        let isMember = await self.injector.service(member) == nil
         let state = condition == .frozen ? "frozen" : condition == .running ? "running" : "gone"
         return ProbeResult(
             phase: .during,
@@ -157,7 +168,9 @@ extension ProcessFaultDriver {
         of member: String,
         within limit: Duration
     ) async -> VersionAnswer {
-        guard let member = await self.injector.member(member) else { return VersionAnswer() }
+        guard await self.injector.service(member) == nil,
+            let member = await self.injector.member(member)
+        else { return VersionAnswer() }
         return await self.injector.fabric.ask(member, limit: limit)
     }
 

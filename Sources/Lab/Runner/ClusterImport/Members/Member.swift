@@ -79,6 +79,11 @@ struct Member {
                 flag.2 == nil && !EtcdFlags.isSwitch(name)
                 && (isSecret || rest.first?.hasPrefix("--") == false)
             let value = flag.2.map(String.init) ?? (takesNext ? rest.popFirst() : nil) ?? "true"
+            if let variable = self.settings[name]?.variable, EtcdFlags.isTuning(name) {
+                input.note(
+                    "The flag \(name) overrides \(variable); etcd 3.4 and later refuse to start with both."
+                )
+            }
             // etcd combines repeated --feature-gates.
             let earlier =
                 name == "feature-gates" && self.settings[name]?.variable == nil

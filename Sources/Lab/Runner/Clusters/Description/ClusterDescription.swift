@@ -98,24 +98,34 @@ package enum ClusterDescription {
             "The store that the members run. Default: etcd, or ternd on a machine without etcd.",
             check: { $0.store = Self.store.read($1, over: $0.store, &$2) },
             write: {
-                Self.store.document(
-                    StoreSpec(
-                        kind: $0.storeKind,
-                        profile: $0.profile,
-                        binary: $0.binary,
-                        version: $0.version,
-                        release: $0.release
+                $0.storeMembers.isEmpty
+                    ? nil
+                    : Self.store.document(
+                        StoreSpec(
+                            kind: $0.storeKind,
+                            profile: $0.profile,
+                            binary: $0.binary,
+                            version: $0.version,
+                            release: $0.release
+                        )
                     )
-                )
             }
         )
         keys.add(
             "members",
             .either([.integer(1...99), .list(Self.member.shape, count: 1...99)]),
-            required: true,
-            "The number of members, named n1, n2, …, or a list of members.",
+            "The number of members, named n1, n2, …, or a list of members. Required without a system.",
             check: { $0.readMembers($1, &$2) },
-            write: { .array($0.members.map(Self.member.document)) }
+            write: {
+                $0.storeMembers.isEmpty ? nil : .array($0.storeMembers.map(Self.member.document))
+            }
+        )
+        keys.add(
+            "system",
+            SystemDescription.system.shape,
+            "A system without etcd's API, and its client. With members, it stands on them.",
+            check: { $0.system = SystemDescription.system.read($1, over: ReplicatedSystem(), &$2) },
+            write: { $0.system.map(SystemDescription.system.document) }
         )
         keys.add(
             "ports",

@@ -10,6 +10,13 @@ extension ClusterSpec {
     /// The same cluster with a flag on every member; `position` is its place in another file.
     package func setting(_ flag: ServerFlag, from position: SourcePosition?) -> ClusterSpec {
         var cluster = self
+        // The subject of a run on a system is its first service, and not the store below it.
+        if let names = self.system?.mainMembers {
+            for index in self.members.indices where names.contains(self.members[index].name) {
+                cluster.members[index].flags.append(flag)
+            }
+            return cluster
+        }
         cluster.store.flags = self.store.flags.filter { $0.name != flag.name } + [flag]
         let variable = ResolvedMember.variable(for: flag.name)
         cluster.store.environment.removeAll { $0.name == variable }

@@ -33,6 +33,10 @@ extension ClusterSpec {
         let defaults = ClusterSpec(file: file, scheme: value["tls"] == nil ? .http : .https)
         self = ClusterDescription.cluster.read(value, over: defaults, &problems)
         Self.collectPositions(of: value, "", into: &self.positions)
+        if value.isMapping, value["members"] == nil, value["system"] == nil, problems.isEmpty {
+            problems.append(value.problem("the cluster needs the key \"members\""))
+        }
+        problems += self.addSystem()
         problems += self.contradictions()
     }
 

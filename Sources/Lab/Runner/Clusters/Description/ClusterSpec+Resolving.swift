@@ -55,6 +55,7 @@ extension ClusterSpec {
     ) throws -> ResolvedCluster {
         let links = self.effectiveLinks(options)
         let stateDirectory = self.effectiveStateDirectory(options)
+        let system = try self.placedSystem(options)
         var members: [ResolvedMember] = []
         var ports = try PortPlan(self, options, links: links)
         for (index, member) in self.members.enumerated() {
@@ -62,12 +63,29 @@ extension ClusterSpec {
                 try self.resolve(member, index, &ports, links, stateDirectory, options)
             )
         }
-        let binary = try self.binary(
-            self.store,
-            at: "store",
-            options,
-            isLocal: self.copiesBinary || members.contains(where: \.isLocal)
-        )
+        for index in members.indices {
+            guard
+                let service = system?.groups.first(where: {
+                    $0.service.name == members[index].service
+                })?.service
+            else { continue }
+            members[index].store = MemberStore(
+                kind: .custom,
+                binary: service.command.first ?? "",
+                version: nil,
+                name: service.name
+            )
+            members[index].environment = service.environment
+        }
+        let binary =
+            !self.hasStore
+            ? (path: members[0].store?.binary ?? "", version: nil, isHere: false)
+            : try self.binary(
+                self.store,
+                at: "store",
+                options,
+                isLocal: self.copiesBinary || members.contains(where: \.isLocal)
+            )
         let settings = SystemdSettings.defaults(
             forLab: links != .direct,
             openFilesCeiling: members.contains(where: \.isLocal) ? options.openFilesMax : .max
@@ -76,7 +94,7 @@ extension ClusterSpec {
             name: self.name,
             token: self.token ?? self.name,
             stateDirectory: stateDirectory,
-            storeKind: self.store.kind,
+            storeKind: self.hasStore ? self.store.kind : .custom,
             binary: binary.path,
             version: binary.version,
             links: links,
@@ -87,7 +105,7 @@ extension ClusterSpec {
             users: self.users
         )
         cluster.openFilesCeiling = settings.openFilesMax
-        cluster.profile = self.store.profile
+        (cluster.profile, cluster.system) = (self.store.profile, system)
         (cluster.release, cluster.container) = (self.store.release, self.container)
         cluster.dependencies =
             self.dependencies.isEmpty
@@ -228,7 +246,7 @@ extension ClusterSpec {
     /// A cluster that has run on etcd, or that has members elsewhere, stays etcd's.
     package func onStoreAtHand(_ options: ResolutionOptions = ResolutionOptions()) -> ClusterSpec {
         let isOpen =
-            self.positions["store.kind"] == nil && self.store.binary == nil
+            self.hasStore && self.positions["store.kind"] == nil && self.store.binary == nil
             && self.store.profile == nil && self.store.version == nil
             && options.previous?.storeKind != .etcd
             && self.members.allSatisfy { self.isLocal($0, options) }
@@ -288,7 +306,7 @@ extension ClusterSpec {
                     + member.environment.map(\.name)
             )
         let inheritedFlags = self.store.flags(for: (member.store ?? self.store).kind).filter {
-            !own.contains(ResolvedMember.variable(for: $0.name))
+            member.service == nil && !own.contains(ResolvedMember.variable(for: $0.name))
         }
         let inheritedVariables = self.store.environment.filter { !own.contains($0.name) }
         var resolved = ResolvedMember(
@@ -304,7 +322,7 @@ extension ClusterSpec {
             environment: Self.merged(inheritedVariables, member.environment, by: \.name),
             client: urls.listenClient.isSecure ? self.clientFiles(for: member) : nil
         )
-        resolved.unit = member.unit
+        (resolved.unit, resolved.service) = (member.unit, member.service)
         if links == .netns { resolved.place(inNamespace: index + 1) }
         if let store = member.store {
             let found = try self.binary(

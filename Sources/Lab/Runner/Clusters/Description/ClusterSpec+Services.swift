@@ -86,3 +86,29 @@ extension StoreProfile {
         return String(match.0)
     }
 }
+
+extension Service {
+    /// A command of this service with the path of its executable.
+    private func locating(_ command: [String]) throws(ClustersError) -> [String] {
+        guard let name = command.first else { return [] }
+        let isRelative = name.contains("/") && !name.hasPrefix("/")
+        guard let path = Executables.find(isRelative ? "\(self.directory)/\(name)" : name),
+            Files.isFile(path), Files.isDirectory(self.directory)
+        else {
+            throw ClustersError(
+                "cannot run \"\(name)\" in \(self.directory)",
+                "there is no such executable file; check its path and its permissions",
+                exitCode: 64
+            )
+        }
+        return [StoreBinary.absolute(path)] + command.dropFirst()
+    }
+
+    /// The same service with absolute paths of its executables; throws if one is missing.
+    package func located() throws(ClustersError) -> Service {
+        var service = self
+        service.command = try self.locating(self.command)
+        service.readiness.command = try self.locating(self.readiness.command)
+        return service
+    }
+}

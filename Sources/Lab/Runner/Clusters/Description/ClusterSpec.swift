@@ -39,6 +39,7 @@ package struct ClusterSpec: Sendable {
     package var kubernetes: ControlPlane?
     package var syncTime: Duration?
     package var container: Container?
+    package var system: ReplicatedSystem?
     /// Where things stand in the file, by path, such as `store.flags.cert-file`.
     var positions: [String: SourcePosition] = [:]
 }
@@ -80,6 +81,8 @@ package struct MemberSpec: Sendable, Equatable {
     /// An existing unit that runs the member.
     package var unit: String?
     package var zone: String?
+    /// The service of the system that it belongs to; nil for a member of the store.
+    package var service: String?
 
     /// The URLs of a member as far as its file tells them.
     package struct URLs: Sendable, Equatable {

@@ -33,15 +33,19 @@ package struct UnitRenderer: Sendable {
         let name = self.cluster.unitName(of: member)
         let settings = self.cluster.systemd
         let storage = StoragePlan(member, of: self.cluster)
+        let service = self.cluster.group(of: member)?.service
+        let restart = service.flatMap { $0.restart == .no ? nil : $0.restart } ?? settings.restart
         let description =
-            "\(self.cluster.profile?.name ?? self.cluster.store(of: member).kind.rawValue) member \(member.name) of cluster \(self.cluster.name)"
+            "\(self.cluster.store(of: member).name ?? self.cluster.store(of: member).kind.rawValue) member \(member.name) of cluster \(self.cluster.name)"
         let text = Self.fill(
             UnitTemplates.member,
             lines: [
                 "links": self.linkNote(member),
-                "environment": (self.identity(of: member) + member.environment).map { variable in
-                    "Environment=" + UnitText.listItem("\(variable.name)=\(variable.value)")
-                },
+                "environment":
+                    (self.identity(of: member) + self.cluster.variables(of: member)
+                    + member.environment).map { variable in
+                        "Environment=" + UnitText.listItem("\(variable.name)=\(variable.value)")
+                    },
                 "account": [
                     settings.user.map { "User=\($0)" }, settings.group.map { "Group=\($0)" },
                 ].compactMap(\.self),
@@ -63,10 +67,11 @@ package struct UnitRenderer: Sendable {
                     milliseconds: settings.startLimitIntervalMilliseconds
                 ),
                 "start-limit-burst": "\(settings.startLimitBurst)",
-                "working-directory": storage.workingDirectory,
+                "working-directory": service.map { UnitText.line($0.directory) }
+                    ?? storage.workingDirectory,
                 "type": self.cluster.profile(of: member).notifies ? "notify" : "exec",
                 "exec-start": self.command(for: member),
-                "restart": settings.restart.rawValue,
+                "restart": restart.rawValue,
                 "restart-delay": TimeSpan.text(milliseconds: settings.restartDelayMilliseconds),
                 "timeout-stop": TimeSpan.text(milliseconds: settings.timeoutStopMilliseconds),
                 "kill-signal": settings.killSignal,

@@ -204,7 +204,7 @@ extension WorkloadOptions {
     package var features: [StoreFeature] {
         switch self.kind {
         case _ where self.mix != nil: self.parts.flatMap(\.features)
-        case .kubernetes, .api: []
+        case .kubernetes, .api, .set: []
         case .register: [.put, .version]
         case .watch:
             [.put]

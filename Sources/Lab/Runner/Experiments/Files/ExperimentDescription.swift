@@ -227,7 +227,7 @@ package enum ExperimentDescription {
                 + " attached keys; users: reads and writes by users while their roles are"
                 + " granted and revoked; transactions: multi-key and nested transactions, and"
                 + " reads at past and compacted revisions; lock: locks and elections with fenced"
-                + " writes; api: objects of the Kubernetes API, through the cluster's apiservers. Default: register.",
+                + " writes; api: objects of the Kubernetes API, through the cluster's apiservers; set: adds to sets and reads of them, on a system. Default: register.",
             read: { $0.kind = $1.word() ?? $0.kind },
             write: { .word($0.kind) }
         )
@@ -525,6 +525,13 @@ package enum ExperimentDescription {
             "Whether it is a violation if a holder in the program acts after a later one. Default: false.",
             read: { $0.exclusive = $1.boolean ?? false },
             write: { $0.exclusive ? .boolean(true) : nil }
+        )
+        keys.add(
+            "convergesWithin",
+            .duration,
+            "The longest time without a fault in which a program may report an old value, or leave its key unregistered. Default: 15s.",
+            check: { $0.convergesWithin = $1.length(of: "limit", &$2) },
+            write: { $0.convergesWithin.map(JSONText.span) }
         )
         keys.add(
             "newLeaderWithin",

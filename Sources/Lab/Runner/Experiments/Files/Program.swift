@@ -26,14 +26,16 @@ extension Experiment {
 
     /// Applies the command line's program, and refuses an experiment that does not fit its programs.
     mutating func adaptToPrograms(_ options: RunPlan.Options) throws {
-        if !options.program.isEmpty || options.instances != nil || options.wait != nil {
+        if !options.program.isEmpty || options.instances != nil || options.wait != nil
+            || options.ready != nil
+        {
             let index =
                 self.programs.firstIndex { $0.service.name == Program.defaultName }
                 ?? self.programs.count
             if index == self.programs.count, index > 0, options.program.isEmpty {
                 throw UnfitExperiment(
                     description:
-                        "--instances and --wait apply to the program app; set those of the others in the file"
+                        "--instances, --ready and --wait apply to the program app; set those of the others in the file"
                 )
             }
             if index == self.programs.count { self.programs.append(Program()) }
@@ -42,10 +44,12 @@ extension Experiment {
                 self.programs[index].service.directory = try Files.workingDirectory()
             }
             if let count = options.instances { self.programs[index].count = count }
+            if let text = options.ready { self.programs[index].service.readiness.output = text }
             if let wait = options.wait { self.programs[index].wait = wait }
         }
         let needsProgram =
             self.expectations.exclusive || self.expectations.exitStatus != nil
+            || self.expectations.convergesWithin != nil
             || self.steps.flatMap(\.fault.targets).contains(where: \.needsProgram)
             || self.nemesis?.targets?.contains { $0?.needsProgram == true } == true
         if self.programs.isEmpty

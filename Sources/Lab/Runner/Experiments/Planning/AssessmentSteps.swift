@@ -30,7 +30,7 @@ struct AssessmentSteps {
         for member in cluster.members {
             try self.add("restart \(member.name)", .restart, "\(member.name) is restarted")
         }
-        try self.add("replace @any", .replace, "A member is replaced", votersMin: 3)
+        try self.add("replace @follower", .replace, "A follower is replaced", votersMin: 3)
         try self.add("defrag @all", .defrag, "The members are defragmented")
         try self.add("backup backup.db", .backup, "A backup is saved")
         try self.add(

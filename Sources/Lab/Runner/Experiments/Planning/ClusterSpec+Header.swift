@@ -21,7 +21,10 @@ extension ClusterSpec {
         }
         for flag in self.store.flags(for: self.store.kind) { flags[flag.name] = flag.value }
         for member in self.members {
-            for flag in member.flags { flags["\(member.name):\(flag.name)"] = flag.value }
+            for flag in member.flags {
+                flags[member.service == nil ? "\(member.name):\(flag.name)" : flag.name] =
+                    flag.value
+            }
         }
         var fields = flags.sorted { $0.key < $1.key }.map {
             LabEvent.Field(HeaderKey.flagPrefix + $0.key, $0.value)
@@ -35,6 +38,7 @@ extension ClusterSpec {
                     .value
             }
         }
+        guard self.system == nil else { return fields }
         fields.append(
             Compactions.field(retentions: settings(Compactions.retentionFlag).compactMap(\.self))
         )
@@ -51,7 +55,8 @@ extension ResolvedCluster {
     package var headerFields: [LabEvent.Field] {
         let zones = self.members.compactMap { member in member.zone.map { "\(member.name)=\($0)" } }
         return HeaderKey.fields([
-            .zones: zones.headerValue, .conditions: self.conditionsText, .data: self.data?.text,
+            .system: self.system?.name, .zones: zones.headerValue, .conditions: self.conditionsText,
+            .data: self.data?.text,
             .privateData: self.hasPrivateData ? "yes" : nil,
             .kubernetes: self.kubernetes.map {
                 "\($0.topology.rawValue) etcd, \(Figures.quantity($0.ports.count, "apiserver"))"

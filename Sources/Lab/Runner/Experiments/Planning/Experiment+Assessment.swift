@@ -41,11 +41,16 @@ extension Experiment {
         let election = cluster.electionTimeout.nanoseconds
         // A split vote takes up to four election timeouts, and a heal can cause one more election.
         let (failure, rest) = (max(share, 5 * election), max(share, 3 * election))
+        let standardTimeout = self.moveLoadToAPI(of: cluster) ?? second
+        let latency = (cluster.longestRoundTrip + (cluster.syncTime ?? .zero)).nanoseconds
+        let timeout = self.clientTimeout ?? max(standardTimeout, 10 * latency)
+        self.clientTimeout = timeout
         var time = rest
         self.steps = steps.map { step in
             var (length, pause) = (failure, rest)
             if let sync = step.record.syncTime {
-                length = max(share, 6 * min(sync, election))
+                // Requests can queue for a while before the first one times out.
+                length = max(share, 6 * min(sync, election), timeout + 3 * second)
                 pause = max(share, 3 * min(sync, election))
             } else if [.member, .zone].contains(step.record.topic) {
                 length = max(failure, cluster.takeoverTime)
@@ -58,9 +63,6 @@ extension Experiment {
             )
         }
         (self.duration, self.isSequential) = (time, true)
-        let standardTimeout = self.moveLoadToAPI(of: cluster) ?? second
-        let latency = (cluster.longestRoundTrip + (cluster.syncTime ?? .zero)).nanoseconds
-        self.clientTimeout = self.clientTimeout ?? max(standardTimeout, 10 * latency)
         return all
     }
 }

@@ -20,6 +20,7 @@ extension Experiment {
                     + " drop them with --no-faults, or describe the members with --cluster FILE"
             )
         }
+        try self.adapt(to: nil)
         guard self.programs.isEmpty else {
             throw UnfitExperiment(
                 description:
@@ -94,7 +95,7 @@ extension WorkloadOptions {
         case .users: "it adds users and changes roles"
         case .transactions:
             "it needs compactions, and its failing transactions can make etcd's members diverge"
-        case .register, .kubernetes, .api, .watch, .lease, .lock:
+        case .register, .kubernetes, .api, .watch, .lease, .lock, .set:
             nil
         }
     }

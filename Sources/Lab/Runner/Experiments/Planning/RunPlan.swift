@@ -47,6 +47,8 @@ package struct RunPlan: Sendable {
         package var program: [String] = []
         package var instances: Int?
         package var wait: Int64?
+        /// The text in the program's output for which the faults wait.
+        package var ready: String?
         /// Whether a set checks the percentiles instead of this run.
         package var dropsPercentiles = false
         /// Whether the runs of a set may inject faults into an installed cluster.
@@ -230,6 +232,7 @@ extension RunPlan.Options {
             ?? (self.cluster != nil && written.store.kind.has(.userProgram)
                 ? nil : experiment.store)
         let spec = experiment.store.map { written.running($0) } ?? written
+        try experiment.adapt(to: spec.system)
         if spec.store.profile?.lacks.contains(.emptyStart) == true {
             _ = try experiment.shareStore("on a store with keys of its own")
         }
@@ -237,7 +240,8 @@ extension RunPlan.Options {
             experiment.notes = try experiment.shareStore("with \(keys)")
         }
         if var nemesis = experiment.nemesis {
-            nemesis.avoidsLeader = spec.store.profile?.lacks.contains(.leader)
+            nemesis.avoidsLeader =
+                spec.system.map { !$0.hasRoles } ?? spec.store.profile?.lacks.contains(.leader)
             nemesis.dependencies = spec.serviceNames
             experiment.disturbance = .nemesis(nemesis)
         }
@@ -272,6 +276,7 @@ extension RunPlan.Options {
         if self.skipsUnsupported { words.append("--skip-unsupported") }
         for flag in self.flags { words += ["--flag", "\(flag.name)=\(flag.value)"] }
         if let instances = self.instances { words += ["--instances", "\(instances)"] }
+        if let ready = self.ready { words += ["--ready", ready] }
         if let wait = self.wait { words += ["--wait", SpanText.print(wait)] }
         if let budget = self.writeBudget { words += ["--write-budget", "\(budget)"] }
         return words + more + (self.program.isEmpty ? [] : ["--"] + self.program)
@@ -284,7 +289,9 @@ extension Experiment {
         on cluster: ResolvedCluster
     ) -> [String] {
         var warnings =
-            cluster.differences + ScheduleForecast(schedule, of: self, on: cluster).sentences
+            cluster.differences
+            + (cluster.hasQuorums
+                ? ScheduleForecast(schedule, of: self, on: cluster).sentences : [])
         if !self.isSequential,
             let step = schedule.steps.first(where: { $0.end ?? 0 > self.duration })
         {
@@ -293,7 +300,7 @@ extension Experiment {
             )
         }
         let election = cluster.electionTimeout.nanoseconds
-        if election > 1_000_000_000,
+        if election > 1_000_000_000, !self.isSequential,
             let step = self.steps.first(where: {
                 $0.fault.targets == [.leader] && !$0.fault.has(.handsOver)
                     && $0.duration ?? .max < 2 * election

@@ -66,7 +66,7 @@ package enum CapturedCommand {
     }
 
     /// The bytes that arrive at a descriptor, which is closed at their end.
-    static func chunks(from descriptor: Int32) -> AsyncStream<[UInt8]> {
+    package static func chunks(from descriptor: Int32) -> AsyncStream<[UInt8]> {
         let (chunks, continuation) = AsyncStream.makeStream(of: [UInt8].self)
         Poller.shared.watch(descriptor) { descriptor in
             let chunk = Files.readSome(descriptor)

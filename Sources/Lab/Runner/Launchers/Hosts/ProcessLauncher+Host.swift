@@ -35,11 +35,14 @@ extension ProcessLauncher: Host {
             )
             var service = try MemberService(member: member.name, unitName: unit, text: text)
             // The program of a profile is often a script that calls the user's tools.
-            if cluster.storeKind.has(.userProgram), let path = Environment.get("PATH") {
+            if cluster.store(of: member).kind.has(.userProgram), let path = Environment.get("PATH")
+            {
                 service.unit.environment.insert(EnvironmentVariable("PATH", path), at: 0)
             }
             try self.install(service)
             self.members[member.name]?.namespace = namespace
+            self.members[member.name]?.isMember = true
+            self.members[member.name]?.readiness = cluster.group(of: member)?.service.readiness
             self.members[member.name]?.ownDirectory = cluster.ownDirectory(of: member)
             guard let interception = cluster.diskInterception else { continue }
             let disk = self.disk(of: member.name) ?? MemberDisk(interception)

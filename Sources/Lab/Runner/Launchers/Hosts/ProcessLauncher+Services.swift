@@ -91,7 +91,11 @@ extension ProcessLauncher {
         Task {
             while self.members[name]?.child === child {
                 if readiness.output == nil || output.hasAwaitedText,
-                    await Self.succeeds(readiness.command, like: plan),
+                    await Self.succeeds(
+                        readiness.command,
+                        like: plan,
+                        in: self.members[name]?.namespace
+                    ),
                     await Self.isReady(port: readiness.port),
                     self.members[name]?.child === child
                 {
@@ -116,7 +120,11 @@ extension ProcessLauncher {
         return response?.status == 200
     }
 
-    private static func succeeds(_ command: [String], like service: ProcessPlan) async -> Bool {
+    private static func succeeds(
+        _ command: [String],
+        like service: ProcessPlan,
+        in namespace: NetworkNamespace?
+    ) async -> Bool {
         guard let program = command.first else { return true }
         let plan = ProcessPlan(
             program,
@@ -124,7 +132,9 @@ extension ProcessLauncher {
             environment: service.environment,
             workingDirectory: service.workingDirectory
         )
-        guard let check = try? await ChildProcess.start(plan) else { return false }
+        guard let check = try? await ChildProcess.start(namespace?.placing(plan) ?? plan) else {
+            return false
+        }
         await pollUntil(within: Self.grace) { check.exitStatus != nil }
         check.signalGroup(SIGKILL)
         return await check.wait() == .exited(0)
@@ -157,6 +167,8 @@ extension ProcessLauncher {
             }
         }
         tree.signal(SIGKILL)
+        // They may hold the files that a power loss reverts, and the ports of the next start.
+        await pollUntil(within: .seconds(2), every: .milliseconds(2)) { tree.processes.isEmpty }
     }
 
     /// Waits for the last lines of a service that has exited.
@@ -167,31 +179,5 @@ extension ProcessLauncher {
         if output.hasAwaitedText, self.members[name]?.readiness?.command == [] {
             self.members[name]?.wasReady = true
         }
-    }
-}
-
-extension Service {
-    /// A command of this service with the path of its executable.
-    private func locating(_ command: [String]) throws(ClustersError) -> [String] {
-        guard let name = command.first else { return [] }
-        let isRelative = name.contains("/") && !name.hasPrefix("/")
-        guard let path = Executables.find(isRelative ? "\(self.directory)/\(name)" : name),
-            Files.isFile(path), Files.isDirectory(self.directory)
-        else {
-            throw ClustersError(
-                "cannot run \"\(name)\" in \(self.directory)",
-                "there is no such executable file; check its path and its permissions",
-                exitCode: 64
-            )
-        }
-        return [StoreBinary.absolute(path)] + command.dropFirst()
-    }
-
-    /// The same service with absolute paths of its executables; throws if one is missing.
-    package func located() throws(ClustersError) -> Service {
-        var service = self
-        service.command = try self.locating(self.command)
-        service.readiness.command = try self.locating(self.readiness.command)
-        return service
     }
 }

@@ -18,8 +18,9 @@ package actor ProcessLauncher {
         var namespace: NetworkNamespace?
         /// A directory to create before each start.
         var ownDirectory: String?
-        /// The readiness check of a service; nil for a member.
+        /// The readiness check of a service or of a system's member; nil for a member of the store.
         var readiness: Service.Readiness?
+        var isMember = false
         /// Whether the lab has asked the current process of a service to end.
         var isSignalled = false
         /// Whether its `tern:` lines become events.
@@ -58,7 +59,7 @@ package actor ProcessLauncher {
         var lastExit: String?
         var statusText: String?
 
-        var isService: Bool { self.readiness != nil }
+        var isService: Bool { self.readiness != nil && !self.isMember }
     }
 
     var members: [String: Managed] = [:]
@@ -264,8 +265,8 @@ extension ProcessLauncher {
         }
         self.members[name]?.watching = Task {
             let exit = await child.wait()
-            managed.storage?.disk.processEnded()
             await self.endDescendants(of: name, child, tree)
+            managed.storage?.disk.processEnded()
             if let output { await self.drain(name, output) }
             self.ended(name, child, exit)
         }

@@ -18,8 +18,8 @@ extension MemberClients {
         do {
             var status = StatusResponse()
             if self.access.cluster.lacks.contains(.leader) {
-                var read = RangeRequest(key: Array("tern/ready".utf8))
-                read.serializable = true
+                // Such a store may refuse serializable reads, which kube-apiserver never sends.
+                let read = RangeRequest(key: Array("tern/ready".utf8))
                 status.header = try await self.client(of: resolved).range(read).header
             } else {
                 status = try await self.status(of: resolved)

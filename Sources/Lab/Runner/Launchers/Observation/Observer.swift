@@ -27,6 +27,8 @@ package struct MemberObservation: Codable, Hashable, Sendable {
     package var version = ""
     /// The active alarms, such as `NOSPACE`; nil if there are none.
     package var alarms: [String]?
+    /// The output of the role command of a system's member.
+    package var role: String?
 
     package static func unreachable(
         _ member: String,
@@ -81,6 +83,8 @@ package final class Observer: Sendable {
         var observations: [String: MemberObservation] = [:]
         var leader = LeaderChange(time: 0, member: "", term: 0)
         var tracker: LeaderTracker
+        /// Replaces the tracker for a system.
+        var roles: RoleTracker?
         var clusterID: UInt64?
         var delays = DelayLog()
         var members: [ResolvedMember]
@@ -99,12 +103,17 @@ package final class Observer: Sendable {
     package init(
         members: [ResolvedMember],
         interval: Duration = .nanoseconds(LeaderTracker.pollInterval),
+        tracksRoles: Bool = false,
         probe: @escaping Probe
     ) {
         self.interval = interval
         self.probe = probe
         self.state = Mutex(
-            State(tracker: LeaderTracker(members: members.map(\.name)), members: members)
+            State(
+                tracker: LeaderTracker(members: members.map(\.name)),
+                roles: tracksRoles ? RoleTracker() : nil,
+                members: members
+            )
         )
     }
 
@@ -208,6 +217,8 @@ package final class Observer: Sendable {
         self.state.withLock { $0.leader }
     }
 
+    package var tracksRoles: Bool { self.state.withLock { $0.roles != nil } }
+
     /// Every change of leader or term from now on.
     package func leaderChanges() -> AsyncStream<LeaderChange> {
         self.broadcast.listen()
@@ -227,7 +238,7 @@ package final class Observer: Sendable {
 
     private static func hasCaughtUp(_ observation: MemberObservation, _ state: inout State) -> Bool
     {
-        guard observation.isReachable, observation.clusterID == state.clusterID,
+        guard state.roles == nil, observation.isReachable, observation.clusterID == state.clusterID,
             let leader = state.observations[state.leader.member],
             observation.leaderID == leader.memberID, observation.term == leader.term
         else {
@@ -266,10 +277,16 @@ package final class Observer: Sendable {
                 news = census.own + census.foreign
             }
             for new in news { state.tracker.take(Self.answer(new, in: census), from: new.member) }
+            state.roles?.take(
+                observation.role.map { .role($0) }
+                    ?? (observation.isReachable
+                        ? .unknown : observation.isRefused ? .down : .silent),
+                from: observation.member
+            )
             let leader = LeaderChange(
                 time: MonotonicClock.now(),
-                member: state.tracker.leader ?? "",
-                term: state.tracker.term
+                member: state.roles?.leader ?? state.tracker.leader ?? "",
+                term: state.roles?.term ?? state.tracker.term
             )
             guard leader.member != state.leader.member || leader.term != state.leader.term else {
                 return

@@ -9,12 +9,12 @@ extension TimelineDrawing {
         let limit = Self.spanLimit * 4 / program.instances.count
         for instance in program.instances {
             let events = self.shown(program.events.filter { $0.instance == instance })
-            let changes = events.filter { $0.kind != .act }
+            let changes = events.filter { !$0.isFrequent }
             self.canvas.name(instance, y: self.canvas.y + 13)
             self.periods(changes.prefix(limit), isComplete: changes.count <= limit)
             self.noteOmission(changes.count, limit, "events of \(instance)", "history.jsonl")
             let top = Figures.coordinate(self.canvas.y + 16)
-            let ticks = events.filter { $0.kind == .act }.map { Figures.fixed(self.x($0.time), 1) }
+            let ticks = events.filter(\.isFrequent).map { Figures.fixed(self.x($0.time), 1) }
             self.canvas.path(ticks.distinct.map { "M\($0) \(top)v5" }.joined(), style: "request")
             for note in changes.prefix(limit) where note.kind == .note {
                 self.mark(note, style: "paused")
@@ -26,7 +26,7 @@ extension TimelineDrawing {
         }
         self.canvas.y += 6
         self.notes.append(
-            "In the lane of an instance, a grey line is its process, a box a claim, a tick an action and an"
+            "In the lane of an instance, a grey line is its process, a box a claim, a tick an action or a value, and an"
                 + " orange mark a note. Pink marks are the witness."
         )
     }

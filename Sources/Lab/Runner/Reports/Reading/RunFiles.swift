@@ -68,12 +68,11 @@ package struct RunFiles: Sendable {
             details.experimentFile = file
         }
         if !history.isOfExistingCluster { details.members = self.members(of: history) }
-        details.artefacts = self.artefacts()
         let judgement = record.judgement()
         details.instances = judgement.course.program.instances.map {
             MemberPage(name: $0, logTail: self.log(of: $0, in: history).lines)
         }
-        return RunReport(judgement, details: details)
+        return RunReport(judgement, details: details).listing(self.artefacts())
     }
 
     /// The run's history, with what its directory says it is held to.

@@ -70,21 +70,29 @@ struct EventTable {
             ]
         }
         return [
-            self.effect(row) + self.exits(row), self.newLeader(row), event.redundancy.text, lost,
+            self.effect(row) + self.exits(row), self.newLeader(row),
+            event.redundancy == .kept && !self.kills(row).isEmpty
+                ? "lost by the kill" : event.redundancy.text, lost,
         ]
     }
 
-    /// The panics, and the kills by a container's limits, while the event lasted.
+    /// The kills by a container's limits, from the start of an event to that of the next.
+    private func kills(_ row: FaultOutage) -> [String] {
+        let next = self.report.faults.dropFirst(row.fault + 1).first?.requestedStart ?? .max
+        let time = row.window.lowerBound..<max(row.window.upperBound, next)
+        return self.report.history.events(of: ContainerEvent.self).filter { time.contains($0.time) }
+            .compactMap { _, event in event.cause.map { "; \(event.member) was killed \($0)" } }
+    }
+
+    /// The kills, and the panics while the event lasted.
     private func exits(_ row: FaultOutage) -> String {
         let history = self.report.history
-        let kills = history.events(of: ContainerEvent.self).filter { row.window.contains($0.time) }
-            .compactMap { _, event in event.cause.map { "; \(event.member) was killed \($0)" } }
         let isExpected = self.report.status == .holds
         let panics = history.events(of: MemberCrash.self).filter {
             $0.event.isPanic && row.window.contains($0.time)
         }
         .map { "; \($0.event.member) panicked\(isExpected ? ", which this event can cause" : "")" }
-        return (kills + panics).distinct.joined()
+        return (self.kills(row) + panics).distinct.joined()
     }
 
     private func newLeader(_ row: FaultOutage) -> String {

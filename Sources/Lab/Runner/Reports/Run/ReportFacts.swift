@@ -9,7 +9,7 @@ enum ReportFacts {
     /// The main results.
     static func figures(of report: RunReport) -> [Fact] {
         let course = report.judgement.course
-        var facts: [Fact] = []
+        var facts = Self.programFigures(of: report)
         let elections = course.vacancies.filter { !$0.isCutShort }
         if let slowest = elections.max(by: { $0.length < $1.length }) {
             let count = elections.count { $0.isClosed && !$0.isSameTerm }
@@ -39,7 +39,7 @@ enum ReportFacts {
             Fact(
                 name: "failed requests",
                 value: course.failedRequests.application.text,
-                note: "of an application with all endpoints"
+                note: report.history.isOfSystem ? "" : "of an application with all endpoints"
             )
         )
         guard report.counts.ok > 0 else { return facts }
@@ -51,6 +51,41 @@ enum ReportFacts {
                 note: "p99 \(SpanText.rounded(latency.p99)), max \(SpanText.rounded(latency.max))"
             )
         ]
+    }
+
+    /// The results of the user's program, which come before those of the cluster.
+    private static func programFigures(of report: RunReport) -> [Fact] {
+        let course = report.judgement.course
+        guard course.history.program != nil else { return [] }
+        var takeovers: [Int64] = []
+        for case .by(_, let time)? in report.assessment.events.map(\.takeover) {
+            takeovers.append(time)
+        }
+        let convergence = report.expectations.first {
+            $0.name == "convergesWithin" && $0.isApplicable
+        }
+        return [
+            takeovers.max().map {
+                Fact(name: "longest takeover", value: SpanText.rounded($0), note: "of the program")
+            },
+            course.program.longestGap.map {
+                Fact(
+                    name: "longest time without an action",
+                    value: ($0.isLast ? "over " : "") + SpanText.rounded($0.length),
+                    note: "of the program"
+                )
+            },
+            convergence.map {
+                Fact(
+                    name: "longest convergence",
+                    value: $0.observed,
+                    note: "of the program, without a fault"
+                )
+            },
+            course.program.events.last { $0.kind == .exited }.map {
+                Fact(name: "exit status", value: "\($0.number ?? 0)", note: "of \($0.instance)")
+            },
+        ].compactMap(\.self)
     }
 
     /// The tested system; unknown settings are left out.

@@ -76,7 +76,7 @@ extension RunReport {
             "Program",
             lead: "The events of “\(command)”. Its actions are on the timeline.",
             isOnlyInPage: true,
-            .table(self.table(of: self.judgement.course.program.events.filter { $0.kind != .act })),
+            .table(self.table(of: self.judgement.course.program.events.filter { !$0.isFrequent })),
             Self.panel(logs.joined())
         )
     }

@@ -87,6 +87,8 @@ extension RunReport {
             ? "<p class=\"note\">\(Figures.quantity(scene.omitted, "more operation")) on the same "
                 + "keys in these intervals omitted. See history.jsonl.</p>"
             : ""
+        let revisions =
+            " “@12” is a value's mod revision, “∅” is a missing key, and “rev 15” is the revision in the response header."
         let charts = WitnessDrawing.Layout.allCases.map { layout in
             "<div class=\"chart witness \(layout.rawValue)\">"
                 + "\(WitnessDrawing.draw(self, scene, layout))</div>"
@@ -95,8 +97,7 @@ extension RunReport {
             \(charts.joined(separator: "\n"))
             <div class="key"><span>Each bar is an operation, from call to return. Outlined bars with a \
             letter are the witness. Pale bars are other operations on the same keys. An unknown \
-            outcome is drawn 20 ms long. Keys and values are in quotes. “@12” is a value's mod \
-            revision, “∅” is a missing key, and “rev 15” is the revision in the response header.</span></div>\
+            outcome is drawn 20 ms long. Keys and values are in quotes.\(self.history.isOfSystem ? "" : revisions)</span></div>\
             \(omitted)
             """
     }

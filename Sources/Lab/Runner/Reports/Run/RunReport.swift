@@ -61,7 +61,10 @@ package struct RunReport: Sendable {
     /// The report with these files of the run listed, on which nothing it concludes depends.
     package func listing(_ artefacts: [Artefact]) -> RunReport {
         var report = self
-        report.details.artefacts = artefacts
+        // A run deletes the backups of a user's snapshot.
+        let deleted =
+            self.history[.privateData] == nil ? [] : self.faults.compactMap(\.fault.backupFile)
+        report.details.artefacts = artefacts.filter { !deleted.contains($0.path) }
         return report
     }
 

@@ -16,7 +16,8 @@ package struct SearchSpace: Sendable {
         self.cluster = cluster
         self.store = store
         let resolved = try self.resolve(cluster ?? "one").cluster
-        guard resolved.storeKind.has(.likeEtcd), !resolved.usesSystemd else {
+        guard resolved.storeKind.has(.likeEtcd), resolved.system == nil, !resolved.usesSystemd
+        else {
             throw UnfitExperiment(
                 description: "a search needs a cluster of etcd or ternd with the launcher process"
             )

@@ -38,12 +38,13 @@ extension KubernetesClause {
     }
 
     private static func create(_ place: Place) async throws {
-        let first = try await place.change(if: .mod, .modRevision(0), place.writing(1))
+        let first = try await place.change(place.key("object"), at: 0, place.writing(1))
         try ClauseBreach.unless(first.isDone, "the first creation failed")
-        let second = try await place.change(if: .mod, .modRevision(0), place.writing(2))
+        let second = try await place.change(place.key("object"), at: 0, place.writing(2))
         try ClauseBreach.unless(!second.isDone, "the second creation succeeded")
+        let object = try await place.get(place.key("object"))
         try ClauseBreach.unless(
-            second.found?.modRevision == first.revision,
+            object?.modRevision == first.revision,
             "the object's revision differs from the revision in the creation response"
         )
     }
@@ -63,14 +64,14 @@ extension KubernetesClause {
         _ place: Place
     ) async throws {
         let (old, new) = (try await place.put("object", 1), try await place.put("object", 2))
-        let stale = try await place.change(if: .mod, .modRevision(old), change)
+        let stale = try await place.change(place.key("object"), at: old, change)
         try ClauseBreach.unless(!stale.isDone, "the stale request succeeded")
         try ClauseBreach.unless(
             stale.found?.modRevision == new && stale.found?.value == [2],
             "the returned object is not the latest version"
         )
-        let fresh = try await place.change(if: .mod, .modRevision(new), change)
-        let left = try await place.client.range(RangeRequest(key: place.key("object"))).kvs.first
+        let fresh = try await place.change(place.key("object"), at: new, change)
+        let left = try await place.get(place.key("object"))
         try ClauseBreach.unless(
             fresh.isDone && left?.value == value,
             "the request also failed with the latest revision"
@@ -107,7 +108,7 @@ extension KubernetesClause {
         let first = try await place.put("object", 1)
         let watch = try await place.watch(from: first)
         try await place.put("object", 2)
-        _ = try await place.client.deleteRange(DeleteRangeRequest(key: place.key("object")))
+        if let object = try await place.get(place.key("object")) { try await place.delete(object) }
         let events = try await watch.events(3)
         try ClauseBreach.unless(
             events.map(\.type) == [.put, .put, .delete],
@@ -165,10 +166,35 @@ extension KubernetesClause {
     }
 
     /// Servers take turns at compacting by the version of one key.
+    ///
+    /// A store may take this request only for that very key, which belongs to the apiservers. It then
+    /// gets only a request that must lose, and that would not change the value if it won.
     private static func compactor(_ place: Place) async throws {
+        func claim(
+            _ key: [UInt8],
+            at version: Int64,
+            value: [UInt8] = [1]
+        ) async throws -> Place.Outcome {
+            try await place.change(
+                if: Compare(target: .version, key: key, targetUnion: .version(version)),
+                .requestPut(PutRequest(key: key, value: value)),
+                readsOnFailure: true
+            )
+        }
+        let own = place.key("object")
+        guard (try? await claim(own, at: -1)) != nil else {
+            let key = Array("compact_rev_key".utf8)
+            let before = try await place.get(key)
+            let loser = try await claim(key, at: -1, value: before?.value ?? Array("0".utf8))
+            return try ClauseBreach.unless(
+                !loser.isDone && loser.found?.version ?? 0 >= before?.version ?? 0,
+                "a compactor with a wrong version did not receive the current one"
+            )
+        }
         for version: Int64 in [0, 1] {
-            let winner = try await place.change(if: .version, .version(version), place.writing(1))
-            let loser = try await place.change(if: .version, .version(version), place.writing(2))
+            let (winner, loser) = (
+                try await claim(own, at: version), try await claim(own, at: version)
+            )
             try ClauseBreach.unless(
                 winner.isDone && !loser.isDone,
                 "the first compactor was not the only winner"

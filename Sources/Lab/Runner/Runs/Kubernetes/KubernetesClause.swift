@@ -5,31 +5,60 @@ import EtcdClient
 struct KubernetesClause: Sendable {
     /// Where a clause may write, and the calls that kube-apiserver makes there.
     struct Place: Sendable {
+        typealias Outcome = (isDone: Bool, revision: Int64, found: KeyValue?)
+
         let client: EtcdClient
         let prefix: String
 
         func key(_ name: String) -> [UInt8] { Array((self.prefix + name).utf8) }
         var end: [UInt8] { KeyRange.end(ofPrefix: self.key("")) }
 
-        /// Returns the revision that it made.
-        @discardableResult
-        func put(_ name: String, _ value: UInt8 = 0, lease: Int64 = 0) async throws -> Int64 {
-            let request = PutRequest(key: self.key(name), value: [value], lease: lease)
-            return try await self.client.put(request).header?.revision ?? 0
+        func get(_ key: [UInt8]) async throws -> KeyValue? {
+            try await self.client.range(RangeRequest(key: key, limit: 1)).kvs.first
         }
 
-        /// Does something to the key "object" if a condition holds, and reads it otherwise.
+        /// Creates or updates an object, and returns the new revision.
+        @discardableResult
+        func put(_ name: String, _ value: UInt8 = 0, lease: Int64 = 0) async throws -> Int64 {
+            let key = self.key(name)
+            let write = RequestOp.Request.requestPut(
+                PutRequest(key: key, value: [value], lease: lease)
+            )
+            let answer = try await self.change(key, at: self.get(key)?.modRevision ?? 0, write)
+            try ClauseBreach.unless(answer.isDone, "a write failed with the latest revision")
+            return answer.revision
+        }
+
+        func delete(_ object: KeyValue) async throws {
+            let deletion = DeleteRangeRequest(key: object.key)
+            _ = try await self.change(
+                object.key,
+                at: object.modRevision,
+                .requestDeleteRange(deletion)
+            )
+        }
+
+        /// Changes a key if it was last written at a revision, which is 0 for a creation.
         func change(
-            if target: Compare.CompareTarget,
-            _ expected: Compare.TargetUnion,
+            _ key: [UInt8],
+            at revision: Int64,
             _ change: RequestOp.Request
-        ) async throws -> (isDone: Bool, revision: Int64, found: KeyValue?) {
-            let key = self.key("object")
+        ) async throws -> Outcome {
+            let condition = Compare(target: .mod, key: key, targetUnion: .modRevision(revision))
+            return try await self.change(if: condition, change, readsOnFailure: revision > 0)
+        }
+
+        func change(
+            if condition: Compare,
+            _ change: RequestOp.Request,
+            readsOnFailure: Bool
+        ) async throws -> Outcome {
+            let read = RequestOp(request: .requestRange(RangeRequest(key: condition.key)))
             let answer = try await self.client.txn(
                 TxnRequest(
-                    compare: [Compare(target: target, key: key, targetUnion: expected)],
+                    compare: [condition],
                     success: [RequestOp(request: change)],
-                    failure: [RequestOp(request: .requestRange(RangeRequest(key: key)))]
+                    failure: readsOnFailure ? [read] : []
                 )
             )
             var found: KeyValue?

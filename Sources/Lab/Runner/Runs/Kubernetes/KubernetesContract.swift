@@ -56,9 +56,10 @@ package struct KubernetesContract: Encodable, Sendable {
         }
         // In a task of its own, which an interruption does not cancel.
         await Task {
-            _ = try? await client.deleteRange(
-                DeleteRangeRequest(key: whole.key(""), rangeEnd: whole.end)
+            let left = try? await client.range(
+                RangeRequest(key: whole.key(""), rangeEnd: whole.end)
             )
+            for object in left?.kvs ?? [] { try? await whole.delete(object) }
             await client.shutdown()
         }.value
     }

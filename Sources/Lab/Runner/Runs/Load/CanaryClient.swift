@@ -22,7 +22,7 @@ actor CanaryClient {
 
     private let session: RunSession
     private let target: any LoadTarget
-    private var canary = Canary()
+    private var canary: Canary
     /// By address, because a member's name can be used again.
     private var connections: [String: Connection] = [:]
     private var sending: Task<Void, Never>?
@@ -38,6 +38,7 @@ actor CanaryClient {
         guard session.experiment.hasCanary else { return nil }
         self.session = session
         self.target = target
+        self.canary = Canary(beside: session.experiment.workload)
         let stores = target.routes.map { self.store(for: $0) }
         await withDiscardingTaskGroup { group in
             for store in stores { group.addTask { await store.open() } }
@@ -125,7 +126,7 @@ actor CanaryClient {
     private func send(isWrite: Bool, to route: LoadRoute) async {
         let store = self.store(for: route)
         let open = isWrite ? \Connection.writes : \Connection.reads
-        guard self.connections[route.address]?[keyPath: open] != Canary.openMax else { return }
+        guard self.connections[route.address]?[keyPath: open] != self.canary.openMax else { return }
         self.connections[route.address]?[keyPath: open] += 1
         defer { self.connections[route.address]?[keyPath: open] -= 1 }
 

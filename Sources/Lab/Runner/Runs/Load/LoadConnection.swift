@@ -114,7 +114,8 @@ package struct LoadConnection: Sendable {
 
     /// Connects and logs in; the first request repeats whatever has failed.
     func open() async {
-        if self.gateway == nil { _ = try? await self.client.status(timeout: .seconds(5)) }
+        if let gateway = self.gateway { return await gateway.open() }
+        _ = try? await self.client.status(timeout: .seconds(5))
     }
 
     func status() async throws(EtcdClientError) -> StatusResponse { try await self.client.status() }
@@ -129,7 +130,10 @@ package struct LoadConnection: Sendable {
         return try await self.client.hashKV(request, timeout: .seconds(1 + size / 5_000_000))
     }
 
-    package func shutdown() async { await self.client.shutdown() }
+    package func shutdown() async {
+        await self.gateway?.shutdown()
+        await self.client.shutdown()
+    }
 
     private func storing<Reply>(
         _ bytes: Int,

@@ -30,12 +30,20 @@ package struct LoadRoute: Sendable {
     package var connect: @Sendable (_ client: Int?, _ user: EtcdCredentials?) -> LoadConnection
 }
 
-/// A server in front of the members that takes the key-value requests and the watches.
+/// A server in front of the members, or a client program, that takes the key-value requests and the watches.
 protocol LoadGateway: Sendable {
+    /// Prepares for the first request.
+    func open() async
+    func shutdown() async
     func perform(_ request: LoadRequest) async throws(LoadConnection.Failure) -> LoadResponse
     func watch(
         _ request: WatchCreateRequest
     ) async throws(LoadConnection.Failure) -> LoadConnection.Watch
+}
+
+extension LoadGateway {
+    func open() async {}
+    func shutdown() async {}
 }
 
 extension LoadTarget {

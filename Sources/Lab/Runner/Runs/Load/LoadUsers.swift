@@ -23,6 +23,7 @@ struct LoadUsers: Sendable {
     }
 
     func add(to access: ClusterAccess) async throws {
+        guard !self.all.isEmpty else { return }
         let root = access.client(
             of: access.cluster.voters[0],
             group: .singletonMultiThreadedEventLoopGroup

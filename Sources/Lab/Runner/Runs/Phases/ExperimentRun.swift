@@ -58,9 +58,11 @@ package struct ExperimentRun: Sendable {
             self.plan.experiment.programs.map {
                 "program \($0.text) as \($0.names.joined(separator: ", ")), with its output in logs/"
             }
+        let services = (cluster.system?.groups ?? []).map { "\($0.count) × \($0.service.name)" }
+        let own = cluster.storeMembers.map(cluster.store(of:))
+        let members = services + (own.isEmpty ? [] : ["\(own.count) × \(ClusterText.stores(own))"])
         self.session.announce(
-            on:
-                "\(cluster.name) (\(cluster.members.count) × \(ClusterText.stores(cluster.stores)))",
+            on: "\(cluster.name) (\(members.joined(separator: ", ")))",
             seed: self.plan.seed,
             program + self.plan.schedule.steps.map { "  \($0)" }
                 + self.plan.warnings.map { "note: \($0)" }

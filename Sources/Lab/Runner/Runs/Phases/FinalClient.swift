@@ -1,3 +1,4 @@
+import Verdicts
 import EtcdAPI
 import Histories
 import Synchronization
@@ -54,6 +55,35 @@ final class FinalClient: Sendable {
             if await self.client.perform(begun) ?? .ok == .ok { return true }
         }
         return false
+    }
+
+    /// Records a read of all keys; on a system, one for each key that has been written since a time.
+    @discardableResult
+    func readEverything(label: String, attempts: Int, writtenSince time: Int64 = .min) async -> Bool
+    {
+        let keys: [Symbol]? = self.client.recorder.inspect { history in
+            guard history.isOfSystem else { return nil }
+            var keys: Set<Symbol> = []
+            for operation in history.operations where operation.call >= time {
+                for case .put(let key, _, _, _) in history.steps[operation.success] {
+                    keys.insert(key)
+                }
+            }
+            return keys.sorted { $0.index < $1.index }
+        }
+        guard let keys else {
+            return await self.perform(attempts: attempts) { symbols, _ in
+                WorkloadOperation(
+                    label,
+                    WorkloadOperation.readEverything(symbols: &symbols).request
+                )
+            }
+        }
+        for key in keys
+        where await !self.perform(attempts: attempts, { _, _ in .read(key, label: label) }) {
+            return false
+        }
+        return true
     }
 
     /// Whether a linearizable read succeeds, after which the member has applied everything committed.

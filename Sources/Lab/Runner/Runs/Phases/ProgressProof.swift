@@ -35,7 +35,14 @@ struct ProgressProof {
             await client.perform(attempts: 1) { symbols, _ in
                 WorkloadOperation(
                     "last-watch",
-                    .watch(.init(key: symbols.intern(Self.key), rangeEnd: nil, startRevision: 0))
+                    .watch(
+                        .init(
+                            key: symbols.intern(Self.key),
+                            rangeEnd: nil,
+                            startRevision: 0,
+                            wantsPrevious: true
+                        )
+                    )
                 )
             }
         }
@@ -46,20 +53,23 @@ struct ProgressProof {
                 watches: self.recorder.openWatches
             )
         )
+        let start = self.recorder.clock.now
+        // The keys of a system are single words.
+        let key =
+            self.session.experiment.workload.isOnSystem == true ? Array("progress".utf8) : Self.key
         var writers: [FinalClient] = []
-        for client in self.clients where await self.put(Self.key, through: client) {
+        for client in self.clients where await self.put(key, through: client) {
             writers.append(client)
         }
         guard let client = writers.last else { return }
         if hasLeases { await self.abandonLease(through: client) }
         if hasWatches { await self.feedWatches(through: client) }
         if hasLeases { await self.awaitExpiry(through: client) }
-        await client.perform(attempts: Self.attempts) { symbols, _ in
-            WorkloadOperation(
-                "last-read",
-                WorkloadOperation.readEverything(symbols: &symbols).request
-            )
-        }
+        await client.readEverything(
+            label: "last-read",
+            attempts: Self.attempts,
+            writtenSince: start
+        )
     }
 
     /// Puts and deletes a key in the range of each open watch, and waits for the events.
@@ -76,7 +86,7 @@ struct ProgressProof {
         }
         for key in keys {
             guard await self.put(key, through: client) else { break }
-            await self.write(key, through: client) { symbols, _ in
+            await self.write(key, needsKey: true, through: client) { symbols, _ in
                 .delete(key: symbols.intern(key), rangeEnd: nil, wantsPrevious: false)
             }
         }
@@ -154,6 +164,7 @@ struct ProgressProof {
     private func write(
         _ key: [UInt8],
         attempts: Int = Self.attempts,
+        needsKey: Bool = false,
         through client: FinalClient,
         _ step: (inout SymbolTable, Int32) -> Step
     ) async -> Bool {
@@ -168,6 +179,7 @@ struct ProgressProof {
             {
                 revision = found.kvs.first?.modRevision ?? 0
             }
+            if isGuarded, needsKey, revision == 0 { continue }
             let isAnswered = await client.perform(attempts: 1) { symbols, process in
                 let key = symbols.intern(key)
                 let transaction = Transaction(

@@ -1,3 +1,4 @@
+import Faults
 import Platform
 import LabPlatform
 import Workloads
@@ -33,7 +34,9 @@ struct RunFinale: Sendable {
         var silent: [String] = []
         var failed: [String] = []
         for reader in self.readers where await hasFailed(reader.name) { failed.append(reader.name) }
-        guard failed.count * 2 < self.readers.count else { return failed }
+        guard failed.count * 2 < self.readers.count || self.session.lacks.contains(.leader) else {
+            return failed
+        }
         for reader in self.readers {
             var serves = false
             await pollUntil(
@@ -64,9 +67,7 @@ struct RunFinale: Sendable {
         var serving: [FinalClient] = []
         var silent: [String] = []
         for reader in self.readers {
-            let isRead = await reader.perform(attempts: needsOnlyOne ? 2 : 5) { symbols, _ in
-                .readEverything(symbols: &symbols)
-            }
+            let isRead = await reader.readEverything(label: "final", attempts: needsOnlyOne ? 2 : 5)
             if isRead { serving.append(reader) } else { silent.append(reader.name) }
         }
         // Its writes come after the final reads, because they may overwrite the trace of a lost write.

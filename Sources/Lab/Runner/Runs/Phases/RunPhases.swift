@@ -43,6 +43,9 @@ struct RunPhases: Sendable {
             try await self.supervision?.measureRoundTrips()
             let sampling = Task { await self.supervision.map(ResourceSampler.init)?.run() }
             defer { sampling.cancel() }
+            let keys = self.supervision.flatMap(ProgramKeys.init)
+            let changes = Task { await keys?.run() }
+            defer { changes.cancel() }
             let start = recorder.clock.now
             let membership = Task {
                 session.experiment.workload.changesMembers == true
@@ -54,7 +57,7 @@ struct RunPhases: Sendable {
                 try await session.work(load, canary, schedule)
             }
             membership.cancel()
-            try await self.close(canary)
+            try await self.close(canary) { await keys?.finish() }
             await (membership.value ?? self.memberListCheck)?.finish()
             session.record(recorder.delays, since: start)
             await self.supervision?.recordDelays(since: start)
@@ -81,7 +84,7 @@ struct RunPhases: Sendable {
     }
 
     /// Heals, waits for the cluster to come back, and reads what it ended with.
-    private func close(_ canary: CanaryClient?) async throws {
+    private func close(_ canary: CanaryClient?, awaitPrograms: () async -> Void) async throws {
         let session = self.session
         session.enter(.recovery)
         if session.board.snapshot.commands > 0 {
@@ -107,16 +110,27 @@ struct RunPhases: Sendable {
             }
         }
         // The store is not held to a recovery that the lab prevents.
-        if let healer = self.healer, isHealed == true {
+        let system = self.target as? SystemTarget
+        if let system {
+            if isHealed == true, let problem = try await system.awaitService() {
+                session.recorder.doubt(.noRecovery, "The system did not recover: \(problem).")
+            }
+        } else if let healer = self.healer, isHealed == true {
             if let members { try await self.awaitRecovery(members, healer) }
             try await self.awaitRecovery(finale, healer)
         }
-        // The owner of a cluster may leave members down.
-        let needsOnlyOne = self.supervision == nil
-        if needsOnlyOne { await finale.awaitAnyMember() }
+        // The owner of a cluster may leave members down, and a system's replicas may serve no client.
+        let needsOnlyOne = self.supervision == nil || system != nil
+        if self.supervision == nil { await finale.awaitAnyMember() }
         await canary?.awaitService()
         await canary?.stop()
+        await awaitPrograms()
         try await self.programs?.finish()
+
+        // Without a promise of fresh reads, the last writes may not have reached the replicas yet.
+        if system != nil, !session.experiment.expectations.linearizable {
+            try await Task.sleep(for: .seconds(3))
+        }
 
         session.enter(.final)
         let unread = await finale.finish(needsOnlyOne: needsOnlyOne)

@@ -270,7 +270,8 @@ extension RunSession.Facts {
         self.init(
             seed: seed,
             cluster: cluster.name,
-            store: cluster.stores.map(\.recordedName).joined(separator: ", "),
+            store: cluster.system?.name
+                ?? cluster.stores.map(\.recordedName).joined(separator: ", "),
             security: cluster.security,
             settings: cluster.headerFields,
             command: command,

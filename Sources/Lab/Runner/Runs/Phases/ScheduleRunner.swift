@@ -148,6 +148,9 @@ final class ScheduleRunner: Sendable {
             (try? await self.client.status())?.activeFaults.allSatisfy({ $0.effectiveEnd != nil })
                 != false
         else { return true }
+        if let system = self.target as? SystemTarget {
+            do { return try await system.awaitService() == nil } catch { return false }
+        }
         for target in [self.target.backends, self.target].compactMap(\.self) {
             let finale = RunFinale(target: target, session: self.session)
             defer { Task { await finale.shutdown() } }
@@ -264,6 +267,12 @@ final class ScheduleRunner: Sendable {
             return nil
         }
         do {
+            var mapped: [String] = []
+            if step.fault.has(.cutsPower),
+                case .files(let files) = try await self.client.send(.mappedFiles)
+            {
+                mapped = files
+            }
             var fault = trigger.map(step.fault.triggered(by:)) ?? step.fault
             var since: Int64?
             if case .compact(let revision) = fault.operation {
@@ -284,6 +293,8 @@ final class ScheduleRunner: Sendable {
                     ? await self.events.services.awaitHolder() : nil
             )
             guard case .fault(let record) = try await self.client.send(request) else { return nil }
+            mapped.removeAll { file in !record.resolved.contains { file.hasPrefix("\($0)/") } }
+            if !mapped.isEmpty { self.recorder.record(MappedFilesEvent(files: mapped)) }
             await self.events.take(record)
             return record
         } catch {

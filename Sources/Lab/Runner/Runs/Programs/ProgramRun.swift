@@ -1,3 +1,4 @@
+import Clusters
 import Launchers
 import Experiments
 import Checkers

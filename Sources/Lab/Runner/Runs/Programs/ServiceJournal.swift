@@ -15,6 +15,7 @@ final class ServiceJournal: Sendable {
         /// The latest claim of each instance, unless it was released; the newest is last.
         var claims: [ProgramEvent] = []
         var hasMissedHolder = false
+        var keys = ProgramKeyState()
         var crashed: Set<String> = []
         /// The instances that have started, and whether each has ended since.
         var hasEnded: [String: Bool] = [:]
@@ -31,6 +32,17 @@ final class ServiceJournal: Sendable {
     init(_ session: RunSession) {
         self.session = session
         self.instances = session.experiment.instances
+    }
+
+    /// Whether it has stopped recording the programs' lines.
+    var isFull: Bool { self.state.withLock { $0.lines > Service.linesMax } }
+
+    var keyState: ProgramKeyState { self.state.withLock { $0.keys } }
+
+    func record(_ event: KeyEvent) {
+        let time = self.session.recorder.clock.now
+        self.session.recorder.record(event, at: time)
+        self.state.withLock { $0.keys.take(event, at: time) }
     }
 
     /// Whether the end of an instance is on record.
@@ -92,7 +104,7 @@ final class ServiceJournal: Sendable {
             line: event.detail ?? "",
             of: event.member,
             at: event.time - self.session.recorder.clock.origin
-        ).map(self.record)
+        ).map { self.record($0) }
     }
 
     private func record(_ kind: ProgramEvent.Kind, _ event: MemberEvent) {
@@ -136,6 +148,7 @@ final class ServiceJournal: Sendable {
         }
         self.session.recorder.record(event, at: event.time)
         self.state.withLock { state in
+            state.keys.take(event)
             state.claims.removeAll {
                 $0.instance == name
                     && (event.endsProcess || event.kind == .claim

@@ -47,7 +47,9 @@ struct ResourceSampler {
             }
             shown = status.progress
             for member in status.members {
-                guard let observation = member.observation, observation.isReachable else {
+                guard let observation = member.observation, observation.isReachable,
+                    status.system == nil
+                else {
                     continue
                 }
                 let reading = await self.read(member)

@@ -127,7 +127,10 @@ actor RunEvents {
             }
         )
         self.recorder.record(event, at: time)
-        self.recorder.record(VotersEvent(members: event.voters), at: time)
+        self.recorder.record(
+            VotersEvent(members: cluster.system?.mainMembers ?? event.voters),
+            at: time
+        )
     }
 
     /// Records the state of a cluster that is older than the history.

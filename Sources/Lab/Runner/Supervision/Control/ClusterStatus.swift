@@ -40,6 +40,8 @@ package struct ClusterStatus: Codable, Hashable, Sendable {
     package var services: [MemberSnapshot]?
     /// True if the store does not report leaders, terms or Raft indexes; otherwise nil.
     package var lacksLeader: Bool?
+    /// The name of its system, whose members have no terms or revisions; nil for a store.
+    package var system: String?
     /// The network between its zones and its sync time, in words.
     package var conditions: String?
     /// The current step of a long operation.

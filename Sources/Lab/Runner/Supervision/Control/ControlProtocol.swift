@@ -34,6 +34,8 @@ package enum ControlRequest: Codable, Hashable, Sendable {
     case launch(instances: [Service], environment: [String: String], hasProxies: Bool)
     /// How late the lab itself was so far; answered by `delays`.
     case delays
+    /// The data files that members write through shared mappings; answered by `files`.
+    case mappedFiles
     /// Begin to enforce the probes and the memory limit of the members' containers; answered by `done`.
     case enforceContainers
     /// The measurements and the kills of the containers so far; answered by `containers`.
@@ -57,6 +59,7 @@ package enum ControlResponse: Codable, Hashable, Sendable {
     case refused(sentence: String, exitCode: Int32)
     case status(ClusterStatus)
     case members([String])
+    case files([String])
     case fault(FaultRecord)
     case faults([FaultRecord])
     /// The lab's own delays, their times on the monotonic clock.

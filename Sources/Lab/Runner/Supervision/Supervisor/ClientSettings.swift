@@ -1,3 +1,4 @@
+import Faults
 import Launchers
 import ClusterModel
 import Clusters
@@ -11,6 +12,9 @@ package struct ClientSettings {
     private var flags: [(name: String, value: String)]
     private var passwordFile: String?
     private var kubeconfig: String?
+    private var systemVariables: [EnvironmentVariable] = []
+    /// The arguments of a request that the store serves.
+    private var example = "put greeting hello"
     /// The `kubectl` beside the cluster's apiserver, if there is one.
     package private(set) var kubectl: String?
     /// The words that run a client in the members' network; none if this process reaches them.
@@ -32,6 +36,9 @@ package struct ClientSettings {
             // One command has one set of files.
             let files = cluster.clientFiles(for: first)
             members.removeAll { cluster[$0.process.member].flatMap(cluster.clientFiles) != files }
+            members.removeAll { cluster[$0.process.member]?.service != nil }
+            self.systemVariables = cluster.systemVariables
+            if cluster.lacks.contains(.put) { self.example = "get greeting" }
             flags = (files?.named ?? []).map { ($0.name, $0.path) }
             if let files, files.cacert == nil, first.signsItself(.client) {
                 flags += [("insecure-transport", "false"), ("insecure-skip-tls-verify", "true")]
@@ -87,17 +94,18 @@ package struct ClientSettings {
     ///
     /// It has no options if the cluster needs no credentials and `ternctl` finds it.
     package var greeting: String {
+        guard self.systemVariables.isEmpty else { return "\(self.exec) env" }
         guard self.kubeconfig == nil else { return "\(self.exec) kubectl get namespaces" }
         let beside = (try? Executables.current()).map { Files.parent(of: $0) + "/ternctl" }
         let client =
             Executables.find("ternctl") == nil
             ? beside.flatMap { Executables.find($0) }.map(ShellWord.quoted) ?? "etcdctl" : "ternctl"
         if self.flags.count == 1, self.passwordFile == nil, client != "etcdctl", self.isDefault {
-            return "\(client) put greeting hello"
+            return "\(client) \(self.example)"
         }
-        guard self.entry.isEmpty else { return "\(self.exec) \(client) put greeting hello" }
+        guard self.entry.isEmpty else { return "\(self.exec) \(client) \(self.example)" }
         let flags = self.flags.map { ShellWord.quoted("--\($0.name)=\($0.value)") }
-        return (self.login + [client] + flags + ["put greeting hello"]).joined(separator: " ")
+        return (self.login + [client] + flags + [self.example]).joined(separator: " ")
     }
 
     /// Whether `ternctl` selects this cluster when it is given no endpoints.
@@ -120,6 +128,6 @@ package struct ClientSettings {
         if let kubeconfig = self.kubeconfig { own.append(("KUBECONFIG", kubeconfig)) }
         return Self.names.map { name in
             (LabState.variable(for: name), self.flags.first { $0.name == name }?.value)
-        } + own
+        } + own + self.systemVariables.map { ($0.name, $0.value) }
     }
 }

@@ -61,7 +61,9 @@ package struct ClusterReadiness: Sendable {
         try await withThrowingTaskGroup(of: String?.self) { group in
             for member in members.compactMap({ cluster[$0.process.member] }) {
                 group.addTask {
-                    if member.isLearner == true {
+                    if member.service != nil {
+                        try await self.awaitRunning(member.name)
+                    } else if member.isLearner == true {
                         try await self.awaitLeader(at: member.name)
                     } else {
                         try await Self.read(through: member, access, turn)
@@ -138,6 +140,13 @@ package struct ClusterReadiness: Sendable {
             let status = try await self.client.status()
             let isNoticed = names.allSatisfy { status[$0]?.observation?.isReachable == true }
             return isNoticed && (!hasLeaders || !status.leader.isEmpty)
+        }
+    }
+
+    /// Waits until a system's member has passed its readiness check.
+    private func awaitRunning(_ name: String) async throws {
+        while try await self.client.status()[name]?.process.state != .running {
+            try await Task.sleep(for: .milliseconds(50))
         }
     }
 
@@ -285,7 +294,7 @@ package struct ClusterReadiness: Sendable {
             "; \($0.process.member) is running but does not answer at \($0.clientURL), so check the firewalls with tern doctor \(status.name)"
         }
         let problem =
-            remote == nil && status.members.count - missing.count < quorum
+            remote == nil && cluster.hasQuorums && status.members.count - missing.count < quorum
             ? "cluster \(status.name) has no quorum" : "not all members are ready"
         return ControlError(
             "\(problem) after \(limit.components.seconds) s: no linearizable read through \(names)"

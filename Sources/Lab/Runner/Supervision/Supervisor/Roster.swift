@@ -34,7 +34,11 @@ actor Roster {
         self.launchers = launchers
         self.listener = listener
         self.clients = MemberClients(access)
-        self.observer = Observer.etcd(self.clients)
+        if access.cluster.system != nil, let processes = launchers.processes {
+            self.observer = Observer.system(access.cluster, on: processes)
+        } else {
+            self.observer = Observer.etcd(self.clients)
+        }
         try await launchers.members.install(access.cluster, from: directory.unitsPath)
         self.fabric = try await LinkFabric.start(members: access.fabricMembers, seed: 0)
         await self.fabric.followZones(of: access.cluster)

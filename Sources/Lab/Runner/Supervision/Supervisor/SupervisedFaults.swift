@@ -10,6 +10,12 @@ extension Observer: ClusterObservation {
     /// Who leads, by answers that came after the question; nil when nobody says so within a second.
     package func confirmedLeader() async -> String? {
         let asked = MonotonicClock.now()
+        guard !self.tracksRoles else {
+            await pollUntil(within: .seconds(1)) {
+                self.observation(of: self.leader.member)?.time ?? .max > asked
+            }
+            return self.leader.member.isEmpty ? nil : self.leader.member
+        }
         await pollUntil(within: .seconds(1), every: .milliseconds(5)) {
             self.census.confirmedLeader(after: asked) != nil
         }

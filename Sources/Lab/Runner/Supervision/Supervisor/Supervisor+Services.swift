@@ -16,7 +16,28 @@ extension Supervisor {
             environment["TERN_DATA_DIR"] = cluster.dataDirectory(of: service)
             try Files.makeDirectories(cluster.dataDirectory(of: service))
             try await self.services.install(service, environment: environment)
-            try await self.start([service])
+            try await self.start([service], on: self.services)
+        }
+    }
+
+    /// Starts each service of the system when the store and the service before it are ready.
+    func startSystem(of cluster: ResolvedCluster) async throws {
+        guard let system = cluster.system, let launcher = self.roster.launchers.processes else {
+            return
+        }
+        for member in cluster.storeMembers {
+            try? await launcher.wait(
+                for: member.name,
+                toBe: [.running, .failed],
+                within: ClusterReadiness.usualLimit
+            )
+        }
+        for group in system.groups {
+            let members = cluster.members.filter { $0.service == group.service.name }
+            try await self.start(
+                members.compactMap { cluster.group(of: $0)?.service },
+                on: launcher
+            )
         }
     }
 
@@ -57,24 +78,24 @@ extension Supervisor {
             try await self.services.install(instance, environment: environment, forwardsLines: true)
             await self.faults.add(instance: instance, proxies: proxies)
         }
-        try await self.start(instances)
+        try await self.start(instances, on: self.services)
     }
 
-    private func start(_ services: [Service]) async throws {
-        for service in services { try await self.services.start(service.name) }
+    private func start(_ services: [Service], on launcher: ProcessLauncher) async throws {
+        for service in services { try await launcher.start(service.name) }
         for service in services where service.readiness.hasConditions {
-            try? await self.services.wait(
+            try? await launcher.wait(
                 for: service.name,
                 toBe: [.running, .stopped, .failed],
                 within: service.readiness.timeout
             )
-            guard await !self.services.wasReady(service.name) else { continue }
-            let exit = try await self.services.snapshot(of: service.name).lastExit
+            guard await !launcher.wasReady(service.name) else { continue }
+            let exit = try await launcher.snapshot(of: service.name).lastExit
             let problem =
                 exit.map { "terminated with \($0) before it was ready" }
                 ?? "was not ready within \(SpanText.whole(service.readiness.timeout))"
             throw ControlError(
-                "\(service.name) \(problem); its log is \(try await self.services.logPath(of: service.name))"
+                "\(service.name) \(problem); its log is \(try await launcher.logPath(of: service.name))"
             )
         }
     }

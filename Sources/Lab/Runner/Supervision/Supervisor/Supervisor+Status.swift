@@ -61,7 +61,7 @@ extension Supervisor {
             \.member
         )
         let silent = cluster.members.filter { !answering.contains($0.name) }
-        guard !silent.isEmpty, cluster.pendingOperation == nil,
+        guard !silent.isEmpty, cluster.pendingOperation == nil, cluster.system == nil,
             await self.faults.activeRecords.isEmpty,
             let leader = cluster[self.observer.leader.member], answering.contains(leader.name),
             let listed = try? await self.roster.clients.client(of: leader).memberList().members
@@ -91,13 +91,13 @@ extension Supervisor {
             members.append(
                 MemberStatus(
                     process: snapshot,
-                    clientURL: "\(member.advertiseClientURL)",
+                    clientURL: member.service == nil ? "\(member.advertiseClientURL)" : member.host,
                     listenClientURL: "\(member.listenClientURL)",
                     observation: snapshot.state.hasProcess ? own ?? foreign : nil,
                     isLeader: leader == snapshot.member,
                     isForeign: foreign?.isReachable == true,
                     lag: own.flatMap {
-                        $0.isReachable && !cluster.lacks.contains(.leader)
+                        $0.isReachable && cluster.hasQuorums
                             ? furthest - $0.appliedIndex : nil
                     },
                     logPath: (try? await self.host.logPath(of: snapshot.member)) ?? "",
@@ -136,6 +136,7 @@ extension Supervisor {
             unsupportedDirectives: await self.host.unsupportedDirectives,
             services: services.isEmpty ? nil : services,
             lacksLeader: cluster.lacks.contains(.leader) ? true : nil,
+            system: cluster.system?.name,
             conditions: cluster.conditionsText,
             progress: await self.roster.progress
         )

@@ -74,7 +74,8 @@ actor Supervisor {
         let cluster = await self.roster.cluster
         try await self.startDependencies(of: cluster)
         let reserved = cluster.pendingOperation?.reservedMembers ?? []
-        for member in cluster.launchedMembers where !reserved.contains(member.name) {
+        for member in cluster.launchedMembers
+        where !reserved.contains(member.name) && member.service == nil {
             // Under systemd, a member may have outlived an earlier supervisor.
             if let invocation = try await self.host.invocation(of: member.name) {
                 await self.roster.fabric.memberStarted(member.name, as: invocation)
@@ -82,6 +83,7 @@ actor Supervisor {
                 try await self.host.start(member.name)
             }
         }
+        try await self.startSystem(of: cluster)
         try await self.startComponents(of: cluster)
         guard let pending = cluster.pendingOperation else {
             // The copies of a restore that was interrupted before it stopped any member.
@@ -253,6 +255,12 @@ extension Supervisor {
             try await self.launch(instances, environment: environment, hasProxies: hasProxies)
         case .delays:
             return .delays(await self.roster.fabric.delays.delays + self.observer.delays)
+        case .mappedFiles:
+            var files: [String] = []
+            for member in await self.roster.cluster.members {
+                files += await self.roster.launchers.processes?.mappedFiles(of: member.name) ?? []
+            }
+            return .files(files)
         case .enforceContainers: await self.containers?.enforce()
         case .containers: return .containers(await self.containers?.records ?? [])
         case .awaitReady(let members, let limit, let advice):

@@ -21,6 +21,14 @@ struct ProgramOptions: ParsableArguments {
     )
     var wait: Int64?
 
+    @Option(
+        help: ArgumentHelp(
+            "Text in the program's output for which the load and the faults wait.",
+            valueName: "text"
+        )
+    )
+    var ready: String?
+
     @Argument(
         parsing: .postTerminator,
         help: "Program to run during the faults, with its arguments."
@@ -28,6 +36,7 @@ struct ProgramOptions: ParsableArguments {
     var command: [String] = []
 
     func validate() throws {
+        if self.ready?.isEmpty == true { throw ValidationError("--ready needs a text") }
         if let count = self.instances, !(1...Program.instancesMax).contains(count) {
             throw ValidationError(
                 "--instances must be from 1 to \(Program.instancesMax), not \(count)"

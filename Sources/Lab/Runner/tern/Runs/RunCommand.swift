@@ -165,7 +165,7 @@ struct RunCommand: AsyncParsableCommand {
         options.upgradeTarget = self.upgradeTo
         options.program = self.program.command
         options.instances = self.program.instances
-        options.wait = self.program.wait
+        (options.wait, options.ready) = (self.program.wait, self.program.ready)
         options.dropsPercentiles = self.set.noPercentiles
         options.writeBudget = self.existing.writeBudget
         options.hasConsent = self.consent.yes

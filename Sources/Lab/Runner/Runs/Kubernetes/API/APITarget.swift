@@ -80,9 +80,12 @@ struct APITarget: LoadTarget {
 extension APIClient: LoadGateway {}
 
 extension RunSupervision {
-    /// The apiservers if the workload needs them, and otherwise the members.
+    /// The clients of a system, the apiservers if the workload needs them, and otherwise the members.
     package func loadTarget() async throws -> any LoadTarget {
-        self.session.experiment.workload.kind.needsAPIServers
+        if let system = self.roster.access.cluster.system {
+            return try await SystemTarget(system, self)
+        }
+        return self.session.experiment.workload.kind.needsAPIServers
             ? try await APITarget(self) : self.roster
     }
 }

@@ -1,0 +1,86 @@
+import Basics
+import Faults
+
+/// A system without etcd's API: services, and a client program that performs the lab's operations.
+package struct ReplicatedSystem: Codable, Hashable, Sendable {
+    /// The members that run one command.
+    package struct Group: Codable, Hashable, Sendable {
+        package var service = Service()
+        package var count = 3
+        /// A command that prints a member's role; empty if the service has no roles.
+        package var role: [String] = []
+
+        package init() {}
+
+        package var names: [String] { (1...self.count).map { "\(self.service.name)\($0)" } }
+    }
+
+    /// The name by which faults and variables refer to the members of the cluster's own store.
+    package static let storeService = "etcd"
+
+    package var name = ""
+    /// The command of the client, and its working directory.
+    package var client = Service(name: "client")
+    /// In the order of their start. Clients and roles such as `@leader` refer to the first.
+    package var groups: [Group] = []
+
+    package init() {}
+
+    package var mainMembers: [String] { self.groups.first?.names ?? [] }
+    package var hasRoles: Bool { self.groups.first?.role.isEmpty == false }
+}
+
+extension ResolvedCluster {
+    /// Whether it is known to serve with a majority of its voters, and only then.
+    package var hasQuorums: Bool { self.system == nil && !self.lacks.contains(.leader) }
+
+    /// The members that run etcd or another store with its API.
+    package var storeMembers: [ResolvedMember] { self.members.filter { $0.service == nil } }
+
+    /// The service of a member, with the placeholders of its commands replaced; nil for a member of the store.
+    package func group(of member: ResolvedMember) -> ReplicatedSystem.Group? {
+        guard var group = self.system?.groups.first(where: { $0.service.name == member.service })
+        else {
+            return nil
+        }
+        group.service.name = member.name
+        group.service.command = self.expanding(group.service.command, for: member)
+        group.service.readiness.command = self.expanding(
+            group.service.readiness.command,
+            for: member
+        )
+        group.role = self.expanding(group.role, for: member)
+        return group
+    }
+
+    /// The name of the service of each member of a system.
+    package var memberServices: [String: String] {
+        guard self.system != nil else { return [:] }
+        return Dictionary(
+            self.members.map { ($0.name, $0.service ?? ReplicatedSystem.storeService) }
+        ) { $1 }
+    }
+
+    /// The addresses of each service, as in `TERN_ADDRESSES_PG`.
+    package var systemVariables: [EnvironmentVariable] {
+        (self.system?.groups ?? []).map(\.service.name).map { name in
+            EnvironmentVariable(
+                "TERN_ADDRESSES_" + name.uppercased().map { $0 == "-" ? "_" : $0 },
+                self.members.filter { $0.service == name }.map(\.host).joined(separator: ",")
+            )
+        }
+    }
+
+    /// The variables of a system's member, and of the commands that act for it; none for a member of the store.
+    package func variables(of member: ResolvedMember) -> [EnvironmentVariable] {
+        guard let directory = self.ownDirectory(of: member), member.service != nil else {
+            return []
+        }
+        let own = [
+            ("TERN_MEMBER", member.name), ("TERN_ADDRESS", member.host),
+            ("TERN_DATA_DIR", directory),
+            ("ETCDCTL_ENDPOINTS", self.endpoints.map(\.description).joined(separator: ",")),
+        ]
+        return own.filter { !$0.1.isEmpty }.map(EnvironmentVariable.init) + self.systemVariables
+    }
+}

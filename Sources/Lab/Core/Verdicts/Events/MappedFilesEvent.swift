@@ -1,0 +1,28 @@
+package import Histories
+
+/// The data files that members wrote through shared mappings at a power loss, which cannot revert such writes.
+package struct MappedFilesEvent: RunEvent {
+    package static let eventName = "mapped"
+    private static let namesMax = 5
+
+    private let files: [String]
+
+    package init(files: [String]) { self.files = files }
+
+    package init?(_ event: LabEvent) {
+        self.init(files: (event["files"] ?? "").split(separator: "\n").map(String.init))
+    }
+
+    package var fields: [LabEvent.Field] { [.init("files", self.files.joined(separator: "\n"))] }
+
+    static func sentences(on history: History) -> [String] {
+        let files = Set(history.events(of: Self.self).flatMap(\.event.files)).sorted()
+        guard !files.isEmpty else { return [] }
+        let more =
+            files.count > Self.namesMax
+            ? " and \(Figures.quantity(files.count - Self.namesMax, "more file"))" : ""
+        return [
+            "A power loss cannot revert writes through shared mappings, so it did not test \(files.prefix(Self.namesMax).joined(separator: ", "))\(more)."
+        ]
+    }
+}

@@ -1,0 +1,69 @@
+import ClusterModel
+import YAMLFiles
+
+extension ClusterSpec {
+    /// Whether any member runs etcd or another store with its API.
+    var hasStore: Bool { self.members.contains { $0.service == nil } }
+
+    /// Appends the members of the system, and returns the keys that do not fit one.
+    ///
+    /// A system's members exchange their own addresses, so only network namespaces can part them.
+    mutating func addSystem() -> [YAMLProblem] {
+        guard let system = self.system else { return [] }
+        var problems = ["tls", "users", "data", "container", "kubernetes", "store.profile"]
+            .filter { self.positions[$0] != nil }
+            .map { self.problem($0, "\($0) cannot be combined with a system") }
+        if self.links ?? .netns != .netns {
+            problems.append(
+                self.problem("links", "a system needs links: netns, which is its default")
+            )
+        }
+        self.links = .netns
+        self.systemd.isHardened = self.systemd.isHardened ?? false
+        var taken: Set = [ReplicatedSystem.storeService, "n", "c"]
+        for (index, group) in system.groups.enumerated() where !group.service.name.isEmpty {
+            let (name, path) = (group.service.name, "system.services.\(index)")
+            if index > 0, !group.role.isEmpty {
+                problems.append(
+                    self.problem("\(path).role", "only the first service can have a role command")
+                )
+            }
+            guard name.wholeMatch(of: /[a-z]([a-z0-9-]*[a-z])?/) != nil, taken.insert(name).inserted
+            else {
+                let rule =
+                    "lower case, ends in a letter, and differs from etcd, n, c and the other services"
+                problems.append(self.problem("\(path).name", "the name of a service is \(rule)"))
+                continue
+            }
+            self.members += group.names.map { MemberSpec(name: $0, service: name) }
+        }
+        return problems
+    }
+
+    /// The system with absolute directories, and with absolute programs if they are needed.
+    func placedSystem(_ options: ResolutionOptions) throws -> ReplicatedSystem? {
+        guard var system = self.system else { return nil }
+        guard self.effectiveLinks(options) == .netns else {
+            throw YAMLError([
+                self.problem("system", "a system needs links: netns, which is its default")
+            ])
+        }
+        func place(_ service: Service, at path: String) throws -> Service {
+            let placed = service.placed(besides: self.file)
+            do { return options.needsBinary ? try placed.located() : placed } catch {
+                throw YAMLError([self.problem(path, "\(error)")])
+            }
+        }
+        system.client = try place(system.client, at: "system.client")
+        for (index, group) in system.groups.enumerated() {
+            var role = group.service
+            (role.command, role.readiness) = (group.role, .init())
+            system.groups[index].service = try place(
+                group.service,
+                at: "system.services.\(index).command"
+            )
+            system.groups[index].role = try place(role, at: "system.services.\(index).role").command
+        }
+        return system
+    }
+}

@@ -1,0 +1,66 @@
+import Basics
+import ClusterModel
+import YAMLFiles
+
+/// The key `system` of a cluster file.
+enum SystemDescription {
+    static let system = FileKeys<ReplicatedSystem, ReplicatedSystem>(
+        "system",
+        "A replicated system without etcd's API."
+    ) { keys in
+        keys.add(
+            "name",
+            .text(ClusterDescription.memberNameForm),
+            required: true,
+            "The system's name in messages and reports.",
+            read: { $0.name = $1.string ?? "" },
+            write: { .string($0.name) }
+        )
+        keys.add(
+            "client",
+            ServiceDescription.words,
+            required: true,
+            "The program that performs the lab's operations, with its arguments.",
+            read: { $0.client.command = $1.words },
+            write: { .strings($0.client.command) }
+        )
+        keys.add(
+            "directory",
+            .text(YAMLText("a directory")),
+            "The client's working directory, relative to this file. Default: this file's.",
+            read: { $0.client.directory = $1.string ?? "." },
+            write: { .string($0.client.directory) }
+        )
+        keys.add(
+            "services",
+            .list(Self.group.shape, count: 1...15),
+            required: true,
+            "The kinds of members. Each starts when the one before it is ready. Clients and roles such as @leader refer to the first.",
+            check: { system, list, problems in
+                system.groups = list.items.map { Self.group.read($0, over: .init(), &problems) }
+            },
+            write: { .array($0.groups.map(Self.group.document)) }
+        )
+    }
+
+    private static let group = FileKeys<ReplicatedSystem.Group, ReplicatedSystem.Group>(
+        "service",
+        "The members of a system that run one command."
+    ) { keys in
+        keys.include(ServiceDescription.dependency, at: \ReplicatedSystem.Group.service)
+        keys.add(
+            "members",
+            .integer(1...15),
+            "The number of members, whose names add a number to that of the service. Default: 3.",
+            read: { $0.count = $1.integer ?? $0.count },
+            write: { .integer($0.count) }
+        )
+        keys.add(
+            "role",
+            ServiceDescription.words,
+            "A command that prints a member's role; leader, primary and master mean @leader. First service only.",
+            read: { $0.role = $1.words },
+            write: { $0.role.isEmpty ? nil : .strings($0.role) }
+        )
+    }
+}

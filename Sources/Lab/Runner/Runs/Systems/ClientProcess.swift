@@ -1,0 +1,116 @@
+import Basics
+import Glibc
+import Launchers
+import Platform
+
+/// One process of a system's client, which has one request at a time.
+actor ClientProcess {
+    /// The reason why it gave no answer, after which it is of no further use.
+    enum Mishap: Error {
+        case timeout
+        case exit
+        case malformed([UInt8])
+    }
+
+    private static let lineBytesMax = 16 << 20
+
+    private let child: ChildProcess
+    private let input: Int32
+    private let output: AsyncStream<[UInt8]>
+    private var buffer: [UInt8] = []
+    private var id = 0
+
+    init(_ plan: ProcessPlan, log: MemberLog) async throws {
+        let (input, output, errors) = (try Pipe.open(), try Pipe.open(), try log.openInput())
+        defer { for end in [input.read, output.write, errors] { Files.close(end) } }
+        var plan = plan
+        plan.standardInput = .descriptor(input.read)
+        plan.standardOutput = .descriptor(output.write)
+        plan.standardError = .descriptor(errors)
+        self.output = CapturedCommand.chunks(from: output.read)
+        _ = fcntl(input.write, F_SETFL, O_NONBLOCK)
+        do { self.child = try await ChildProcess.start(plan) } catch {
+            Files.close(input.write)
+            throw error
+        }
+        self.input = input.write
+    }
+
+    deinit { Files.close(self.input) }
+
+    nonisolated var isRunning: Bool { self.child.exitStatus == nil }
+
+    /// Kills it with its children.
+    nonisolated func end() { self.child.signalGroup(SIGKILL) }
+
+    /// Sends a request, and returns its answer and the line of that.
+    ///
+    /// The client learns `timeout`, and has `grace` more to say that it has given up.
+    func perform(
+        _ request: ClientRequest,
+        timeout: Duration,
+        grace: Duration
+    ) async throws(Mishap) -> (answer: ClientAnswer, line: [UInt8]) {
+        self.id += 1
+        let exchange = Task { [id] in
+            try await self.write(request.line(id: id, timeout: timeout))
+            while true {
+                let line = try await self.readLine()
+                guard let answer = ClientAnswer(line: line), (1...id).contains(answer.id) else {
+                    throw Mishap.malformed(line)
+                }
+                // A second answer to an earlier request is ignored.
+                if answer.id == id { return (answer, line) }
+            }
+        }
+        let timer = Task {
+            try await Task.sleep(for: timeout + grace)
+            exchange.cancel()
+        }
+        defer { timer.cancel() }
+        do {
+            return try await withTaskCancellationHandler {
+                try await exchange.value
+            } onCancel: {
+                exchange.cancel()
+            }
+        } catch {
+            throw error as? Mishap ?? .timeout
+        }
+    }
+
+    private func write(_ bytes: [UInt8]) async throws {
+        var rest = bytes[...]
+        while !rest.isEmpty {
+            let count = rest.withUnsafeBytes { Glibc.write(self.input, $0.baseAddress, $0.count) }
+            guard count > 0 || errno == EAGAIN || errno == EINTR else { throw Mishap.exit }
+            if count > 0 {
+                rest = rest.dropFirst(count)
+            } else {
+                try await Task.sleep(for: .milliseconds(1))
+            }
+        }
+    }
+
+    /// The next line that is not blank.
+    private func readLine() async throws -> [UInt8] {
+        var searched = 0
+        while true {
+            try Task.checkCancellation()
+            if let end = self.buffer[searched...].firstIndex(of: 10) {
+                let line = Array(self.buffer[..<end])
+                self.buffer.removeFirst(end + 1)
+                searched = 0
+                if line.contains(where: { $0 > 32 }) { return line }
+                continue
+            }
+            guard self.buffer.count < Self.lineBytesMax else { throw Mishap.malformed(self.buffer) }
+            guard let chunk = await self.output.first(where: { _ in true }) else {
+                try Task.checkCancellation()
+                throw Mishap.exit
+            }
+            searched = self.buffer.count
+            self.buffer += chunk
+        }
+    }
+}

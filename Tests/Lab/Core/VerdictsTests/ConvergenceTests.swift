@@ -1,0 +1,71 @@
+import Faults
+import Histories
+import Testing
+import Verdicts
+
+/// The limit is 10 s, and times are seconds.
+@Suite struct ConvergenceTests {
+    private static let second: Int64 = 1_000_000_000
+
+    private func check(
+        _ lines: KeyValuePairs<Int64, String>,
+        _ keys: KeyValuePairs<Int64, KeyEvent>,
+        fault: Range<Int64>? = nil
+    ) throws -> ConvergenceCheck {
+        var history = History()
+        for (time, line) in lines {
+            let event = try #require(
+                ProgramEvent(line: "tern: \(line)", of: "app1", at: time * Self.second)
+            )
+            history.events.append(event.event(at: event.time))
+        }
+        history.events += keys.map { $1.event(at: $0 * Self.second) }
+        let faults = fault.map {
+            [
+                FaultRecord(
+                    id: 1,
+                    fault: .isolate(.apps),
+                    resolved: ["app1"],
+                    requestedStart: $0.lowerBound * Self.second,
+                    requestedEnd: $0.upperBound * Self.second
+                )
+            ]
+        }
+        return ConvergenceCheck(history, faults: faults ?? [], limit: 10 * Self.second)
+    }
+
+    @Test func `only the time without a fault counts`() throws {
+        let lines: KeyValuePairs<Int64, String> = [0: "value k", 30: "value k new"]
+        let keys: KeyValuePairs<Int64, KeyEvent> = [1: KeyEvent("k", .present, value: "new")]
+        #expect(try self.check(lines, keys).isViolated)
+        let excused = try self.check(lines, keys, fault: 2..<27)
+        #expect(!excused.isViolated && excused.longest == 3 * Self.second)
+    }
+
+    @Test func `a change that a restore has taken back need not be seen`() throws {
+        let keys: KeyValuePairs<Int64, KeyEvent> = [
+            1: KeyEvent("k", .present, value: "new"), 3: KeyEvent("k", .present, value: "old"),
+            60: KeyEvent("k", .unknown),
+        ]
+        #expect(try !self.check([0: "value k old"], keys).isViolated)
+    }
+
+    @Test func `a program that ends before it has followed any change does not hold`() throws {
+        var history = History()
+        let line = try #require(ProgramEvent(line: "tern: value k", of: "app1", at: 0))
+        history.events = [
+            line.event(at: 0), KeyEvent("k", .present, value: "new").event(at: 1),
+            ProgramEvent(.exited, of: "app1", at: 2).event(at: 2),
+        ]
+        let results = Judgement(of: history, held: Expectations()).results
+        #expect(results.first { $0.name == "convergesWithin" }?.status == .inconclusive)
+    }
+
+    @Test func `a registration must return unless it is released`() throws {
+        let keys: KeyValuePairs<Int64, KeyEvent> = [
+            1: KeyEvent("k", .absent), 20: KeyEvent("k", .unknown),
+        ]
+        #expect(try self.check([0: "registered k"], keys).isViolated)
+        #expect(try !self.check([0: "registered k", 2: "release k"], keys).isViolated)
+    }
+}

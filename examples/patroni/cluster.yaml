@@ -1,0 +1,14 @@
+# Three Patroni members with PostgreSQL on three members of etcd, from Debian's patroni, python3-etcd and postgresql.
+apiVersion: tern/v1
+kind: Cluster
+name: patroni
+members: 3
+system:
+  name: patroni
+  client: [/usr/bin/python3, client.py]
+  services:
+    - name: pg
+      command: [./member.sh]
+      ready: {command: [pg_isready, -q, -h, "{address}"], timeout: 2m}
+      role: [psql, -XAtw, -h, "{address}", -U, postgres,
+             -c, "select case when pg_is_in_recovery() then 'replica' else 'primary' end"]
