@@ -48,6 +48,10 @@ import Testing
         changes["data"] = "data: 1MB"
         changes["zones"] = "zones: {names: [a]}"
         changes["syncTime"] = "syncTime: 1ms"
+        changes["container"] = "container: {memoryLimit: 1GiB}"
+        changes["store.release"] = "store: {release: unknown}"
+        changes["system"] =
+            "system: {name: x, client: [cat], services: [{name: db, command: [cat]}]}"
         changes["kubernetes"] = "kubernetes: {}"
         let systemd = [
             "restart": "always", "restartDelay": "7s", "startLimitBurst": "7",
@@ -73,7 +77,10 @@ import Testing
     private static func keys(of shape: YAMLShape, at path: [String] = []) -> [String] {
         switch shape {
         // These are compared as a whole.
-        case _ where ["profile", "dependencies", "zones", "kubernetes"].contains(path.last):
+        case _
+        where ["profile", "dependencies", "zones", "kubernetes", "container", "system"].contains(
+            path.last
+        ):
             [path.joined(separator: ".")]
         case .object(let object):
             object.fields.flatMap { self.keys(of: $0.shape, at: path + [$0.key]) }
@@ -95,9 +102,15 @@ import Testing
         #expect(
             keys.symmetricDifference(Self.changes.keys) == [
                 "apiVersion", "kind", "members.store.profile", "store.terndFlags",
-                "members.store.terndFlags",
+                "members.store.terndFlags", "members.store.release",
             ]
         )
+    }
+
+    @Test func `a system is up as its file says`() throws {
+        let text = "apiVersion: tern/v1\nkind: Cluster\nname: x\n\(Self.changes["system"] ?? "")"
+        let spec = try ClusterSpec(parsing: text, file: "f")
+        #expect(try spec.difference(from: spec.resolve()) == nil)
     }
 
     @Test(arguments: Self.changes.keys.sorted())

@@ -43,15 +43,15 @@ import Testing
             ]
         ),
         (
-            "size: 3",
-            ["f:4:1: unknown key \"size\" in cluster, which needs the key \"members\" instead"]
+            "links: direct",
+            ["f:1:1: the cluster needs the key \"members\""]
         ),
         (
             "member:\nsize: 3",
             [
                 "f:4:1: unknown key \"member\" in cluster; did you mean \"members\"?",
                 "f:5:1: unknown key \"size\" in cluster; valid keys: apiVersion, kind, name, token,"
-                    + " initialState, store, members, ports, links, launcher, copyBinary, scheme, tls, client, users, systemd, dependencies, data, zones, syncTime, kubernetes, stateDirectory",
+                    + " initialState, store, members, system, ports, links, launcher, copyBinary, scheme, tls, client, users, systemd, dependencies, data, zones, syncTime, container, kubernetes, stateDirectory",
             ]
         ),
         (

@@ -48,8 +48,8 @@ import Verdicts
         let measure = try Self.measure(StaleReadRun.report(), "stale", 360, 740, false)
         #expect(measure.witnesses == ["A", "B"])
         #expect(measure.overlaps == [])
-        // The pointer is at 3.43 s of the run, and the load starts at 2.6 s.
-        #expect(measure.tip.contains("at 0.8") && measure.tip.contains("serializable reads"))
+        // The pointer is at 45% of the timeline, which shows the 5 s of the load.
+        #expect(measure.tip.contains("at 2.2") && measure.tip.contains("serializable reads"))
     }
 
     @Test(arguments: [1280, 360])

@@ -44,8 +44,7 @@ import Verdicts
 
     @Test func `the timeline's axis has its zero at the start of the load`() throws {
         let page = self.report.text(as: .html)
-        let x = Figures.fixed(2.6e9 / Double(self.report.duration) * 1082, 1)
-        #expect(page.contains("<text x=\"\(x)\" y=\"11\" text-anchor=\"middle\">0 s</text>"))
+        #expect(page.contains(/<text x="0(\.0)?" y="11" text-anchor="start">0 s</))
     }
 
     @Test(arguments: [ReportForm.html, .markdown])

@@ -12,7 +12,7 @@ import Testing
         (["partition", "n1"], "unknown command \"partition\"; use isolate, split or cut"),
         (["up", "--timeout", "900ms"], "--timeout must be at least 1 second"),
         (["up", "3"], "did you mean \"--nodes 3\"?"),
-        (["up", "--store", "x"], "invalid value \"x\" for --store: choose etcd or tern\n"),
+        (["up", "--store", "x"], "invalid value \"x\" for --store (store to run: etcd, a release"),
         (["run", "demo", "--sede", "1"], "unknown option \"--sede\"; did you mean \"--seed\"?"),
         (
             ["run"],

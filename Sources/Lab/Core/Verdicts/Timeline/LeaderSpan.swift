@@ -78,16 +78,18 @@ extension LeaderSpan {
             }
         }
         // The newest term with a leader, and the end of that leader's process.
-        var newest = (member: "", term: Int64.min, death: Int64.max)
+        var newest = (member: "", term: Int64.min, start: Int64.min, death: Int64.max)
         for span in reports {
             let (start, stop) = (span.time.lowerBound, span.time.upperBound)
             // Members that have lost their votes in a power loss can use a term again.
             let isReused =
-                span.term == newest.term && span.member != newest.member && newest.death <= start
+                span.term == newest.term && newest.death <= start
+                && deaths[span.member]?.contains { newest.start < $0 && $0 <= start } == true
+                && span.member != newest.member
             if !span.member.isEmpty, span.term > newest.term || span.term == 0 || isReused {
                 let times = deaths[span.member] ?? []
                 let death = times[times.countInFront { $0 <= start }...].first
-                newest = (span.member, span.term, death ?? .max)
+                newest = (span.member, span.term, start, death ?? .max)
             }
             let isNewest = span.member == newest.member && span.term == newest.term
             let lost = isNewest ? min(max(start, newest.death), stop) : start

@@ -20,7 +20,9 @@ extension ClusterSpec {
     ) throws -> Difference? {
         let wanted = ClusterSpec.size(self.members.count, self.store.kind, nil)
         let names = running.members.map(\.name)
-        guard self.members.map(\.name) == names, self.store.kind == running.storeKind else {
+        guard self.members.map(\.name) == names,
+            self.store.kind == running.storeKind || !self.hasStore
+        else {
             let real = ClusterSpec.size(names.count, running.storeKind, running.version)
             return Difference(phrase: "with \(real), not with \(wanted)", fitsData: false)
         }

@@ -50,7 +50,8 @@ extension ClusterSpec {
         }
         func place(_ service: Service, at path: String) throws -> Service {
             let placed = service.placed(besides: self.file)
-            do { return options.needsBinary ? try placed.located() : placed } catch {
+            do { return try placed.located() } catch {
+                guard options.needsBinary else { return placed }
                 throw YAMLError([self.problem(path, "\(error)")])
             }
         }

@@ -8,6 +8,7 @@ struct FetchCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "fetch",
         abstract: "Put a release of etcd into the cache, or list those at hand.",
+        usage: "tern fetch [<version>] [<options>]",
         discussion: """
             Downloads the release with curl, verifies it against its SHA256SUMS, and extracts etcd, etcdctl \
             and etcdutl. Select it with --store etcd@VERSION. No other command downloads anything.

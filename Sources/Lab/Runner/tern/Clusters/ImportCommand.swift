@@ -6,6 +6,7 @@ struct ImportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "import",
         abstract: "Print a cluster file for a local copy of your cluster.",
+        usage: "tern import [<files> ...] [<options>]",
         discussion: """
             The copy has the same member count, release, tuning, security mode, probes and memory limit. \
             Only the given files are read, nothing in them is run, and no address, path or secret is copied.

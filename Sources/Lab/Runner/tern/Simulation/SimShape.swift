@@ -34,6 +34,9 @@ struct SimShape: ParsableArguments {
         if self.workload == .lock {
             throw ValidationError("the lock workload needs a real cluster; use 'tern run lock'")
         }
+        if self.workload == .set {
+            throw ValidationError("the set workload needs a system; see 'tern init --system'")
+        }
         if let voters, !(1...7).contains(voters) {
             throw ValidationError("--voters must be between 1 and 7, not \(voters)")
         }
