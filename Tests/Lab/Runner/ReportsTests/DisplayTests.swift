@@ -44,7 +44,7 @@ import Verdicts
 
     @Test func `the timeline's axis has its zero at the start of the load`() throws {
         let page = self.report.text(as: .html)
-        #expect(page.contains(/<text x="0(\.0)?" y="11" text-anchor="start">0 s</))
+        #expect(page.contains(/<text x="0(\.0)?" y="11" text-anchor="start">0(\.0)? s</))
     }
 
     @Test(arguments: [ReportForm.html, .markdown])
