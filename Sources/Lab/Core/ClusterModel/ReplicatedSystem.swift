@@ -21,7 +21,9 @@ package struct ReplicatedSystem: Codable, Hashable, Sendable {
     package var name = ""
     /// The command of the client, and its working directory.
     package var client = Service(name: "client")
-    /// In the order of their start. Clients and roles such as `@leader` refer to the first.
+    /// In the order of their start.
+    ///
+    /// Clients and roles such as `@leader` refer to the first.
     package var groups: [Group] = []
 
     package init() {}

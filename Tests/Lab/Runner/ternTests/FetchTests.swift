@@ -3,7 +3,9 @@ import TestSupport
 import Testing
 
 @Suite struct FetchTests {
-    /// The releases are scripts that only print a version. `release VERSION` adds one to the mirror.
+    /// The releases are scripts that only print a version.
+    ///
+    /// `release VERSION` adds one to the mirror.
     private static let prelude = #"""
         export XDG_CACHE_HOME=$PWD/cache PATH=$1:/usr/bin:/bin
         trap 'echo "failed in line $LINENO: $BASH_COMMAND"; cat out' ERR
