@@ -1,4 +1,6 @@
 // Lets programs that are built on Debian 12 load with glibc 2.34 and libstdc++ 11, as on RHEL 9.
+// That system is only imitated: the C sources compile with the headers of glibc 2.34 and
+// Linux 5.14, and the archive runs `tern run quick` on conda-forge's glibc 2.34 and libstdc++ 11.
 //
 // Swift's runtime calls three functions that have newer default versions. scripts/build redirects each to its
 // wrapper here. The old versions differ only in SVID error handling and in thread cancellation, which nothing uses.

@@ -13,6 +13,13 @@ import Histories
 //   legal OPERATIONS KEYS UNKNOWN DELETES FIRST-SEED COUNT
 //                                        checks legal histories without a file; the shares are in percent
 //   show SEED                            prints one of the small histories with both verdicts
+//
+// Release builds on two x86-64 processors, 50 clients, 1 % unknown outcomes, worst seed:
+//   operations   from memory   from the file   memory
+//   1,000,000    1.24 s        2.83 s          427 MiB
+//   10,000,000   9.1 s         25.8 s          3,633 MiB
+// `search` takes 0.1 to 325 ms of CPU time for each of Porcupine's 109 histories, which is about
+// half of Porcupine's own time.
 
 /// Seconds that a piece of work took.
 func timed<Result>(_ work: () throws -> Result) rethrows -> (Result, Double) {

@@ -185,7 +185,7 @@ private struct Death: CustomStringConvertible {
     }
 }
 
-/// Something that takes in what others say.
+/// A fuzz target: something that takes in what others say.
 struct Ear: Sendable {
     /// Says one thing, drawn from a seed; throws when it was answered as it must not be.
     typealias Case = (inout SeededRandom) async throws -> Void

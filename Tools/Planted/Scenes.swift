@@ -11,6 +11,7 @@ import PlantedBugs
 
 /// The scenarios taken from known bugs, each with the mistake that it came from.
 enum Scenes {
+    /// `deaf-leader` is left out: only eight of ten seeds fail with `proposed-write-redirected`.
     static let variants: [(scenario: String, bug: PlantedBug)] = [
         ("etcd-20418", .readIDReused),
         ("etcd-17780", .revisionFalls),

@@ -35,7 +35,7 @@ struct Row {
             ? "\(self.bug.rawValue) was not detected from \(missed) starting seeds" : nil
     }
 
-    /// A row of the table in `docs/internals/simulator.md`.
+    /// A row of the Markdown table that `tern-planted` prints.
     var text: String {
         let median = self.median.map { "\($0)" } ?? "missed"
         let most = self.counts?.last.map { "\($0)" } ?? "missed"

@@ -119,7 +119,19 @@ Change = Callable[[Shape], object]
 class Recipe:
     name: str
     changes: tuple[Change, ...]
-    # The ID of an intended difference in docs/store/tls.md.
+    # The ID of an intended difference in docs/store/tls.md. The reasons for them:
+    # - algorithms: they have at least 112 bits of security.
+    # - rfc-5280: these valid forms grant nothing. A critical directory name constraint is
+    #   enforced, and one of an unknown type refuses every SAN of that type.
+    # - name-forms: RFC 5280 and DNS define them as equal, and the signature must still match.
+    # - file-forms: the files are the operator's own, and only usable certificates are trusted.
+    # - large-chain: etcd verifies the chain, and then fails to fit it into a session ticket.
+    # - grpc-cbc: etcd's ports and peers use these suites; only its gRPC client omits them.
+    # - http-1.0: the port serves that protocol.
+    # - empty-ca-file: etcd starts and then trusts nobody, without naming the cause.
+    # - outgoing-crl: etcd checks only incoming connections, and so sends data to a revoked peer.
+    # - legacy-tls12: RSA key exchange has no forward secrecy; 3DES, RC4 and SHA-1 are broken.
+    #   OpenSSL uses P-224 only if both ends offer it for key exchange, which Go never does.
     difference: str | None = None
 
     def build(self, seed: int) -> Shape:

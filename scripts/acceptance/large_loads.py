@@ -103,6 +103,8 @@ def catch_up(figures: Figures, cluster: Cluster) -> None:
     figures.add("slowest put during the catch-up", slowest * 1000, "less", "ms")
 
 
+# The catch-up depends on whether the sender's backend is in the page cache. If it is, the
+# receiver's writing thread is the limit, and half of its time goes to new pages of that cache.
 def recovery(figures: Figures, store: str, directory: str, options: argparse.Namespace) -> None:
     """Loads one member, restarts it in four ways, and adds a second one."""
     flags = [f"--quota-backend-bytes={(1 << 30) + 2 * VALUE_BYTES * options.keys}",

@@ -11,8 +11,12 @@ package final class MemberDisk: Sendable {
         /// Each sync takes this much longer; nil holds it until the condition ends.
         case slow(Duration?)
         /// Writes, allocations and creations fail with ENOSPC.
+        ///
+        /// As on a copy-on-write file system, that includes overwriting.
         case full
         /// Syncs fail with EIO.
+        ///
+        /// The dirty pages are kept, although Linux may drop them after a real failure.
         case failing
     }
 

@@ -6,6 +6,7 @@ import Synchronization
 /// A hardware breakpoint in all threads of a process; its code is not changed.
 ///
 /// A thread of the lab traces the process until the hit, and from then on only the held thread.
+/// It belongs to the supervisor, because Yama's usual setting lets only ancestors trace.
 ///
 /// Go's garbage collector stops all threads until each running goroutine has yielded, which a held one
 /// cannot. A breakpoint that `yields` therefore holds the goroutine instead of its thread: when the

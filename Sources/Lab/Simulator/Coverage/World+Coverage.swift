@@ -6,6 +6,9 @@ import ReplicaCore
 /// Counts who is struck by what, and when: see `Coverage`.
 ///
 /// Strokes are rare, so that looking around at each costs a run nothing.
+///
+/// A delayed fault counts when it takes effect. A promotion or removal counts on completion, with
+/// the role and phase at the time of its request.
 extension World {
     /// Counts that something strikes a node now, if it runs.
     func count(_ stroke: Stroke, _ node: Node) {

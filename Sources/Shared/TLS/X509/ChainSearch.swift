@@ -3,6 +3,10 @@ import COpenSSL
 /// Looks for a valid chain from a certificate to a trusted one, as Go's `Certificate.Verify` does.
 ///
 /// Every issuer with the right name is tried, and one valid chain is enough.
+///
+/// OpenSSL's verifier cannot be configured to do this. It commits to one issuer, treats key
+/// identifiers as binding, takes a certificate with its issuer's name for self-signed, and applies
+/// name constraints to common names. Go differs on each point.
 struct ChainSearch {
     private let leaf: Certificate
     private let intermediates: CertificatePool

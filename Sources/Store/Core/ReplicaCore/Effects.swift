@@ -54,6 +54,9 @@ public enum StopReason: Equatable, Sendable {
     }
 
     /// How an operator replaces a member whose data are of no use.
+    ///
+    /// It is safe even if only one other member has the last write: the removal comes first and
+    /// needs a quorum, which has every acknowledged write.
     public static let replacement =
         "remove this member from the cluster, add it again, and start it with an empty data directory"
         + " (and --wal-dir, if it has one) and --initial-cluster-state existing"

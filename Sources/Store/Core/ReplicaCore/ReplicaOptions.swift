@@ -53,6 +53,8 @@ public struct ReplicaOptions: Sendable {
     /// requests wait.
     public var proposedBytesMax = 256 << 20
     /// How many bytes of entries may wait for a WAL write or a backend commit before no more are accepted.
+    ///
+    /// They take about twice as much memory.
     public var backlogBytesMax = 256 << 20
     /// The most bytes of entries in one message to a follower; one entry may exceed it.
     public var appendBytesMax = 1 << 20

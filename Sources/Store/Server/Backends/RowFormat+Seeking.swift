@@ -1,6 +1,9 @@
 import CLMDB
 
 /// A damaged key misleads a search, so the rows that show the absence of others are verified too.
+///
+/// Pages have no checksums. Until a request needs a hidden row, or until the next start,
+/// defragmentation or snapshot, a damaged branch page can go unnoticed and change the hash.
 extension RowFormat {
     private static let disorder = "the file is damaged (keys out of order)"
 

@@ -277,6 +277,9 @@ extension WatchTrial {
     }
 
     /// The watch says that it has come to a revision.
+    ///
+    /// Progress below the start revision is allowed. etcd 3.5.16 sends it, while newer releases
+    /// and `ternd` stay silent until they reach that revision.
     private mutating func come(to revision: Int64, _ message: Int) {
         if self.checks(.bookmark), self.start != nil, revision > self.covered,
             let (missing, change) = self.firstWanted(from: self.covered + 1, through: revision)

@@ -39,6 +39,7 @@ struct Epochs: Sendable {
             if restores.contains(where: { window.contains($0.time) }) { continue }
             restores.append((fault.requestedStart, nil))
         }
+        // A restore can also revive a released lock, and reuse its fencing revision.
         let divisible: [OperationKind] = [.transaction, .compaction, .lease, .access]
         if !restores.isEmpty, history.operations.contains(where: { !divisible.contains($0.kind) }) {
             self.isDivisible = false

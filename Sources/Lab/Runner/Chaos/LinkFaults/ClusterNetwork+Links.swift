@@ -49,6 +49,8 @@ extension ClusterNetwork: PacketNetwork {
     }
 
     /// Aborts the connections of links at both ends, and returns the number of sockets.
+    ///
+    /// Without `CONFIG_INET_DIAG_DESTROY`, `ss -K` aborts none, and the probe reports no effect.
     func reset(_ links: [Link]) async throws -> Int {
         var count = 0
         for link in links {

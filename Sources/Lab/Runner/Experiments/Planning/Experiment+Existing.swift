@@ -45,6 +45,7 @@ extension Experiment {
             self.flags = []
             notes.append("the experiment's store flags do not apply to a cluster that already runs")
         }
+        // Hashes cover the keys of other clients too, and need the root user.
         self.expectations.agreement = false
         guard !hasUnits else { return notes }
         if self.expectations.newLeaderWithin != nil {

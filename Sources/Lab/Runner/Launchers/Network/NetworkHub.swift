@@ -6,6 +6,11 @@ import Platform
 /// The network namespace of the bridge, the supervisor and the clients of a cluster with `links: netns`.
 ///
 /// A process with threads cannot change its user namespace, so programs get there by an exec.
+/// A hub serves one cluster, so a process can make only one run. Without root, members have
+/// capabilities within the hub's user namespace.
+///
+/// A user-space switch would need `/dev/net/tun`, which many machines give only to root. Passing
+/// sockets out of the hub would need support in every client.
 package enum NetworkHub {
     /// Holds the identity of a namespace that the lab has created.
     ///

@@ -138,6 +138,8 @@ package struct UnitInstaller: Sendable {
     }
 
     /// The script that stops some members and deletes their units.
+    ///
+    /// The empty parent `tern.slice` stays until the next boot.
     func script(removing units: [String]) -> String {
         """
         for unit in \(ShellWord.line(units)); do

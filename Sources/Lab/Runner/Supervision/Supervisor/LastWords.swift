@@ -3,6 +3,7 @@ import FoundationEssentials
 import Platform
 import TerminalText
 
+/// The last relevant line in the log of a process that has exited.
 package enum LastWords {
     /// The signs of a line that gives the reason for an exit, although more output follows.
     private static let reasons = [

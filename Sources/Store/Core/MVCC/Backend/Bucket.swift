@@ -1,4 +1,6 @@
 /// The parts of the database, named as etcd names its own.
+///
+/// They share one LMDB tree. `key` sorts last, so a new revision is appended at the tree's end.
 public enum Bucket: UInt8, CaseIterable, Sendable {
     /// Revisions of keys: see `RevisionKey`.
     case key

@@ -19,6 +19,17 @@
 ///   has not applied does not campaign.
 /// - Reads are confirmed in rounds; see `RawCore+Reads`.
 ///
+/// What differs from etcd's raft, all of it compatible with etcd's members:
+/// - A candidate sends vote requests only after its own vote is durable.
+/// - A vote or its rejection carries the voter's commit index.
+/// - A leader that has removed itself transfers leadership before it steps down.
+/// - A follower does not respond to an append that only updates the commit index.
+/// - A heartbeat carries the term of the entry that it refers to, which reveals a replaced log.
+/// - A probing append carries a checksum of the preceding entry, which reveals two leaders in
+///   one term.
+/// - A ReadIndex response carries the leader's term, so its index covers all earlier commits.
+/// - A member does not vote for a candidate whose log lacks entries that its backend has applied.
+///
 /// Appends, commit indices and rounds of reads are gathered until `ready`, so that what happened in
 /// between shares messages.
 public final class RawNode<Store: LogStore> {

@@ -4,6 +4,9 @@ import StoreBasics
 import YAMLChecks
 import Yams
 
+// Yams brings in Foundation and ICU (decision 0010). In `ternd`, only this file, `PlainScalar` and
+// `YAMLChecks` use it. It adds less than a millisecond to the start.
+
 /// etcd's configuration file: YAML whose keys are the flags' names, with a few nested groups.
 ///
 /// Keys are known in any mixture of capitals, durations are whole nanoseconds and unknown keys do

@@ -9,6 +9,9 @@ struct Violation: Error, CustomStringConvertible {
 /// Members under a seeded network that loses, delays, reorders and repeats.
 ///
 /// Members crash, are cut off and change. Every step checks the promises.
+///
+/// Unlike the simulator, it covers features that etcd peers can use but `ReplicaCore` does not:
+/// joint configurations, changes of several members at once, and leaders without CheckQuorum.
 struct ClusterSimulation {
     /// What may happen; drawn from the seed, so that seeds differ in kind.
     struct Style {

@@ -22,6 +22,8 @@ struct StoreFile {
 
     /// The records of a WAL segment before its last batch of entries.
     ///
+    /// Damage to the last batch would look like a torn write, which a store may discard.
+    ///
     /// A record is a length of 8 bytes and a padded `walpb.Record`, whose second byte is its type.
     /// A state record ends a batch.
     var settledRecords: Range<Int> {

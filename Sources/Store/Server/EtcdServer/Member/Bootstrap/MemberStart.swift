@@ -271,6 +271,8 @@ struct MemberStart {
         let start = try self.withInitialCluster()
         let (founded, cluster) = try start.foundedCluster()
         guard founded == metadata else {
+            // A wrong --wal-dir also gives a blank log. The advice is safe only because the caller
+            // has checked that the backend has applied nothing.
             throw ProgramError(
                 "the data directory has no data yet and was created for a different "
                     + "cluster than --initial-cluster describes: remove it"
@@ -380,6 +382,8 @@ struct MemberStart {
         let index = recovered.snapshot.metadata.index
         guard index > 0, recovered.receivedDatabase == nil, !Files.exists(directory.databasePath)
         else { return }
+        // An older copy is safe: the WAL is replayed over it, and one from before the WAL's start
+        // is refused.
         throw ProgramError(
             "no database found in \(directory.databasePath), and the WAL starts after "
                 + "entry \(index): put back this member's own copy of that file, or "
