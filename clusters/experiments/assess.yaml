@@ -5,6 +5,7 @@
 #     tern run assess --cluster prod.yaml --data backup.db
 apiVersion: tern/v1
 kind: Experiment
+description: Answers and advice for a copy of your cluster.
 cluster: three
 workload:
   kind: register

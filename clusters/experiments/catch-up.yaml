@@ -5,6 +5,7 @@
 #     tern run catch-up
 apiVersion: tern/v1
 kind: Experiment
+description: Watches on members that fall behind and catch up.
 cluster: short-log
 workload:
   kind: watch

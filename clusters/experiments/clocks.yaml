@@ -5,6 +5,7 @@
 #     tern run clocks
 apiVersion: tern/v1
 kind: Experiment
+description: Leases while clocks jump and drift.
 cluster: three
 workload:
   kind: lease

@@ -5,6 +5,7 @@
 #     tern run control-plane --vary store=etcd,tern
 apiVersion: tern/v1
 kind: Experiment
+description: The Kubernetes API while the etcd leader is isolated.
 cluster: control-plane
 workload: {kind: api}
 rate: 16

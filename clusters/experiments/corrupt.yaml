@@ -6,6 +6,7 @@
 #     tern run corrupt
 apiVersion: tern/v1
 kind: Experiment
+description: Damaged files on one member at a time.
 cluster: short-log
 workload:
   kind: register

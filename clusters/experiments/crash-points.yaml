@@ -5,6 +5,7 @@
 #     tern run crash-points
 apiVersion: tern/v1
 kind: Experiment
+description: Kills in the middle of writes, compactions and snapshots.
 cluster: three
 flags:
   snapshot-count: [50, 200]

@@ -5,6 +5,7 @@
 #     tern run demo
 apiVersion: tern/v1
 kind: Experiment
+description: A kill, a cut link, a partition and a pause.
 cluster: three
 workload:
   kind: register

@@ -5,6 +5,7 @@
 #     tern run disaster
 apiVersion: tern/v1
 kind: Experiment
+description: Two restores from a backup.
 cluster: three
 workload:
   kind: watch

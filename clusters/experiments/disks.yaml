@@ -4,6 +4,7 @@
 #     tern run disks
 apiVersion: tern/v1
 kind: Experiment
+description: Slow, full and failing disks.
 cluster: three
 workload:
   kind: register

@@ -5,6 +5,7 @@
 #     tern run everything
 apiVersion: tern/v1
 kind: Experiment
+description: A broad mix of faults and cluster operations.
 cluster: netns
 flags:
   snapshot-count: [50, 500, 10000]

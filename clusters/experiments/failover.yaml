@@ -5,6 +5,7 @@
 #     tern run failover --repeat 20
 apiVersion: tern/v1
 kind: Experiment
+description: Failover times after five ways to lose the leader.
 cluster: three
 workload:
   kind: register

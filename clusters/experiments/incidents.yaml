@@ -4,6 +4,7 @@
 #     tern run incidents
 apiVersion: tern/v1
 kind: Experiment
+description: Four common incidents and their recoveries.
 cluster: secure
 flags: {quota-backend-bytes: 16000000}
 workload: {kind: kubernetes}

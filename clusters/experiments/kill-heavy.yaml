@@ -4,6 +4,7 @@
 #     tern run kill-heavy --seed 1
 apiVersion: tern/v1
 kind: Experiment
+description: About one kill a second, for five minutes.
 cluster: three
 workload:
   kind: register

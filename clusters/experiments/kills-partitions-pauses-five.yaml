@@ -5,6 +5,7 @@
 #     tern run kills-partitions-pauses-five --seed 1
 apiVersion: tern/v1
 kind: Experiment
+description: Overlapping faults on five members.
 cluster: five
 workload:
   kind: register

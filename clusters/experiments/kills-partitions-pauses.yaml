@@ -5,6 +5,7 @@
 #     tern run kills-partitions-pauses --seed 1
 apiVersion: tern/v1
 kind: Experiment
+description: Five minutes of overlapping faults.
 cluster: three
 workload:
   kind: register

@@ -5,6 +5,7 @@
 #     tern run kubernetes
 apiVersion: tern/v1
 kind: Experiment
+description: kube-apiserver's requests under faults.
 cluster: three
 workload:
   kind: kubernetes

@@ -5,6 +5,7 @@
 #     tern run lease
 apiVersion: tern/v1
 kind: Experiment
+description: Short leases under kills and partitions.
 cluster: three
 workload:
   kind: lease

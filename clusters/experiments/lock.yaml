@@ -5,6 +5,7 @@
 #     tern run lock
 apiVersion: tern/v1
 kind: Experiment
+description: Locks and elections under faults.
 cluster: three
 workload:
   kind: lock

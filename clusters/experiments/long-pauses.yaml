@@ -5,6 +5,7 @@
 #     tern run long-pauses
 apiVersion: tern/v1
 kind: Experiment
+description: Long pauses, after which a read may be stale.
 cluster: three
 workload:
   kind: register

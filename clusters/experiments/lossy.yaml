@@ -4,6 +4,7 @@
 #     tern run lossy
 apiVersion: tern/v1
 kind: Experiment
+description: Links that lose packets.
 cluster: netns
 workload:
   kind: register

@@ -4,6 +4,7 @@
 #     tern run maintenance
 apiVersion: tern/v1
 kind: Experiment
+description: Compaction, defragmentation and backups under faults.
 cluster: three
 workload:
   kind: watch

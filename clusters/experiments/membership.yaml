@@ -5,6 +5,7 @@
 #     tern run membership
 apiVersion: tern/v1
 kind: Experiment
+description: Members join and leave under faults.
 cluster: three
 workload:
   kind: register

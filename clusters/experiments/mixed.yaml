@@ -5,6 +5,7 @@
 #     tern run mixed
 apiVersion: tern/v1
 kind: Experiment
+description: etcd and ternd in one cluster.
 cluster: mixed
 workload:
   kind: register

@@ -5,6 +5,7 @@
 #     tern run power
 apiVersion: tern/v1
 kind: Experiment
+description: Power losses of one member and of all.
 cluster: three
 workload:
   kind: register

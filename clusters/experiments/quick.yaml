@@ -4,6 +4,7 @@
 #     tern run quick
 apiVersion: tern/v1
 kind: Experiment
+description: The leader is killed, and the next one is isolated.
 cluster: three
 workload:
   kind: register

@@ -8,6 +8,7 @@
 #     tern run serializable-minority
 apiVersion: tern/v1
 kind: Experiment
+description: Stale reads on purpose, to show a violation.
 cluster: three
 workload:
   kind: register

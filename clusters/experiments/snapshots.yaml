@@ -5,6 +5,7 @@
 #     tern run snapshots
 apiVersion: tern/v1
 kind: Experiment
+description: Members that can catch up only by snapshot.
 cluster: short-log
 workload:
   kind: watch

@@ -5,6 +5,7 @@
 #     tern run stalls
 apiVersion: tern/v1
 kind: Experiment
+description: Leases while disks hang and members pause.
 cluster: three
 workload:
   kind: lease

@@ -10,6 +10,7 @@
 #     weights: {txn-compacted: 0, txn-future: 0, txn-past: 0}
 apiVersion: tern/v1
 kind: Experiment
+description: Nested transactions and reads of past revisions.
 cluster: three
 workload:
   kind: transactions

@@ -5,6 +5,7 @@
 #     tern run upgrade
 apiVersion: tern/v1
 kind: Experiment
+description: A rolling upgrade to ternd under faults.
 cluster: three
 workload:
   kind: register

@@ -5,6 +5,7 @@
 #     tern run users --store tern
 apiVersion: tern/v1
 kind: Experiment
+description: Permissions that change under faults.
 cluster: secure
 workload:
   kind: users

@@ -7,6 +7,7 @@
 #     tern run watch
 apiVersion: tern/v1
 kind: Experiment
+description: Watches under kills and partitions.
 cluster: three
 workload:
   kind: watch

@@ -30,11 +30,13 @@ class Cluster:
 
     @property
     def endpoints(self) -> list[str]:
-        return [member["clientURL"] for member in json.loads(self.tern("status --json"))["members"]]
+        return [member["clientURL"] for member in json.loads(self.tern("status -o json"))["members"]]
 
     @contextlib.contextmanager
     def fault(self, fault: str) -> Iterator[None]:
         """Keeps a fault, such as "kill @leader", in force during a block. It has taken effect when the block starts."""
+        if fault.split()[0] == "stop":
+            raise ValueError('stop is not a fault, and nothing would start the member again; use "kill --signal TERM"')
         self.tern(fault)
         try:
             yield

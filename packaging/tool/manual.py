@@ -32,7 +32,8 @@ def page(program, summary, others, release):
 
 def helps(program, words):
     """The sections of a command's help, and after it those of the commands below it."""
-    parts = sections(output(program, *words, "--help"))
+    is_lab = not words and str(program).rpartition("/")[2] == "tern"
+    parts = sections(output(program, "help", "all") if is_lab else output(program, *words, "--help"))
     yield words, parts
     for title, body in parts:
         if title.lower().endswith(COMMANDS):

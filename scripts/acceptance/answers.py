@@ -115,7 +115,7 @@ def install(directory: pathlib.Path, *packages: str) -> pathlib.Path:
 
 def recipes() -> None:
     pytest = [install(pathlib.Path("venv"), "pytest"), "-m", "pytest"]
-    result = tern("run app-recovery --ready set --wait 1m --out passing", *pytest, "-s", EXAMPLES / "pytest/test_failover.py")
+    result = tern("run demo --ready set --wait 1m --out passing", *pytest, "-s", EXAMPLES / "pytest/test_failover.py")
     require(result["verdict"] == "holds", "pytest")
     subprocess.run([*map(str, pytest), EXAMPLES / "pytest/test_fixture.py"], check=True)
     require("1 passed" in pathlib.Path("passing/logs/app1.log").read_text(), "pytest's output is missing")

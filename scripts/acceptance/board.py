@@ -439,6 +439,34 @@ def check_pictures(lab: Lab) -> None:
         lab.tern("down -v")
 
 
+# The parts that reach out of the window, or whose foot something covers.
+OUT_OF_SIGHT = """['#ring', '#failover', '#timeline-chart > svg', '#offers .offer'].filter((selector) => {
+    const e = $(selector), box = e.getBoundingClientRect();
+    return scrollY > 0 || box.top < 0 || box.left < 0 || box.right > innerWidth || box.bottom > innerHeight
+        || !e.contains(document.elementFromPoint(box.left + box.width / 2, box.bottom - 2));
+})"""
+
+
+def check_laptop(lab: Lab) -> None:
+    """A window of 1366 x 650 shows the ring, the last failover and the timeline, whatever is selected."""
+    for members in (3, 5):
+        page = stage(lab, members)
+        page.screen(1366, 650)
+        page.read("#failover", r"^Last failover: [\d.]+\sm?safter #\d+ ")
+        # The box with a result must cover nothing either.
+        page.click("#save")
+        page.click("#result.holds summary")
+        for name, subject in (("member", '[data-member="n1"]'), ("link", '[data-link="n1 clients"]'), ("cluster", "#back")):
+            page.click(subject)
+            page.value("scrollTo(0, 0)")
+            page.screenshot(lab.pictures / f"{members}-laptop-{name}.png", down_to="#timeline")
+            hidden = page.value(OUT_OF_SIGHT)
+            assert hidden == [], f"{members} members, {name} selected: {hidden} out of sight"
+            assert page.value(OVERLAPS) == 0
+        assert page.problems == [], page.problems
+        lab.tern("down -v")
+
+
 def check_readme(lab: Lab) -> None:
     """The README's picture."""
     stage(lab, 5).screenshot(lab.pictures / "board.png", down_to="#timeline")
@@ -446,7 +474,7 @@ def check_readme(lab: Lab) -> None:
 
 CHECKS = {check.__name__.removeprefix("check_"): check for check in (
     check_story, check_guards, check_successor, check_keyboard, check_operations, check_run, check_late,
-    check_witness, check_clusters, check_pictures, check_readme)}
+    check_witness, check_clusters, check_pictures, check_laptop, check_readme)}
 
 
 def main() -> None:

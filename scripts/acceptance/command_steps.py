@@ -103,7 +103,7 @@ FAULTS = ("blackhole: n1", "bridge: n3", "cut: n1 n2", "isolate: n1", "ring", "s
           "split: n1,n2/n3,n4,n5", "throttle: n1 n2 1mbit", "slow-disk: n1 10ms", "full-disk: n1", "slow-cpu: n1 50%",
           "failed-sync: n1", "power-loss: n1", "clock: n1 +1s", "delay: n1 10ms --at sync")
 TERN = below(
-    "tern", "init", Step("import", "etcd.env", before="echo ETCD_NAME=a >etcd.env"),
+    "tern", "version", "completion: bash", "experiments", "init", Step("import", "etcd.env", before="echo ETCD_NAME=a >etcd.env"),
     "fetch", "schema: cluster", "config: three", "units render: three --out units",
     # Only their refusals, so that this machine gets no units. SystemdLauncherTests runs them in a private systemd.
     *(Step(f"units {verb}", "./absent.yaml", statuses=(3, 64)) for verb in ("diff", "install", "uninstall")),
@@ -118,14 +118,14 @@ TERN = below(
     *(step for fault in FAULTS for step in (fault, "heal: --all")),
     "add: n6 --learner", "promote: n6", "move-leader: n2", "remove: n6", "replace: n5", "upgrade: n5 --store tern",
     "corrupt: n4 wal", "compact", "defrag: @all", "backup: five.db", "restore: five.db",
-    "old-disk: n3", "downgrade",
+    "old-disk: n3", "update-member: n2", "downgrade",
     "reset: n1 n2", "pause: n1", "unpause: n1", "stop: n2", "start: n2", "restart: n3", "kill: n4", "down: --volumes",
     Step("pki explain", "$(tern exec -- printenv ETCDCTL_ENDPOINTS | cut -d, -f1) $(tern exec -- bash -c"
          " 'echo --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY')", before="tern up secure --store tern"),
     "expire-cert: n1", "heal: --all", "rotate-cert: @all", "force-new-cluster: n1", "down: --volumes",
     Step("full-quota", before="echo ETCD_QUOTA_BACKEND_BYTES=4000000 >etcd.env && tern import etcd.env >small.yaml"
                               " && tern up small.yaml --store tern"), "down: --volumes",
-    Step("explore", "--store tern --seeds 1 --out search", statuses=(0, 2)),
+    Step("explore", "--store tern --seeds 1 --shrink-for 0s --replays 0 --out search", statuses=(0, 2)),
     Step("lossy", "n1 n2 20%", before="tern up netns --store tern"), "down: --volumes",
     # On a busy machine a run is inconclusive.
     Step("run", "quick --store tern --board", statuses=(0, 2)), "ls", Step("check", ".tern/runs/latest", statuses=(0, 2)),

@@ -9,10 +9,13 @@ enum LabCluster {
     static func enter(for invocation: Invocation) throws {
         let isOffline =
             invocation.path.contains(where: \.isOffline) || invocation.values["data-dir"] != nil
-        guard invocation.program == .ternctl, !isOffline,
-            !invocation.isGiven(.endpoints), !invocation.isGiven(.discovery),
+        // An endpoint without a port may be the name of a member.
+        let members = invocation.isGiven(.endpoints) ? invocation.list(.endpoints) : []
+        guard invocation.program == .ternctl, !isOffline, !invocation.isGiven(.discovery),
+            !invocation.isGiven(.endpoints) || !members.isEmpty,
+            !members.contains(where: { $0.contains(":") }),
             case let names = ((try? Files.list(LabState.root())) ?? []).filter({
-                self.isUp($0) && !self.isInstalled($0)
+                self.isUp($0) && !self.isInstalled($0) && self.has(members, in: $0)
             }),
             !names.isEmpty
         else { return }
@@ -34,14 +37,40 @@ enum LabCluster {
         if Terminal.isErrorOutput {
             Console.note("ternctl: using lab cluster \(names[0])")
         }
-        let words = [lab, "exec", "--cluster", names[0], "--", own].map { Array($0.utf8) }
-        throw OwnArguments.become(words + OwnArguments.all.dropFirst())
+        let selection = members.isEmpty ? [] : ["--member", members.joined(separator: ",")]
+        let words = ([lab, "exec", "--cluster", names[0]] + selection + ["--", own]).map {
+            Array($0.utf8)
+        }
+        throw OwnArguments.become(
+            words + self.withoutEndpoints(Array(OwnArguments.all.dropFirst()))
+        )
+    }
+
+    private static func withoutEndpoints(_ words: [[UInt8]]) -> [[UInt8]] {
+        let flag = Array("--endpoints".utf8)
+        let end = words.firstIndex(of: Array("--".utf8)) ?? words.count
+        return words.indices.filter { index in
+            let isValue = index > 0 && words[index - 1] == flag
+            return index >= end
+                || !(isValue || words[index] == flag || words[index].starts(with: flag + "=".utf8))
+        }.map { words[$0] }
+    }
+
+    /// Whether each word is a role such as `@leader`, or the name of a member.
+    private static func has(_ members: [String], in cluster: String) -> Bool {
+        let record = self.record(of: cluster)
+        return members.allSatisfy {
+            $0.hasPrefix("@") || record.contains("\n      \"name\" : \"\($0)\"")
+        }
+    }
+
+    private static func record(of name: String) -> String {
+        (try? Files.readText("\(LabState.root())/\(name)/cluster.resolved.json")) ?? ""
     }
 
     /// An installed cluster has a supervisor only at times, and must not be selected by that chance.
     private static func isInstalled(_ name: String) -> Bool {
-        let record = try? Files.readText("\(LabState.root())/\(name)/cluster.resolved.json")
-        return record?.contains("\n  \"isInstalled\" : true") == true
+        self.record(of: name).contains("\n  \"isInstalled\" : true")
     }
 
     /// Whether its supervisor listens: one that was killed leaves its socket behind.

@@ -60,6 +60,8 @@ package enum StoreTrait: Sendable {
     case largerDatabase
     /// It can report an older version, so a downgrade needs no other executable.
     case emulatesOlderVersions
+    /// It detects damage to any of its files, and so never serves damaged data.
+    case checksums
 }
 
 extension StoreKind {
@@ -71,7 +73,8 @@ extension StoreKind {
                     .likeEtcd, .renamesWALDirectory, .refusesDuplicateSettings, .goBackend,
                     .etcdRelease,
                 ]
-            case .tern: [.likeEtcd, .systemdServices, .largerDatabase, .emulatesOlderVersions]
+            case .tern:
+                [.likeEtcd, .systemdServices, .largerDatabase, .emulatesOlderVersions, .checksums]
             case .custom: [.userProgram]
             }
         return traits.contains(trait)

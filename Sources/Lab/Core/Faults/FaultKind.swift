@@ -31,6 +31,8 @@ public struct FaultKind: Sendable {
     package let options: [FaultOption]
     package let traits: Set<FaultTrait>
     package let buttons: [FaultButton]
+    /// The predicate for the members that it has hit, such as `paused`; nil if its command says it best.
+    package let result: String?
     private let exampleArguments: String
 
     init(
@@ -39,6 +41,7 @@ public struct FaultKind: Sendable {
         options: [FaultOption] = [],
         traits: Set<FaultTrait> = [],
         buttons: [FaultButton],
+        result: String? = nil,
         example: String,
         summary: String,
         details: String = "",
@@ -55,6 +58,7 @@ public struct FaultKind: Sendable {
         self.options = options
         self.traits = traits
         self.buttons = buttons
+        self.result = result
         self.exampleArguments = example
         self.summary = summary
         self.details = details

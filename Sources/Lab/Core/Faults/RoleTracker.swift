@@ -16,7 +16,7 @@ package struct RoleTracker: Sendable {
     /// The pause between two role commands of a member, in nanoseconds.
     package static let pollInterval: Int64 = 200_000_000
 
-    /// The number of different leaders so far.
+    /// The number of leaders so far, in which one that returns with a new process counts again.
     package private(set) var term: UInt64 = 0
     /// The leader is last.
     private var claimants: [String] = []
@@ -48,6 +48,7 @@ package struct RoleTracker: Sendable {
         case .down:
             self.claimants.removeAll { $0 == member }
             self.followers.remove(member)
+            if self.lastLeader == member { self.lastLeader = nil }
         }
         guard let leader = self.leader, leader != self.lastLeader else { return }
         self.lastLeader = leader

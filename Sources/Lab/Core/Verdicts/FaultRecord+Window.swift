@@ -38,10 +38,8 @@ extension FaultRecord {
     /// share (the isolated member), or without such a one every end.
     package var hit: [String] {
         let links = self.links.map(\.names)
-        // The links around a zone have no common end, but each pair of them starts inside it.
-        if case .around(let targets, _) = self.fault.link?.topology, targets.count == 1,
-            case .zone = targets[0]
-        {
+        // The links around a target come in pairs, each of which starts inside it.
+        if case .around(let targets, _) = self.fault.link?.topology, targets.count == 1 {
             return stride(from: 0, to: links.count, by: 2).compactMap { links[$0].first }.reduce(
                 into: []) { if !$0.contains($1) { $0.append($1) } }
         }

@@ -120,21 +120,6 @@ extension Judgement {
 }
 
 extension ExpectationResult {
-    /// A line of a list of promises: `ok   lostAcks: expected 0, observed 0`.
-    package var line: String {
-        guard self.isApplicable else {
-            return "  --   \(self.name): not applicable, \(self.observed)"
-        }
-        let mark =
-            switch self.status {
-            case .holds: "ok  "
-            case .violated: "FAIL"
-            case .inconclusive: "?   "
-            }
-        return "  \(mark) \(self.name): expected \(self.expected), observed \(self.observed)"
-            + (self.evidence.isEmpty ? "" : " (\(self.evidence))")
-    }
-
     /// Why it ended as it did, with everything that is known.
     package var explanation: String {
         [self.statement, self.detail].filter { !$0.isEmpty }.joined(separator: " ")

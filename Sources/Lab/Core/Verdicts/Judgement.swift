@@ -84,7 +84,7 @@ package struct Judgement: Sendable {
             (self.status == .holds ? [] : course.exits.sentences) + crashes.remarks + pauses.remarks
             + effects.remarks.filter { !outcome.undecided.map(\.sentence).contains($0) }
             + (self.status == .holds ? [] : MappedFilesEvent.sentences(on: history)) + self.advice
-            + UnsupportedEvent.remarks(on: history)
+            + UnsupportedEvent.remarks(on: history) + AnomalyEvent.remarks(on: history)
     }
 
     private static func check(

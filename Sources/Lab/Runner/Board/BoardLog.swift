@@ -1,3 +1,4 @@
+import ClusterCommands
 import Basics
 import Platform
 
@@ -17,6 +18,7 @@ struct BoardLog {
             .object([
                 ("member", .string(member)),
                 ("text", .string(isLong ? "\(text.prefix(Self.lineLengthMax))…" : text)),
+                ("isElection", .boolean(member.isEmpty || ElectionLog.concernsElection(text))),
                 ("arrived", .integer(Int64(MonotonicClock.wallSeconds() * 1_000))),
             ])
         )

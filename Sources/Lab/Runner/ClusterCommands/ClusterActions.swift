@@ -1,3 +1,5 @@
+import Clusters
+import ClusterModel
 import Launchers
 import Chaos
 package import Faults
@@ -27,6 +29,11 @@ package struct ClusterActions: Sendable {
     private let directory: ClusterDirectory
     private let consent: Consent
 
+    /// Whether the text has every probe.
+    package var isVerbose = false
+    /// Whether a command waits for the election that its fault causes, as suits a person but not a script.
+    package var awaitsElection = false
+
     package init(on directory: ClusterDirectory, consent: Consent = Consent(isGiven: false)) {
         self.directory = directory
         self.consent = consent
@@ -38,12 +45,23 @@ package struct ClusterActions: Sendable {
         send: (ControlClient) async throws -> FaultRecord
     ) async throws -> FaultResult {
         try self.consent.require(for: request.fault, in: self.directory)
-        let record = try await send(self.directory.runningClient())
+        let client = try await self.directory.runningClient()
+        let watch = try await LeaderWatch(client)
+        let record = try await send(client)
+        let consequence =
+            record.fault.runsToCompletion || !record.tookEffect
+            ? nil
+            : try? await watch.consequence(since: record.effectiveStart, patience: self.patience)
         var shown = record
         shown.fault = request.typed
         return FaultResult(
             records: [record],
-            text: FaultText.done(shown, for: request.duration, cluster: self.directory.name),
+            text: FaultText.done(
+                shown,
+                for: request.duration,
+                consequence: consequence,
+                isVerbose: self.isVerbose
+            ),
             scope: try self.directory.labClientNote(on: request.fault),
             failure: FaultFailure([shown])
         )
@@ -60,7 +78,7 @@ package struct ClusterActions: Sendable {
         }
         // A number that is no fault's is refused before any fault is ended.
         let known = ids.filter { id in active.contains { $0.id == id } }
-        return try await Self.heal(ids.filter { !known.contains($0) } + known, through: client)
+        return try await self.heal(ids.filter { !known.contains($0) } + known, through: client)
     }
 
     package func unpause(_ targets: [String], note: (String) -> Void) async throws -> FaultResult {
@@ -75,7 +93,7 @@ package struct ClusterActions: Sendable {
         if !pauses.woken.isEmpty { try await client.send(.unpause(members: pauses.woken)) }
         pauses.notes.forEach(note)
         guard pauses.ending.isEmpty else {
-            return try await Self.heal(pauses.ending.map(\.id), through: client)
+            return try await self.heal(pauses.ending.map(\.id), through: client)
         }
         return FaultResult(records: [], text: try await Self.rows(pauses.woken, of: client).text)
     }
@@ -103,11 +121,18 @@ package struct ClusterActions: Sendable {
         return try await Self.rows(names, of: client)
     }
 
+    /// An election takes up to two timeouts, and a split vote as long again.
+    private var patience: Duration {
+        guard self.awaitsElection, let cluster = try? self.directory.cluster() else { return .zero }
+        return cluster.electionTimeout * 4 + .seconds(1)
+    }
+
     /// Ends these faults, or all if none is given.
-    private static func heal(
+    private func heal(
         _ ids: [Int],
         through client: ControlClient
     ) async throws -> FaultResult {
+        let watch = try await LeaderWatch(client)
         var healed: [FaultRecord] = []
         for id in ids.isEmpty ? [nil] : ids.map(Optional.some) {
             guard case .faults(let records) = try await client.send(.heal(id: id)) else {
@@ -117,7 +142,11 @@ package struct ClusterActions: Sendable {
         }
         return FaultResult(
             records: healed,
-            text: FaultText.healed(healed),
+            text: FaultText.healed(
+                healed,
+                consequence: try? await watch.consequence(since: nil, patience: self.patience),
+                isVerbose: self.isVerbose
+            ),
             failure: FaultFailure(healed)
         )
     }

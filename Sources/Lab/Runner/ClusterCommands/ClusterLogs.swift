@@ -10,6 +10,12 @@ package struct LogLine: Codable, Hashable, Sendable {
     /// Its place in the cluster file, from 0: what its colour follows from.
     package var place: Int
     package var text: String
+
+    package init(member: String, place: Int, text: String) {
+        self.member = member
+        self.place = place
+        self.text = text
+    }
 }
 
 package struct ClusterLogs: Sendable {
@@ -177,8 +183,7 @@ package enum LogStyle: Sendable {
     /// The style for this process's output: colours only for a terminal, and not against NO_COLOR.
     package static func chosen(json: Bool) -> LogStyle {
         if json { return .json }
-        let refused = Environment.get("NO_COLOR") != nil || Environment.get("TERM") == "dumb"
-        return Terminal.isOutput && !refused ? .coloured : .plain
+        return Screen.output.hasColour ? .coloured : .plain
     }
 
     package func show(_ line: LogLine) -> String {
@@ -188,7 +193,7 @@ package enum LogStyle: Sendable {
             // Cyan, yellow, magenta, green, blue, red.
             let colours = [36, 33, 35, 32, 34, 31]
             let colour = colours[line.place % colours.count]
-            return "\u{1B}[\(colour)m\(line.member) |\u{1B}[0m \(line.text)"
+            return Screen.styled("\(line.member) |", "\(colour)") + " \(line.text)"
         case .json:
             let bytes = (try? ControlLine.encode(line)).map { Array($0.readableBytesView) } ?? []
             return String(decoding: bytes.dropLast(), as: UTF8.self)

@@ -279,7 +279,7 @@ package enum ClusterText {
         if member.isForeign == true { return "other cluster" }
         if member.isLearner == true { return "learner" }
         if status.lacksLeader == true { return "-" }
-        guard answer.claimsToLead else { return "follower" }
+        guard answer.claimsToLead else { return answer.leaderID == 0 ? "no leader" : "follower" }
         return status.leader.isEmpty ? "stale leader" : "second leader"
     }
 

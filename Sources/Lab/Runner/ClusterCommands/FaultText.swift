@@ -4,17 +4,36 @@ import TerminalText
 import Verdicts
 
 package enum FaultText {
-    /// What a command prints after doing a fault: what it hit, what the probes saw, how to heal it.
+    /// The output after a fault: its effect, its consequence for the cluster, and the command that heals it.
+    ///
+    /// Probes appear if they failed, or with `isVerbose`.
     package static func done(
         _ record: FaultRecord,
         for duration: Int64?,
-        cluster: String
+        consequence: String? = nil,
+        isVerbose: Bool = false
     ) -> String {
         if record.fault.runsToCompletion { return self.completed(record) }
-        let heading = "fault \(record.id): \(record.fault) \(self.verdict(record))"
+        let heading = [self.effect(record), consequence].compactMap(\.self).joined(separator: " ")
         let targets = self.row("targets", self.arrows(record.resolved.joined(separator: ", ")))
-        let ending = record.requestedEnd == nil ? [self.healing(record, duration, cluster)] : []
-        return ([heading, targets] + self.probes(record) + ending).joined(separator: "\n")
+        let ending = record.requestedEnd == nil ? [self.healing(record, duration)] : []
+        return
+            ([heading] + (isVerbose ? [targets] : []) + self.probes(record, isVerbose: isVerbose)
+            + ending).joined(separator: "\n")
+    }
+
+    /// `n2 killed.` for the plain form of a fault that took effect, and otherwise its words and its outcome.
+    private static func effect(_ record: FaultRecord) -> String {
+        let fault = record.fault
+        let isPlain = fault.crashPoint == nil && [nil, 9].contains(fault.signal)
+        // Both ends of a single link could be the isolated one.
+        let isKnown = fault.link == nil || record.hit.count == 1 && fault.targets.count == 1
+        guard let result = fault.kind.result, isPlain, isKnown, record.tookEffect,
+            record.outcome == .effective
+        else {
+            return "\(record.title) \(self.verdict(record))."
+        }
+        return "\(record.hit.joined(separator: ", ")) \(result)."
     }
 
     /// The duration and the observed results of a cluster operation or of `isolate --until snapshot`.
@@ -36,9 +55,13 @@ package enum FaultText {
     fileprivate static func arrows(_ text: String) -> String { text.replacing(">", with: "→") }
 
     /// What a command prints after healing faults.
-    package static func healed(_ records: [FaultRecord]) -> String {
+    package static func healed(
+        _ records: [FaultRecord],
+        consequence: String? = nil,
+        isVerbose: Bool = false
+    ) -> String {
         guard !records.isEmpty else { return "no fault is active" }
-        return records.map { record in
+        let lines = records.flatMap { record in
             let gone = record.outcome != .notHealed
             let lasted = (record.effectiveEnd ?? 0) - (record.effectiveStart ?? 0)
             let after = SpanText.rounded(max(0, lasted))
@@ -46,18 +69,21 @@ package enum FaultText {
             let verdict =
                 record.earlyEnd != nil
                 ? "ENDED EARLY" : gone ? "healed after \(after)\(doubt)" : "DID NOT HEAL"
-            let probes = self.probes(record, only: .after)
-            return (["fault \(record.id): \(record.fault) \(verdict)"] + probes)
-                .joined(separator: "\n")
-        }.joined(separator: "\n")
+            return ["fault \(record.id): \(record.title) \(verdict)"]
+                + self.probes(record, only: .after, isVerbose: isVerbose)
+        }
+        return (lines + [consequence].compactMap(\.self)).joined(separator: "\n")
     }
 
     private static func probes(
         _ record: FaultRecord,
-        only phase: ProbeResult.Phase? = nil
+        only phase: ProbeResult.Phase? = nil,
+        isVerbose: Bool
     ) -> [String] {
+        // A fault that no probe saw shows their reasons.
         let probes = record.probes.filter {
-            phase == nil || $0.phase == phase || $0 == record.earlyEnd
+            (phase == nil || $0.phase == phase || $0 == record.earlyEnd)
+                && (isVerbose || !$0.passed || record.isUnverified && $0.phase == .during)
         }
         let rows = probes.map {
             [
@@ -83,17 +109,9 @@ package enum FaultText {
             + (asked < during.count ? " (\(asked) of \(during.count) probes could run)" : "")
     }
 
-    private static func healing(
-        _ record: FaultRecord,
-        _ duration: Int64?,
-        _ cluster: String
-    ) -> String {
-        let command = "tern heal \(record.id) --cluster \(cluster)"
-        guard let duration else { return self.row("heal", command) }
-        return self.row(
-            "heal",
-            "automatically after \(SpanText.print(duration)), or with \(command)"
-        )
+    private static func healing(_ record: FaultRecord, _ duration: Int64?) -> String {
+        let end = duration.map { "ends after \(SpanText.print($0)), or with" } ?? "lasts until"
+        return "Fault \(record.id) \(end) tern heal \(record.id)."
     }
 
     private static func row(_ name: String, _ text: String) -> String {

@@ -8,7 +8,14 @@ package struct Screen: Sendable {
     package static let errors = Screen(descriptor: STDERR_FILENO)
 
     /// The labels of commands and paths that are meant to be copied, and must stay on one line.
-    private static let copyableLabels = ["use it: ", "report  ", "rerun   "]
+    private static let copyableLabels = [
+        "use it: ", "report  ", "rerun   ", "  tern replay ", "  TERN_ETCD=",
+    ]
+    /// The starts of the lines with a verdict or a check, and their colours.
+    private static let styles: KeyValuePairs = [
+        "Holds:": "1;32", "Violated:": "1;31", "Inconclusive:": "1;33", "  ok  ": "32",
+        "  FAIL": "31", "  ?   ": "33",
+    ]
 
     private let descriptor: Int32
 
@@ -44,12 +51,31 @@ package struct Screen: Sendable {
         TextWrap.wrapped(text, to: self.width)
     }
 
-    /// Wraps sentences on a terminal; in a file or a pipe each stays on one line, for `grep`.
+    /// Whether it is a terminal that may get colours.
+    var hasColour: Bool {
+        self.terminalWidth != nil && Environment.get("TERM") != "dumb"
+            && Environment.get("NO_COLOR")?.isEmpty != false
+    }
+
+    /// The text in a style of ANSI's Select Graphic Rendition, such as `1;32` for bold green.
+    static func styled(_ text: some StringProtocol, _ style: String) -> String {
+        "\u{1B}[\(style)m\(text)\u{1B}[0m"
+    }
+
+    private func coloured(_ line: String) -> String {
+        guard self.hasColour,
+            let (word, style) = Self.styles.first(where: { line.hasPrefix($0.key) })
+        else { return line }
+        return Self.styled(word, style) + line.dropFirst(word.count)
+    }
+
+    /// Wraps sentences and colours verdicts on a terminal; in a file or a pipe each stays on one line, for `grep`.
     package func prose(_ text: String) -> String {
         guard let width = self.terminalWidth else { return text }
         return text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
             let isCopyable = Self.copyableLabels.contains { line.hasPrefix($0) }
-            return isCopyable ? String(line) : TextWrap.wrapped(String(line), to: width)
+            return isCopyable
+                ? String(line) : self.coloured(TextWrap.wrapped(String(line), to: width))
         }.joined(separator: "\n")
     }
 }

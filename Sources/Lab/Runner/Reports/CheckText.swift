@@ -3,26 +3,34 @@ import Checkers
 package import Verdicts
 
 extension Judgement {
-    /// What is said where there is little room: the verdict, what shows it, and each promise.
+    /// The checks, the evidence of a violation or the doubts, and last the verdict.
     package var lines: [String] {
-        var lines = [self.sentence]
-        if !self.evidence.isEmpty { lines.append("  \(self.evidence)") }
-        if self.status == .inconclusive { lines += self.doubts.dropFirst().map { "  \($0)" } }
-        if let finding = self.outcome.violations.first {
-            let words = VerdictText(history: self.course.history, checks: self.checks)
-            lines += words.witnesses(finding.witness)
+        var lines = self.results.flatMap { result in
+            let hasNote = result.status == .holds && !result.sentence.isEmpty
+            return [result.line] + (hasNote ? ["       \(result.sentence)"] : [])
+        }
+        var details: [String] = []
+        let finding = self.outcome.violations.first
+        // A crash, for example, belongs to no check.
+        if let finding, !self.results.contains(where: { $0.sentence == finding.sentence }) {
+            lines.append("  FAIL \(finding.sentence)")
+        }
+        if !self.evidence.isEmpty { details.append("  \(self.evidence)") }
+        if let finding {
+            details += VerdictText(history: self.course.history, checks: self.checks).witnesses(
+                finding.witness
+            )
+        }
+        if self.status == .inconclusive {
+            let stated = self.results.map(\.statement)
+            details += self.doubts.dropFirst().filter { !stated.contains($0) }.map { "  \($0)" }
         }
         // Only the sentence of a run that holds includes the restores.
         if self.status != .holds, !self.restores.isEmpty {
-            lines.append("  \(self.restores.summary)")
+            details.append("  \(self.restores.summary)")
         }
-        lines += self.remarks.map { "  \($0)" }
-        return lines + self.furtherViolations
-            + self.results.flatMap { result in
-                let hasNote = result.status == .holds && !result.sentence.isEmpty
-                let note = "       \(result.sentence)"
-                return hasNote ? [result.line, note] : [result.line]
-            }
+        details += self.furtherViolations + self.remarks.map { "  \($0)" }
+        return lines + (details.isEmpty ? [] : [""] + details + [""]) + [self.sentence]
     }
 
     /// Every kind of violation by name, when there is more than the one that the verdict describes.
@@ -46,10 +54,10 @@ package struct CheckText: Sendable {
         self.isHeld = record.isHeld
     }
 
-    /// A few lines: the verdict in a sentence, what it rests on, and the counts.
+    /// The counts, the checks and the verdict.
     package var text: String {
         guard self.isHeld else { return self.bareText }
-        return (self.judgement.lines + [self.words.counts]).joined(separator: "\n")
+        return ([self.words.counts] + self.judgement.lines).joined(separator: "\n")
     }
 
     /// The checkers' words, and what else is known of the history.

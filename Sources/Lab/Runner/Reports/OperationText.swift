@@ -12,7 +12,7 @@ struct OperationText {
     /// The sender of an operation: `client c3`, or `process 14` if the client is not known.
     func sender(_ operation: Operation) -> String {
         if operation.isCanary { return "the canary" }
-        if operation.process >= History.firstFinalReadProcess { return "final read" }
+        if operation.process >= History.firstFinalReadProcess { return "final check" }
         let client = self.history.client(ofProcess: operation.process)
         return client.map { "client c\($0 + 1)" } ?? "process \(operation.process)"
     }
@@ -169,6 +169,11 @@ struct OperationText {
 
     func span(_ key: Symbol, _ end: Symbol?) -> String {
         guard let end else { return self.symbol(key) }
+        // A zero byte as the end means no end, and as the start the first key.
+        guard self.history.symbols.bytes(of: end) != [0] else {
+            return self.history.symbols.bytes(of: key) == [0]
+                ? "all keys" : "all keys from \(self.symbol(key))"
+        }
         return "[\(self.symbol(key)), \(self.symbol(end)))"
     }
 

@@ -34,3 +34,12 @@ func note(_ text: String) {
     // Nowhere is left to report that the error output is gone.
     try? Files.write(Array(line.utf8), to: STDERR_FILENO, path: "standard error")
 }
+
+/// Warns before long runs and measurements, which the slower clients of a debug build distort.
+func warnOfDebugBuild() {
+    #if DEBUG
+    note(
+        "warning: this is a debug build, which distorts times and may overload a run; build with scripts/build"
+    )
+    #endif
+}

@@ -35,7 +35,8 @@ struct Tern: AsyncParsableCommand {
     ]
 
     private static let experimentCommands: [any ParsableCommand.Type] = [
-        RunCommand.self, ExploreCommand.self, CompareCommand.self, ReplayCommand.self,
+        RunCommand.self, ExperimentsCommand.self, ExploreCommand.self, CompareCommand.self,
+        ReplayCommand.self,
         ShrinkCommand.self,
         ListCommand.self, ReportCommand.self, CheckCommand.self, SimCommand.self,
     ]
@@ -44,7 +45,7 @@ struct Tern: AsyncParsableCommand {
         DoctorCommand.self, InitCommand.self, ImportCommand.self, FetchCommand.self,
         ConfigCommand.self,
         SchemaCommand.self, UnitsCommand.self,
-        PKICommand.self,
+        PKICommand.self, CompletionCommand.self, VersionCommand.self,
     ]
 
     /// A command for each fault kind that is not a member command, then the commands that end faults.
@@ -83,6 +84,10 @@ struct Tern: AsyncParsableCommand {
         Signals.ignoreBrokenPipes()
         // A run has a socket for each client, and its links have two.
         Limits.raiseOpenFiles()
+        Signals.reportFailedAllocations()
+        if let help = HelpTopics.text(for: Array(CommandLine.arguments.dropFirst())) {
+            return print(help)
+        }
         do {
             var command = try Self.parseCommandLine()
             Leftovers.sweep().forEach(note)

@@ -96,6 +96,6 @@ enum UsageText {
         }
         let guess =
             self.synonyms[word].map { "; use \($0)" } ?? Suggestion.clause(for: word, in: known)
-        return "unknown command \"\(word)\"" + (guess.isEmpty ? "; see tern --help" : guess)
+        return "unknown command \"\(word)\"" + (guess.isEmpty ? "; see tern help all" : guess)
     }
 }

@@ -170,12 +170,13 @@ import Verdicts
         var tracker = RoleTracker()
         let answers: [(String, RoleTracker.Answer)] = [
             ("a", .role("master")), ("b", .role("slave")), ("b", .unknown), ("b", .role("Primary")),
-            ("a", .down), ("a", .role("master")), ("b", .down),
+            ("a", .down), ("a", .role("master")), ("b", .down), ("a", .down),
+            ("a", .role("master")),
         ]
         let leaders = answers.map { member, answer in
             tracker.take(answer, from: member)
             return "\(tracker.leader ?? "")\(tracker.term)"
         }
-        #expect(leaders == ["a1", "a1", "a1", "b2", "b2", "b2", "a3"])
+        #expect(leaders == ["a1", "a1", "a1", "b2", "b2", "b2", "a3", "3", "a4"])
     }
 }

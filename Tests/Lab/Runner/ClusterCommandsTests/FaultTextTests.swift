@@ -10,7 +10,7 @@ import Testing
         seen: "rule active, 0 bytes passed"
     )
 
-    private func done(_ probes: [ProbeResult]) -> [String] {
+    private func done(_ probes: [ProbeResult], isVerbose: Bool = true) -> [String] {
         let record = FaultRecord(
             id: 9,
             fault: .ring,
@@ -19,7 +19,7 @@ import Testing
             probes: probes,
             outcome: FaultRecord.outcome(of: probes)
         )
-        return FaultText.done(record, for: nil, cluster: "lab").split(separator: "\n").map(
+        return FaultText.done(record, for: nil, isVerbose: isVerbose).split(separator: "\n").map(
             String.init
         )
     }
@@ -32,10 +32,22 @@ import Testing
         let seen = self.probe("link n1>n2", "did not answer within 300 ms")
         let blind = Self.blind
         let lines = self.done([seen, blind])
-        #expect(lines[0] == "fault 9: ring took effect (1 of 2 probes could run)")
+        #expect(lines[0] == "ring took effect (1 of 2 probes could run).")
         #expect(lines[2] == "  during  link n1→n2  ok      did not answer within 300 ms")
         #expect(lines[3] == "  during  link n1→n3  --      \(blind.detail)")
-        #expect(self.done([seen])[0] == "fault 9: ring took effect")
+        #expect(self.done([seen])[0] == "ring took effect.")
+    }
+
+    @Test func `only failed probes are shown by default`() {
+        let passed = self.probe("link n1>n2", "did not answer")
+        #expect(
+            self.done([passed], isVerbose: false) == [
+                "ring took effect.", "Fault 9 lasts until tern heal 9.",
+            ]
+        )
+        let failed = self.probe("link n1>n3", "answered", passed: false)
+        let lines = self.done([passed, failed], isVerbose: false)
+        #expect(lines.count == 3 && lines[1].contains("link n1→n3"), "\(lines)")
     }
 
     @Test func `an isolation until a snapshot shows only the link probes that failed`() throws {
@@ -51,13 +63,13 @@ import Testing
             probes: [link, snapshot]
         )
         #expect(
-            FaultText.done(record, for: nil, cluster: "lab")
+            FaultText.done(record, for: nil)
                 == "isolate n3 --until snapshot: done after 11.8 s\n  n3 installed a snapshot"
         )
         record.probes[0] = self.probe("link n1>n3", "answered", passed: false)
         record.outcome = .ineffective
         #expect(
-            FaultText.done(record, for: nil, cluster: "lab").contains(
+            FaultText.done(record, for: nil).contains(
                 "FAILED after 11.8 s\n  link n1→n3: answered\n"
             )
         )
@@ -65,8 +77,8 @@ import Testing
 
     @Test func `a fault that no probe could ask about is only in force by the rules`() {
         let blind = Self.blind
-        #expect(self.done([blind])[0] == "fault 9: ring is active, but was not seen to take effect")
+        #expect(self.done([blind])[0] == "ring is active, but was not seen to take effect.")
         let failed = self.probe("link n1>n2", "answered in 0.4 ms", passed: false)
-        #expect(self.done([blind, failed])[0] == "fault 9: ring DID NOT TAKE EFFECT")
+        #expect(self.done([blind, failed])[0] == "ring DID NOT TAKE EFFECT.")
     }
 }

@@ -132,8 +132,8 @@ import Verdicts
                 + " needless elections (10 in 5 runs against 0 in 5 runs). 10 of 10 runs held."
         )
         #expect(
-            report.remarks.contains("  members: 3 | 5")
-                && !report.remarks.joined().contains("proxy")
+            report.remarks(in: "").contains("  members: 3 | 5")
+                && !report.remarks(in: "").joined().contains("proxy")
         )
         #expect(
             SetReport(self.set([1, 2, 3], [901, 902, 903])).sentence.hasPrefix(
@@ -212,7 +212,7 @@ import Verdicts
         set.runs = [try RunSample(RunFiles(path: directory.path))]
         #expect(set.runs[0].needlessElections == 2)
         #expect(
-            SetReport(set).remarks.first
+            SetReport(set).remarks(in: "").first
                 == "With etcd 3.5.16, 25.0% of requests failed after the first 5 s of pause n1; the controller-manager lost its lease in 1 of 1 run."
         )
     }

@@ -12,10 +12,12 @@ import Verdicts
         _ feature: Violation.Feature? = nil,
         after faults: [String] = [],
         members: [String] = ["n1", "n2", "n3"],
+        release: String = "3.5.1",
+        witness: [OperationID] = [],
         prepare: (inout History) -> Void = { _ in }
     ) throws -> String? {
         var history = History()
-        history.header = HeaderKey.fields([.store: "etcd 3.5.1"])
+        history.header = HeaderKey.fields([.store: "etcd \(release)"])
         history.members = members
         history.events = [SymptomEvent(.installedSnapshot, of: "n1", count: 1).event(at: 1)]
         prepare(&history)
@@ -28,7 +30,7 @@ import Verdicts
             )
         }
         var violation = Violation(kind, sentence: "")
-        violation.feature = feature
+        (violation.feature, violation.witness) = (feature, witness)
         let judgement = Judgement(
             course: RunCourse(of: history, faults: records),
             outcome: CheckOutcome(violations: [violation])
@@ -36,14 +38,66 @@ import Verdicts
         return Symptom.all(in: judgement).first?.name
     }
 
+    /// Adds a put that was answered at a revision, or that failed on a read of a compacted revision.
+    private static func put(at revision: Int64?, into history: inout History) {
+        let key = history.symbols.intern("k")
+        let step = Step.put(key: key, value: key, lease: 0, wantsPrevious: false)
+        let id = history.invoke(
+            process: 0,
+            member: 0,
+            label: 0,
+            transaction: Transaction(success: [step]),
+            at: 0
+        )
+        guard let revision else {
+            _ = history.label("write")
+            let error = history.label("etcdserver: mvcc: required revision has been compacted")
+            return history.complete(id, outcome: .fail, error: error, at: 2)
+        }
+        history.complete(
+            id,
+            with: TransactionAnswer(revision: revision, term: 2, results: [.init()]),
+            at: 2
+        )
+    }
+
+    @Test(arguments: [(Int64(99), "etcd issue 14370"), (2, "duplicate-revision")])
+    func `the loss of all data is no known issue`(revision: Int64, name: String) throws {
+        let found = try self.name(
+            of: .duplicateRevision,
+            after: ["kill n1"],
+            members: ["n1"],
+            witness: [1, 2]
+        ) {
+            for answer in [nil, 100, revision] { Self.put(at: answer, into: &$0) }
+        }
+        #expect(found == name)
+    }
+
+    @Test func `a failed transaction is a known issue only if it failed on a revision`() throws {
+        for (witness, name) in [(0, "etcd issue 18667"), (nil, "failed-took-effect")]
+            as [(OperationID?, String)]
+        {
+            let found = try self.name(of: .failedTookEffect, witness: witness.map { [$0] } ?? []) {
+                Self.put(at: nil, into: &$0)
+            }
+            #expect(found == name)
+        }
+    }
+
+    @Test func `a release with the fix gets no label`() throws {
+        #expect(try self.name(of: .watchBookmarkable, release: "3.5.7") == "etcd issue 15220")
+        #expect(try self.name(of: .watchBookmarkable, release: "3.5.8") == "watch-bookmarkable")
+    }
+
     @Test func `faults tell the issues of data and leases apart`() throws {
         #expect(
             try self.name(of: .membersDiffer, after: ["kill n1", "defrag n1"]) == "etcd issue 14685"
         )
         #expect(
-            try self.name(of: .lostWrite, after: ["kill n1"], members: ["n1"]) == "etcd issue 14370"
+            try self.name(of: .membersDiffer, after: ["kill n1 --at @apply"]) == "etcd issue 13766"
         )
-        #expect(try self.name(of: .membersDiffer, after: ["power-loss n1"]) == "etcd issue 13766")
+        #expect(try self.name(of: .membersDiffer, after: ["kill n1"]) == "members-differ")
         #expect(try self.name(of: .staleRead, after: ["pause n1"]) == "etcd issue 20418")
         #expect(try self.name(of: .leaseEarly, after: ["slow-disk n1 1s"]) == "etcd issue 15247")
         #expect(try self.name(of: .staleRead, after: ["isolate n1"]) == "stale-read")

@@ -15,14 +15,14 @@ import Verdicts
         let (space, shell) = (try SearchSpace(cluster: nil, store: .tern), try Shell())
         var schedules: Set<[ScheduledFault]> = []
         for seed in UInt64(1)...20 {
-            let experiment = try space.experiment(seed: seed)
-            #expect(try space.experiment(seed: seed) == experiment)
+            func draw() throws -> Experiment {
+                try Experiment.load(
+                    space.writeExperiment(seed: seed, to: "\(shell.scratch.path)/try.yaml")
+                )
+            }
+            let experiment = try draw()
+            #expect(try draw() == experiment)
             schedules.insert(experiment.steps)
-            try shell.write(
-                experiment.resolvedText(schedule: FaultSchedule(experiment.steps), seed: seed),
-                to: "try.yaml"
-            )
-            try RunPlan.Options(argument: "\(shell.scratch.path)/try.yaml").checkFiles()
         }
         #expect(schedules.count > 10)
     }

@@ -14,7 +14,7 @@ import Testing
             self.commands.allSatisfy { $0.hasPrefix("ternctl ") || $0.hasPrefix("tern status") }
         }
 
-        var exitCode: Int32 { self.quoted.contains { $0.hasPrefix("Violated") } ? 1 : 0 }
+        var exitCode: Int32 { self.quoted.contains { $0.hasPrefix("Error") } ? 1 : 0 }
     }
 
     /// The page split at its fences: prose at even positions, blocks at odd ones.
@@ -29,6 +29,7 @@ import Testing
         var steps: [Step] = []
         for (position, block) in self.parts.enumerated() where position % 2 == 1 {
             let lines = block.split(separator: "\n").map(String.init)
+            if block.hasPrefix("yaml\n") { continue }
             if block.hasPrefix("text\n"), !steps.isEmpty {
                 steps[steps.count - 1].quoted += lines.dropFirst()
             } else {
@@ -38,14 +39,18 @@ import Testing
         return steps
     }
 
-    @Test func `has commands that work and print what it quotes`() async throws {
+    @Test(arguments: ["tern", "etcd"])
+    func `has commands that work and print what it quotes`(store: String) async throws {
         try #require(self.steps.contains { $0.exitCode == 1 })
         try await Shell.use { shell in
             try FileManager.default.createSymbolicLink(
                 atPath: "\(shell.scratch.path)/clusters",
                 withDestinationPath: "\(BuiltTool.repository())/clusters"
             )
-            for step in self.steps {
+            for var step in self.steps {
+                step.commands = step.commands.map {
+                    $0.replacing("--store tern", with: "--store \(store)")
+                }
                 var problem: String?
                 _ = try await eventually {
                     problem = try await self.problem(of: step, in: shell)
@@ -63,7 +68,7 @@ import Testing
         let commands = (spans + self.steps.flatMap(\.commands)).compactMap {
             $0.prefixMatch(of: /tern ([a-z-]+)/).map { String($0.1) }
         }
-        let overview = try await BuiltTool.tern(["--help"]).output
+        let overview = try await BuiltTool.tern(["help", "all"]).output
         var flags: Set<Substring> = []
         for command in Set(commands).sorted() {
             #expect(overview.contains("\n  \(command) "), "tern \(command)")
@@ -89,7 +94,7 @@ import Testing
             output += result.output
         }
         let printed = Self.essence(of: output)
-        return step.quoted.map(Self.stablePart)
+        return step.quoted
             .first { !Self.essence(of: $0).isEmpty && !printed.contains(Self.essence(of: $0)) }
             .map { "\(step.commands) did not print \"\($0)\":\n\(output)" }
     }
@@ -97,24 +102,23 @@ import Testing
     private func run(_ command: String, in shell: Shell) async throws -> ToolResult {
         var environment = shell.environment
         environment["PATH"] = Files.parent(of: try BuiltTool.path("tern")) + ":/usr/bin:/bin"
+        environment["NO_COLOR"] = "1"
+        // The page shows the output on a terminal.
         return try await BuiltTool.run(
-            "/bin/sh",
-            ["-c", command],
+            "/usr/bin/script",
+            ["-qec", "stty cols 80 rows 24; \(command)", "/dev/null"],
             environment: environment,
             directory: shell.scratch.path,
             limit: .seconds(300)
         )
     }
 
-    /// The start of a line that does not depend on timing, as a violation and a resolved target do.
-    private static func stablePart(of line: String) -> String {
-        let start = line.prefixMatch(of: /Violated:| *witness: operation/)?.0
-        return String(start ?? line.prefix { $0 != "→" })
-    }
-
-    /// The text without what varies between runs: numbers, their units, and the layout.
+    /// The text without what varies between runs: numbers, their units, the election's result, and the layout.
     private static func essence(of text: String) -> String {
-        text.replacing(/\d+([.,]\d+)*( ?(ms|µs|s)\b)?/, with: "#").replacing(/\s+/, with: " ")
+        text.replacing(/\s+/, with: " ").replacing(
+            /(still )?leads in term \d+( after [\d.]+ \w+)?/,
+            with: "leads"
+        ).replacing(/\d+([.,]\d+)*( ?(ms|µs|s)\b)?/, with: "#")
             .trimmingCharacters(in: [" ", "…"])
     }
 }

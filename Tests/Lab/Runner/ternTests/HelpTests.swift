@@ -5,11 +5,12 @@ import Testing
     @Test func `of every command of tern fits 80 columns and has an example of it`() async throws {
         var (waiting, seen) = ([[String]()], [[String]]())
         while let words = waiting.popLast() {
-            let help = try await BuiltTool.tern(words + ["--help"], environment: [:]).output
+            let request = words.isEmpty ? ["help", "all"] : words + ["--help"]
+            let help = try await BuiltTool.tern(request, environment: [:]).output
             self.expectFit(help, of: (["tern"] + words).joined(separator: " "))
             // exec prints nothing of its own, and shrink takes the options of sim.
             // These print a file with comments.
-            let printsFile = [["import"], ["init"]].contains(words)
+            let printsFile = [["import"], ["init"], ["completion"]].contains(words)
             let isExempt =
                 printsFile || help.contains("SUBCOMMANDS:")
                 || ["exec", "shrink"].contains(words.last)
@@ -32,6 +33,18 @@ import Testing
         #expect(operations.allSatisfy { seen.contains([$0]) }, "\(seen)")
     }
 
+    @Test func `of tern itself fits one screen, and names commands that exist`() async throws {
+        let help = try await BuiltTool.tern(["--help"]).output
+        self.expectFit(help, of: "tern")
+        #expect(help.split(separator: "\n", omittingEmptySubsequences: false).count <= 24)
+        let all = try await BuiltTool.tern(["help", "all"]).output
+        let commands = help.matches(of: /\n  ([a-z]+)\s\s/).map(\.1)
+        #expect(commands.count == 10 && commands.allSatisfy { all.contains("\n  \($0) ") })
+        #expect(
+            try await BuiltTool.tern(["help", "faults"]).output.contains("\n  tern slow-disk ")
+        )
+    }
+
     @Test func `of ternd fits 80 columns and has an example`() async throws {
         let help = try await BuiltTool.run(BuiltTool.path("ternd"), ["--help"]).output
         self.expectFit(help, of: "ternd")
@@ -50,7 +63,7 @@ import Testing
             "full-disk": ["--file"], "failed-sync": ["--file"],
         ]
         let common: Set<Substring> = [
-            "--for", "--seed", "--yes", "--cluster", "--output", "--version", "--help",
+            "--for", "--seed", "--yes", "--cluster", "--output", "--verbose", "--version", "--help",
         ]
         let listed = help.matches(of: /\n  (?:-\w, )?(--[a-z-]+)/).map(\.1)
         #expect(Set(listed).subtracting(common) == own[verb] ?? [], "\(verb)")

@@ -5,7 +5,7 @@ import Testing
 @Suite struct `tern, used wrongly` {
     @Test(arguments: [
         (["rnu", "demo"], "unknown command \"rnu\"; did you mean \"run\"?"),
-        (["zzzzzz"], "unknown command \"zzzzzz\"; see tern --help"),
+        (["zzzzzz"], "unknown command \"zzzzzz\"; see tern help all"),
         (["up", "--timeout", "0"], "--timeout must be at least 1 second"),
         (["logs", "--tail=-1"], "--tail must not be negative"),
         (["check", "nowhere.jsonl"], "tern: there is no file nowhere.jsonl"),
@@ -61,7 +61,7 @@ import Testing
     }
 
     @Test func `has a command for every kind of fault`() async throws {
-        let help = try await BuiltTool.tern(["--help"]).output
+        let help = try await BuiltTool.tern(["help", "all"]).output
         let kinds = [
             "kill", "stop", "pause", "restart", "cut", "isolate", "split", "bridge", "ring",
             "blackhole", "slow", "throttle", "reset",

@@ -66,6 +66,7 @@ extension FaultKind {
         operands: .members,
         traits: [.interruptsWrites, .cutsPower],
         buttons: [.cluster("Power loss", "@all"), .member("Power loss", if: .running)],
+        result: "lost power",
         example: "@all --for 2s",
         summary: "Kill members and discard the data that they have not synced.",
         details: "The members stay down as after tern kill. \(Self.needsWrites)"

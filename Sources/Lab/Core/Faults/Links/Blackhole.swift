@@ -10,6 +10,7 @@ extension FaultKind {
         "blackhole",
         operands: .members,
         buttons: [.member("Blackhole")],
+        result: "cut off from members and clients",
         example: "n1 --for 10s",
         summary: "Drop all traffic to and from members, including client traffic.",
         details: """

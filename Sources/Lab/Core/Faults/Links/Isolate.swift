@@ -20,6 +20,7 @@ extension FaultKind {
             .cluster("Isolate the leader", "@leader", if: .twoMembers, .hasLeader),
             .member("Isolate", if: .twoMembers),
         ],
+        result: "isolated from the other members",
         example: "@leader --for 5s",
         summary: "Partition members from their peers; clients can still connect.",
         details: """

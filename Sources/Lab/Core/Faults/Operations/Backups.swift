@@ -13,8 +13,8 @@ extension FaultKind {
         summary: "Save a snapshot of the leader's data to a file."
     ) { words throws(FaultSyntaxError) in
         Fault(.backup, .backup(file: try words.word("a file")))
-    } draw: { _ in
-        Fault(.backup, .backup(file: nemesisBackup))
+    } draw: { drawing in
+        drawing.roster.isOnOneRelease ? Fault(.backup, .backup(file: nemesisBackup)) : nil
     }
 
     public static let restore: FaultKind = FaultKind(
@@ -54,7 +54,9 @@ extension FaultKind {
         }
         return Fault(.restore, .restore(file: try words.word("a file"), bump: bump))
     } draw: { drawing in
-        guard drawing.roster.backups.contains(nemesisBackup) else { return nil }
+        guard drawing.roster.backups.contains(nemesisBackup), drawing.roster.isOnOneRelease else {
+            return nil
+        }
         return Fault(.restore, .restore(file: nemesisBackup, bump: drawing.flip ? 1_000_000 : 0))
     }
 }

@@ -22,6 +22,7 @@ public enum ClusterOperation: Hashable, Sendable {
     case rotateCertificates([Target])
     case oldDisk(Target)
     case forceNewCluster(Target)
+    case updateMember(Target)
 }
 
 extension Fault {
@@ -98,6 +99,7 @@ struct OperationFault: FaultClass {
     static let kinds: [FaultKind] = [
         .add, .promote, .remove, .replace, .upgrade, .moveLeader, .compact, .defrag, .backup,
         .restore, .corrupt, .downgrade, .rotateCertificate, .oldDisk, .forceNewCluster,
+        .updateMember,
     ]
 
     var operation: ClusterOperation
@@ -108,7 +110,8 @@ struct OperationFault: FaultClass {
             switch self.operation {
             case .promote(let target), .remove(let target), .replace(let target),
                 .moveLeader(let target),
-                .corrupt(let target, _), .oldDisk(let target), .forceNewCluster(let target):
+                .corrupt(let target, _), .oldDisk(let target), .forceNewCluster(let target),
+                .updateMember(let target):
                 [target]
             case .upgrade(let targets, _, _), .defrag(let targets),
                 .rotateCertificates(let targets):
@@ -126,6 +129,7 @@ struct OperationFault: FaultClass {
                 case .moveLeader: .moveLeader(first)
                 case .corrupt(_, let file): .corrupt(first, file)
                 case .oldDisk: .oldDisk(first)
+                case .updateMember: .updateMember(first)
                 case .forceNewCluster: .forceNewCluster(first)
                 case .upgrade(_, let store, let binary):
                     .upgrade(newValue, store: store, binary: binary)
@@ -152,7 +156,7 @@ struct OperationFault: FaultClass {
         case .restore(let file, let bump):
             [file] + (bump > 0 ? ["--bump-revision", "\(bump)", "--mark-compacted"] : [])
         case .promote, .remove, .replace, .moveLeader, .defrag, .rotateCertificates, .oldDisk,
-            .forceNewCluster:
+            .forceNewCluster, .updateMember:
             []
         }
     }
@@ -161,7 +165,7 @@ struct OperationFault: FaultClass {
         let change: [Capability] = [.changes(mustBeScheduled: true), .store(.leader)]
         return switch self.operation {
         case .add, .remove, .replace: change + [.ownUnits, .store(.membership)]
-        case .promote: change + [.store(.membership)]
+        case .promote, .updateMember: change + [.store(.membership)]
         case .rotateCertificates: [.ownCertificates, .ownProcesses]
         case .forceNewCluster: change + [.ownProcesses, .builtInStore]
         case .upgrade, .downgrade: change + [.ownUnits, .builtInStore]
@@ -202,7 +206,7 @@ struct OperationFault: FaultClass {
         case .moveLeader where members.count > 1:
             let followers = members.filter { $0 != resolver.leader }
             return FaultAction(members: [followers[resolver.random.below(followers.count)]])
-        case .promote, .remove, .replace:
+        case .promote, .remove, .replace, .updateMember:
             guard members.count > 1 else { return FaultAction(members: members) }
             throw UnfitFault(
                 "\(self.targets.words) matches \(members.joined(separator: ", ")), but membership changes"

@@ -19,8 +19,18 @@ extension FaultKind {
         let operation = ClusterOperation.upgrade(try words.targets(), store: store, binary: binary)
         return Fault(.upgrade, operation, isForced: isForced)
     } draw: { drawing in
-        guard drawing.roster.hasSpareVote else { return nil }
-        return Fault(.upgrade, .upgrade([.member(drawing.members[0])], store: "tern", binary: nil))
+        let roster = drawing.roster
+        guard let versions = roster.versions else {
+            let victim = Target.member(drawing.members[0])
+            return roster.hasSpareVote
+                ? Fault(.upgrade, .upgrade([victim], store: "tern", binary: nil)) : nil
+        }
+        let members = drawing.flip ? roster.members : [drawing.members[0]]
+        let allowed = versions.successors(of: members)
+        let others = allowed.filter { versions.differs($0, from: members) }
+        return drawing.one(of: others.isEmpty ? allowed : others).map {
+            roster.upgrade(members, to: $0)
+        }
     }
 
     public static let downgrade: FaultKind = FaultKind(
@@ -40,7 +50,18 @@ extension FaultKind {
         let (store, binary) = try words.store()
         return Fault(.downgrade, .downgrade(store: store, binary: binary), isForced: isForced)
     } draw: { drawing in
-        drawing.roster.isDowngraded ? nil : Fault(.downgrade, .downgrade(store: nil, binary: nil))
+        let roster = drawing.roster
+        guard let versions = roster.versions else {
+            return roster.isDowngraded
+                ? nil : Fault(.downgrade, .downgrade(store: nil, binary: nil))
+        }
+        return drawing.one(of: versions.predecessors).map {
+            Fault(
+                .downgrade,
+                .downgrade(store: $0.store, binary: $0.binary),
+                isForced: !roster.hasSpareVote
+            )
+        }
     }
 
     public static let moveLeader: FaultKind = FaultKind(

@@ -49,6 +49,20 @@ extension FaultKind {
         drawing.roster.learners.first.map { Fault(.promote, .promote(.member($0))) }
     }
 
+    public static let updateMember: FaultKind = FaultKind(
+        "update-member",
+        operands: .member,
+        buttons: [.member("Update the peer URL")],
+        example: "n2",
+        summary: "Register a member's peer URL again.",
+        details:
+            "The lab sends etcd's member update with the same URL, and checks that nothing else has changed."
+    ) { words throws(FaultSyntaxError) in
+        Fault(.updateMember, .updateMember(try words.target()))
+    } draw: { drawing in
+        Fault(.updateMember, .updateMember(.member(drawing.members[0])))
+    }
+
     public static let remove: FaultKind = FaultKind(
         "remove",
         operands: .member,

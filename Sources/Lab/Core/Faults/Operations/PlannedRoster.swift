@@ -10,8 +10,11 @@ public struct PlannedRoster: Hashable, Sendable {
     public private(set) var backups: Set<String> = []
     private(set) var isDowngraded = false
     let initialCount: Int
+    /// Nil unless the releases are known.
+    private(set) var versions: PlannedVersions?
 
-    public init(members: [String]) {
+    public init(members: [String], releases: [PlannedRelease] = []) {
+        self.versions = PlannedVersions(releases, members: members)
         self.members = members
         self.names = members
         self.initialCount = members.count
@@ -23,10 +26,33 @@ public struct PlannedRoster: Hashable, Sendable {
     /// Whether the quorum survives the loss of one voter.
     var hasSpareVote: Bool { self.members.count - self.learners.count > 2 }
 
+    /// Whether all members run one release, without which some could not join a new cluster.
+    var isOnOneRelease: Bool { self.versions?.isMixed != true }
+
+    /// The upgrade of all members to the newest other release that they can run; nil if there is none.
+    public var rollingUpgrade: Fault? {
+        guard let versions = self.versions else { return nil }
+        let others = versions.successors(of: self.members).filter {
+            versions.differs($0, from: self.members)
+        }
+        return others.max { $0.minor < $1.minor }.map { self.upgrade(self.members, to: $0) }
+    }
+
+    /// With fewer than three voters, an upgrade interrupts the service.
+    func upgrade(_ members: [String], to release: PlannedRelease) -> Fault {
+        Fault(
+            .upgrade,
+            .upgrade(members.map(Target.member), store: release.store, binary: release.binary),
+            isForced: !self.hasSpareVote
+        )
+    }
+
     /// Takes the effect of a fault into account.
     ///
     /// The removal of a role such as `@leader` is ignored, since its member is not known yet.
     public mutating func apply(_ fault: Fault) {
+        let (named, first) = (fault.naming(addedMember: self.nextName), self.members.first)
+        self.versions?.apply(named, first: first)
         switch fault.operation {
         case .add(let name, let isLearner):
             let name = name ?? self.nextName
@@ -39,7 +65,10 @@ public struct PlannedRoster: Hashable, Sendable {
             self.learners.removeAll { $0 == name }
         case .backup(let file): self.backups.insert(file)
         case .restore, .forceNewCluster: self.learners = []
-        case .downgrade: self.isDowngraded = true
+        case .downgrade:
+            self.isDowngraded = true
+            // An older release cannot read the backup of a newer one.
+            if self.versions != nil { self.backups = [] }
         default: break
         }
     }

@@ -39,7 +39,8 @@ extension FaultKind {
         let isForced = words.flag("--force")
         return Fault(.forceNewCluster, .forceNewCluster(try words.target()), isForced: isForced)
     } draw: { drawing in
-        drawing.members.first { !drawing.roster.learners.contains($0) }.map {
+        guard drawing.roster.isOnOneRelease else { return nil }
+        return drawing.members.first { !drawing.roster.learners.contains($0) }.map {
             Fault(.forceNewCluster, .forceNewCluster(.member($0)))
         }
     }

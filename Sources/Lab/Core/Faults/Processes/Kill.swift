@@ -21,6 +21,7 @@ extension FaultKind {
         buttons: [
             .cluster("Kill the leader", "@leader", if: .hasLeader), .member("Kill", if: .running),
         ],
+        result: "killed",
         example: "@leader --for 5s",
         summary: "Send a signal to member processes (default: SIGKILL).",
         details: """

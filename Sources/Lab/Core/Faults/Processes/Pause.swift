@@ -11,6 +11,7 @@ extension FaultKind {
         options: [.point],
         traits: [.freezes, .stalls],
         buttons: [.member("Pause", if: .awake)],
+        result: "paused",
         example: "@leader --for 2s",
         summary: "Suspend member processes without terminating them."
     ) { words throws(FaultSyntaxError) in

@@ -41,6 +41,10 @@ public struct Nemesis: Codable, Hashable, Sendable {
     public var avoidsLeader: Bool?
     /// The services whose links cannot be cut.
     public var dependencies: [String]?
+    /// The releases for upgrades and downgrades; the members start on the first.
+    public var releases: [PlannedRelease]?
+    /// The probability that a fault hits the member of the previous one.
+    public var affinity: Double?
 
     public init(
         choices: [Choice],
@@ -62,6 +66,17 @@ public struct Nemesis: Codable, Hashable, Sendable {
         var drawing = NemesisDrawing(nemesis: self, members: members, seed: seed)
         return FaultSchedule(drawing.steps(length: length))
     }
+
+    /// An operation that makes a kind possible on these members, such as `backup` for `restore`.
+    ///
+    /// Nil if the kind needs none, or if none helps.
+    package func prerequisite(of kind: FaultKind, members: [String]) -> FaultKind? {
+        let start = NemesisDrawing(nemesis: self, members: members, seed: 0)
+        guard start.after(kind).isEmpty else { return nil }
+        return FaultKind.operations.first { other in
+            start.after(other).contains { !$0.after(kind).isEmpty }
+        }
+    }
 }
 
 private struct NemesisDrawing {
@@ -76,10 +91,12 @@ private struct NemesisDrawing {
     private var mayBeLate = false
     var random: SeededRandom
     private var active: [Active] = []
+    /// The member that the previous fault named.
+    private var lastMember: String?
 
     init(nemesis: Nemesis, members: [String], seed: UInt64) {
         self.nemesis = nemesis
-        self.roster = PlannedRoster(members: members)
+        self.roster = PlannedRoster(members: members, releases: nemesis.releases ?? [])
         self.random = SeededRandom(seed: seed)
     }
 
@@ -96,6 +113,17 @@ private struct NemesisDrawing {
             now += max(1_000_000, self.draw(from: self.nemesis.interval))
         }
         return steps
+    }
+
+    /// The states after some draws of a kind; empty if the members do not allow it.
+    func after(_ kind: FaultKind) -> [NemesisDrawing] {
+        (UInt64(0)..<8).compactMap { seed in
+            var next = self
+            next.random = SeededRandom(seed: seed)
+            guard let fault = next.fault(kind) else { return nil }
+            next.roster.apply(fault)
+            return next
+        }
     }
 
     /// The compaction without which a fault would not reach its crash point.
@@ -157,6 +185,7 @@ private struct NemesisDrawing {
             self.mayBeLate || fault.runsToCompletion || fault.has(.fillsQuota)
             || fault.process?.point != nil
         self.roster.apply(fault)
+        self.lastMember = fault.addedMember ?? fault.namedMembers.first ?? self.lastMember
         var step = ScheduledFault(
             at: now,
             fault: fault,
@@ -189,8 +218,14 @@ private struct NemesisDrawing {
 
     /// Nil for a fault that this many members do not allow.
     private mutating func fault(_ kind: FaultKind) -> Fault? {
-        let shuffled = self.shuffledMembers()
-        let aimsAtLeader = self.random.chance(0.5) && self.nemesis.avoidsLeader != true
+        var shuffled = self.shuffledMembers()
+        var aimsAtLeader = self.random.chance(0.5) && self.nemesis.avoidsLeader != true
+        if let affinity = self.nemesis.affinity, self.random.chance(affinity),
+            let index = shuffled.firstIndex(where: { $0 == self.lastMember })
+        {
+            shuffled.swapAt(0, index)
+            aimsAtLeader = false
+        }
         let flip = self.random.chance(0.5)
         let measure = self.random.below(20) * 10 + 10
         guard let first = shuffled.first else { return nil }
@@ -227,6 +262,10 @@ struct FaultDrawing {
     let measure: Int
     /// For what only one kind needs.
     var random: SeededRandom
+
+    mutating func one<Value>(of values: [Value]) -> Value? {
+        values.isEmpty ? nil : values[self.random.below(values.count)]
+    }
 
     var pair: (Target, Target)? {
         self.members.count > 1 ? (.member(self.members[0]), .member(self.members[1])) : nil

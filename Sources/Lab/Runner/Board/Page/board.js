@@ -99,15 +99,28 @@ const showFaults = (faults) => {
     });
 };
 
+// After a change of leader, `newLeader` reads like "135 ms (n2, term 3)".
+const showFailover = (faults) => {
+  const fault = faults.findLast(({ newLeader }) => /, term \d+\)$/.test(newLeader));
+  showTile("failover", {
+    tone: "",
+    title: `Last failover: ${fault?.newLeader.split(" (")[0].replaceAll(" ", "\u00a0") ?? "none"}`,
+    detail: fault ? `after #${fault.id} ${fault.title}` : "from a fault to a new leader",
+  });
+};
+
 // The only markup that the page takes. The report's code has escaped all outside text in it.
 const markup = (html) => Object.assign(element("template"), { innerHTML: html }).content;
 
 const showPicture = (next) => {
   const timeline = markup(next.timeline), data = JSON.parse(next.data);
+  const drawing = timeline.querySelector("#timeline-chart > svg");
+  // The style sheet may limit the height; the time axis keeps its width.
+  drawing.setAttribute("preserveAspectRatio", "none");
   if (updateTimeline) {
     for (const note of byId("picture").querySelectorAll(".note")) note.remove();
     byId("picture").querySelector(".key").replaceWith(...timeline.querySelectorAll(".key, .note"));
-    updateTimeline(timeline.querySelector("#timeline-chart > svg"), data);
+    updateTimeline(drawing, data);
   } else {
     byId("picture").append(timeline);
     updateTimeline = showTimeline(byId("timeline-chart"), data, VIEW);
@@ -118,6 +131,7 @@ const showPicture = (next) => {
     restyleLines();
   }
   showFaults(next.faults);
+  showFailover(next.faults);
   if (next.results !== picture.results) byId("results").replaceChildren(markup(next.results));
   picture = next;
 };

@@ -4,10 +4,6 @@ import { byId, colourOf, element } from "./dom.js";
 const ROWS_MAX = 400;
 // Lines about elections have a limit of their own, so that warnings do not push them out.
 const KEPT_MAX = 2000;
-const ELECTION = new RegExp([
-  "became (leader|follower|candidate|pre-candidate)", "(elected|lost|changed) leader", "election(?![ -]t)", "vote\\b",
-  "Msg(Pre)?Vote", "MsgTimeoutNow", "step(ped|ping)? down", "higher term", "leadership",
-].join("|"));
 const TIME = /^(?:raft)?(\d{4})[-/](\d\d)[-/](\d\d)[ T](\d\d:\d\d:\d\d(?:\.\d+)?)(Z|[+-]\d\d:?\d\d)?\s*/;
 const UNSHOWN_FIELDS = ["level", "ts", "msg", "caller", "logger", "local-member-id", "local-member-name"];
 
@@ -25,7 +21,7 @@ const parseFields = (text) => {
   }
 };
 
-const parse = ({ member, text, arrived }) => {
+const parse = ({ member, text, arrived, isElection }) => {
   const fields = parseFields(text), stamp = TIME.exec(fields ? fields.ts : text);
   const message = fields ? fields.msg : text.slice(stamp?.[0].length ?? 0);
   const detail = Object.entries(fields ?? {})
@@ -34,7 +30,7 @@ const parse = ({ member, text, arrived }) => {
   const time = (stamp && Date.parse(`${stamp.slice(1, 4).join("-")}T${stamp[4]}${stamp[5] ?? ""}`)) || arrived;
   // etcd 3.4 logs Raft's lines in whole seconds.
   const isCoarse = stamp && !stamp[4].includes(".") && arrived - time < 1500;
-  return { member, message, detail, time: isCoarse ? arrived : time, isElection: !member || ELECTION.test(message) };
+  return { member, message, detail, time: isCoarse ? arrived : time, isElection };
 };
 
 // ternd writes `n2 (8e9e05c52164694d)`, which needs no second name.

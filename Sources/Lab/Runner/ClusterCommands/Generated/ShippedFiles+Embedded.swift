@@ -72,6 +72,7 @@ systemd:
 #     tern run app-failover -- python3 examples/election/fenced.py
 apiVersion: tern/v1
 kind: Experiment
+description: Your program elects one holder while it is paused, cut off and killed.
 cluster: three
 rate: 50
 clients: 3
@@ -99,6 +100,7 @@ expectations:
 #     tern run app-recovery --ready watching -- python3 examples/recovery/service.py
 apiVersion: tern/v1
 kind: Experiment
+description: Your program recovers from the events that break clients.
 cluster: three
 rate: 50
 clients: 3
@@ -124,6 +126,7 @@ expectations:
 #     tern run assess --cluster prod.yaml --data backup.db
 apiVersion: tern/v1
 kind: Experiment
+description: Answers and advice for a copy of your cluster.
 cluster: three
 workload:
   kind: register
@@ -143,6 +146,7 @@ schedule: assessment
 #     tern run catch-up
 apiVersion: tern/v1
 kind: Experiment
+description: Watches on members that fall behind and catch up.
 cluster: short-log
 workload:
   kind: watch
@@ -171,6 +175,7 @@ expectations:
 #     tern run clocks
 apiVersion: tern/v1
 kind: Experiment
+description: Leases while clocks jump and drift.
 cluster: three
 workload:
   kind: lease
@@ -222,6 +227,7 @@ schedule:
 #     tern run control-plane --vary store=etcd,tern
 apiVersion: tern/v1
 kind: Experiment
+description: The Kubernetes API while the etcd leader is isolated.
 cluster: control-plane
 workload: {kind: api}
 rate: 16
@@ -241,6 +247,7 @@ schedule:
 #     tern run corrupt
 apiVersion: tern/v1
 kind: Experiment
+description: Damaged files on one member at a time.
 cluster: short-log
 workload:
   kind: register
@@ -265,6 +272,7 @@ expectations:
 #     tern run crash-points
 apiVersion: tern/v1
 kind: Experiment
+description: Kills in the middle of writes, compactions and snapshots.
 cluster: three
 flags:
   snapshot-count: [50, 200]
@@ -297,6 +305,7 @@ expectations:
 #     tern run demo
 apiVersion: tern/v1
 kind: Experiment
+description: A kill, a cut link, a partition and a pause.
 cluster: three
 workload:
   kind: register
@@ -324,6 +333,7 @@ expectations:
 #     tern run disaster
 apiVersion: tern/v1
 kind: Experiment
+description: Two restores from a backup.
 cluster: three
 workload:
   kind: watch
@@ -353,6 +363,7 @@ expectations:
 #     tern run disks
 apiVersion: tern/v1
 kind: Experiment
+description: Slow, full and failing disks.
 cluster: three
 workload:
   kind: register
@@ -377,6 +388,7 @@ expectations:
 #     tern run everything
 apiVersion: tern/v1
 kind: Experiment
+description: A broad mix of faults and cluster operations.
 cluster: netns
 flags:
   snapshot-count: [50, 500, 10000]
@@ -412,6 +424,7 @@ expectations:
 #     tern run failover --repeat 20
 apiVersion: tern/v1
 kind: Experiment
+description: Failover times after five ways to lose the leader.
 cluster: three
 workload:
   kind: register
@@ -437,6 +450,7 @@ expectations:
 #     tern run incidents
 apiVersion: tern/v1
 kind: Experiment
+description: Four common incidents and their recoveries.
 cluster: secure
 flags: {quota-backend-bytes: 16000000}
 workload: {kind: kubernetes}
@@ -460,6 +474,7 @@ schedule:
 #     tern run kill-heavy --seed 1
 apiVersion: tern/v1
 kind: Experiment
+description: About one kill a second, for five minutes.
 cluster: three
 workload:
   kind: register
@@ -486,6 +501,7 @@ expectations:
 #     tern run kills-partitions-pauses-five --seed 1
 apiVersion: tern/v1
 kind: Experiment
+description: Overlapping faults on five members.
 cluster: five
 workload:
   kind: register
@@ -514,6 +530,7 @@ expectations:
 #     tern run kills-partitions-pauses --seed 1
 apiVersion: tern/v1
 kind: Experiment
+description: Five minutes of overlapping faults.
 cluster: three
 workload:
   kind: register
@@ -542,6 +559,7 @@ expectations:
 #     tern run kubernetes
 apiVersion: tern/v1
 kind: Experiment
+description: kube-apiserver's requests under faults.
 cluster: three
 workload:
   kind: kubernetes
@@ -570,6 +588,7 @@ expectations:
 #     tern run lease
 apiVersion: tern/v1
 kind: Experiment
+description: Short leases under kills and partitions.
 cluster: three
 workload:
   kind: lease
@@ -598,6 +617,7 @@ expectations:
 #     tern run lock
 apiVersion: tern/v1
 kind: Experiment
+description: Locks and elections under faults.
 cluster: three
 workload:
   kind: lock
@@ -626,6 +646,7 @@ expectations:
 #     tern run long-pauses
 apiVersion: tern/v1
 kind: Experiment
+description: Long pauses, after which a read may be stale.
 cluster: three
 workload:
   kind: register
@@ -652,6 +673,7 @@ expectations:
 #     tern run lossy
 apiVersion: tern/v1
 kind: Experiment
+description: Links that lose packets.
 cluster: netns
 workload:
   kind: register
@@ -675,6 +697,7 @@ expectations:
 #     tern run maintenance
 apiVersion: tern/v1
 kind: Experiment
+description: Compaction, defragmentation and backups under faults.
 cluster: three
 workload:
   kind: watch
@@ -700,6 +723,7 @@ expectations:
 #     tern run membership
 apiVersion: tern/v1
 kind: Experiment
+description: Members join and leave under faults.
 cluster: three
 workload:
   kind: register
@@ -731,6 +755,7 @@ expectations:
 #     tern run mixed
 apiVersion: tern/v1
 kind: Experiment
+description: etcd and ternd in one cluster.
 cluster: mixed
 workload:
   kind: register
@@ -762,6 +787,7 @@ expectations:
 #     tern run power
 apiVersion: tern/v1
 kind: Experiment
+description: Power losses of one member and of all.
 cluster: three
 workload:
   kind: register
@@ -787,6 +813,7 @@ expectations:
 #     tern run quick
 apiVersion: tern/v1
 kind: Experiment
+description: The leader is killed, and the next one is isolated.
 cluster: three
 workload:
   kind: register
@@ -813,6 +840,7 @@ expectations:
 #     tern run serializable-minority
 apiVersion: tern/v1
 kind: Experiment
+description: Stale reads on purpose, to show a violation.
 cluster: three
 workload:
   kind: register
@@ -836,6 +864,7 @@ expectations:
 #     tern run snapshots
 apiVersion: tern/v1
 kind: Experiment
+description: Members that can catch up only by snapshot.
 cluster: short-log
 workload:
   kind: watch
@@ -865,6 +894,7 @@ expectations:
 #     tern run stalls
 apiVersion: tern/v1
 kind: Experiment
+description: Leases while disks hang and members pause.
 cluster: three
 workload:
   kind: lease
@@ -900,6 +930,7 @@ expectations:
 #     weights: {txn-compacted: 0, txn-future: 0, txn-past: 0}
 apiVersion: tern/v1
 kind: Experiment
+description: Nested transactions and reads of past revisions.
 cluster: three
 workload:
   kind: transactions
@@ -925,6 +956,7 @@ expectations:
 #     tern run upgrade
 apiVersion: tern/v1
 kind: Experiment
+description: A rolling upgrade to ternd under faults.
 cluster: three
 workload:
   kind: register
@@ -952,6 +984,7 @@ expectations:
 #     tern run users --store tern
 apiVersion: tern/v1
 kind: Experiment
+description: Permissions that change under faults.
 cluster: secure
 workload:
   kind: users
@@ -980,6 +1013,7 @@ expectations:
 #     tern run watch
 apiVersion: tern/v1
 kind: Experiment
+description: Watches under kills and partitions.
 cluster: three
 workload:
   kind: watch

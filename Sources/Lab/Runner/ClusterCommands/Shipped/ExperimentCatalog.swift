@@ -11,6 +11,8 @@ package enum ExperimentCatalog {
         package var exitCode: Int32 { 64 }
     }
 
+    package static var names: [String] { ShippedFiles.names(in: Self.subdirectory) }
+
     /// The path of what the user named: a file, or an experiment of the catalogue.
     package static func path(of argument: String) throws(NotFound) -> String {
         if Files.isFile(argument), ShippedFiles.isPath(argument) { return argument }
@@ -34,7 +36,7 @@ package enum ExperimentCatalog {
                     + " it"
             )
         }
-        let names = ShippedFiles.names(in: Self.subdirectory)
+        let names = Self.names
         guard !names.isEmpty else {
             throw NotFound(
                 description: "there is no experiment \"\(argument)\": the shipped ones cannot be"

@@ -24,6 +24,8 @@ package struct Experiment: Sendable, Hashable {
     package var clientTimeout: Int64?
     /// Whether the canary's requests go beside the workload's.
     package var hasCanary = true
+    /// Whether the lab also checks the guarantees that operators rely on, which changes no verdict.
+    package var isAudited = false
     /// Whether each step waits until the cluster has recovered from the one before it.
     package var isSequential = false
     package var workload = WorkloadOptions()
@@ -71,6 +73,9 @@ package struct Experiment: Sendable, Hashable {
     }
 
     package var timeout: Duration { .nanoseconds(self.clientTimeout ?? 1_000_000_000) }
+
+    /// Whether it is an assessment, or has at least two minutes of load.
+    package var isLong: Bool { self.disturbance == .assessment || self.duration >= 120_000_000_000 }
 
     package var nemesis: Nemesis? {
         if case .nemesis(let nemesis) = self.disturbance { nemesis } else { nil }

@@ -139,6 +139,13 @@ package enum ExperimentDescription {
             write: { $0.hasCanary ? nil : .boolean(false) }
         )
         keys.add(
+            "audit",
+            .boolean,
+            "Whether the lab also checks member lists, alarms, health, versions and permissions, as tern explore does. The results change no verdict. Default: false.",
+            read: { $0.isAudited = $1.boolean ?? false },
+            write: { $0.isAudited ? .boolean(true) : nil }
+        )
+        keys.add(
             "clientPinning",
             .either([
                 .choice([Self.roundRobin]),
@@ -303,7 +310,10 @@ package enum ExperimentDescription {
                     WorkloadOptions.Weight($0.key, $0.value.integer ?? 0)
                 }
             },
-            write: { .object($0.resolvedWeights.map { ($0.action, JSONText.integer($0.weight)) }) }
+            write: {
+                $0.weights.isEmpty
+                    ? nil : .object($0.weights.map { ($0.action, JSONText.integer($0.weight)) })
+            }
         )
         keys.add(
             "pageSize",

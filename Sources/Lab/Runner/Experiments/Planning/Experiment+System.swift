@@ -4,7 +4,10 @@ import Workloads
 
 extension Experiment {
     /// Fits the workload to a system, or refuses one that needs a system or a store.
+    ///
+    /// It also fills in the default weights, which differ between the two.
     mutating func adapt(to system: ReplicatedSystem?) throws(UnfitExperiment) {
+        defer { self.workload.weights = self.workload.resolvedWeights }
         guard let system else {
             guard self.workload.kind == .set else { return }
             throw UnfitExperiment(

@@ -58,6 +58,7 @@ extension ProcessLauncher {
             return .unreachable(member.name, "its role command hangs", isRefused: false)
         }
         var observation = MemberObservation(member: member.name, isReachable: true)
+        observation.process = child.pid
         observation.role = output?.split(whereSeparator: \.isWhitespace).first.map {
             String($0.prefix(20).filter { $0.isLetter || $0.isNumber || "-_".contains($0) })
         }

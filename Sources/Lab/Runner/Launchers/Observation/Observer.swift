@@ -29,6 +29,8 @@ package struct MemberObservation: Codable, Hashable, Sendable {
     package var alarms: [String]?
     /// The output of the role command of a system's member.
     package var role: String?
+    /// The process of a system's member, which reveals a restart between two polls.
+    var process: Int32?
 
     package static func unreachable(
         _ member: String,
@@ -266,7 +268,10 @@ package final class Observer: Sendable {
                 observation.memberID = state.observations[observation.member]?.memberID ?? 0
                 observation.clusterID = state.observations[observation.member]?.clusterID
             }
-            state.observations[observation.member] = observation
+            let previous = state.observations.updateValue(observation, forKey: observation.member)
+            if let old = previous?.process, let new = observation.process, old != new {
+                state.roles?.take(.down, from: observation.member)
+            }
             if state.stopping.contains(observation.member) { observation.isRefused = false }
             let census = self.census(of: state)
             var news = [observation]

@@ -17,8 +17,11 @@ struct EventTable {
 
     var section: Section? {
         let assessment = self.report.assessment
+        // The lab sees neither the catch-up of a system nor the event that lost a write.
+        let isOfSystem = self.report.history.isOfSystem
+        let columns = isOfSystem ? 3 : 5
         let rows = self.report.outages.map { row in
-            [self.name(row)] + self.cells(row).map { Cell($0) }
+            [self.name(row)] + self.cells(row).prefix(columns - 1).map { Cell($0) }
         }
         let notRun = assessment.notRun.map { event in
             let title = assessment.steps.first { $0.fault == event.step }?.title
@@ -28,13 +31,16 @@ struct EventTable {
             ]
         }
         let heads = ["Event", "Clients saw", "New leader", "Full redundancy", "Writes lost"]
-        let caption = [self.report.timesNote, Self.caption].compactMap(\.self).joined(
-            separator: " "
-        )
+        let caption = [self.report.timesNote, isOfSystem ? nil : Self.caption].compactMap(\.self)
+            .joined(
+                separator: " "
+            )
         return Section(
             "events",
             "Events",
-            .table(Table(heads: heads, rows: rows, pageRowsMax: Self.rowsMax)),
+            .table(
+                Table(heads: Array(heads.prefix(columns)), rows: rows, pageRowsMax: Self.rowsMax)
+            ),
             .table(Table(heads: ["Event", "Reason"], rows: notRun)),
             .caption(caption)
         )
@@ -159,12 +165,16 @@ struct EventTable {
 extension RunReport {
     /// The limit of the report's times; nil for a history that no run on real processes recorded.
     package var timesNote: String? {
+        self.timesOrigin.map {
+            [$0, self.resolutionNote].compactMap(\.self).joined(separator: " ")
+        }
+    }
+
+    package var timesOrigin: String? {
         guard self.timeline.start(of: .setup) != nil else { return nil }
-        let origin =
-            self.history.isOfExistingCluster || self.details.links == "hosts"
+        return self.history.isOfExistingCluster || self.details.links == "hosts"
             ? "The times are those of this cluster's machines under this load."
             : "The times are those of this machine, and will differ in production."
-        return [origin, self.resolutionNote].compactMap(\.self).joined(separator: " ")
     }
 
     /// Nil for a run without writes.

@@ -51,7 +51,7 @@ extension OutageWords {
                 "An outage is a period in which clients waited and no write, or no linearizable read, was "
                 + "acknowledged. Each outage and election belongs to one fault at most, and a row shows its longest. "
                 + "Time without a quorum counts against no limit. Recovery is the time from the end of the fault "
-                + "until throughput is at least half of normal and every targeted member responds."
+                + "until writes are acknowledged and every affected member has answered a request."
                 + (hasCatchUps ? catchUp : ""),
             .table(Table(heads: heads, rows: rows)),
             .caption(self.report.outageNotes.joined(separator: " "))

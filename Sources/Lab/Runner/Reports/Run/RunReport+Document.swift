@@ -63,9 +63,12 @@ extension RunReport {
     }
 
     /// The tables and findings that the terminal prints below the verdict.
-    package var terminalSections: [Section] {
-        ([OutageWords(report: self).briefSection] + self.figureSections + [self.findingsSection])
-            .compactMap(\.self)
+    package func terminalSections(isBrief: Bool) -> [Section] {
+        // Failed requests are the subject of a run on Kubernetes.
+        let omitsFailures = isBrief && !self.judgement.course.isLoadOnAPI
+        return
+            ([OutageWords(report: self).briefSection] + self.figureSections + [self.findingsSection])
+            .compactMap(\.self).filter { !omitsFailures || $0.id != self.failures?.id }
     }
 
     private var findingsSection: Section? { Section("findings", "Findings", .list(self.findings)) }

@@ -56,7 +56,7 @@ extension RunReport {
             ]
         }
         if all.count > rows.count {
-            rows.append(["\(Figures.count(all.count - rows.count)) more in verdict.json", ""])
+            rows.append(["\(Figures.count(all.count - rows.count)) shorter ones", ""])
         }
         return Section(
             "other-outages",
@@ -67,7 +67,7 @@ extension RunReport {
         )
     }
 
-    private var failures: Section? {
+    var failures: Section? {
         let whole = self.judgement.course.failedRequests
         let members = whole.members.keys.filter { !$0.isEmpty }.sorted()
         let isAPI = self.judgement.course.isLoadOnAPI

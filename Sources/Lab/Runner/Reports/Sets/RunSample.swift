@@ -68,6 +68,8 @@ package struct RunSample: Sendable, Codable {
     package var failure: String?
     /// Whether it was stopped at its time limit.
     package var isOverdue: Bool?
+    /// Whether a search ignores its verdict, because a fault damaged the store by design.
+    package var isDamagedByDesign: Bool?
     package var reproduce = ""
     package var experiment = ""
     package var cluster = ""

@@ -15,6 +15,8 @@ package struct RunSet: Sendable, Codable {
     package var limits: [PercentileLimit] = []
     /// The kind of violation that a replay looks for.
     package var sought: String?
+    /// The assignment that selected the executable of a search, as the start of a command.
+    package var environment: String?
     /// The directory of the run that is replayed or shrunk.
     package var original: String?
     package var notes: [String] = []

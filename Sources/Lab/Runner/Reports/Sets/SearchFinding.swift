@@ -26,6 +26,11 @@ package struct SearchFinding: Sendable, Codable {
         self.directory = directory
     }
 
+    /// Whether the cluster only hung, which a slow machine can also cause.
+    package var isHang: Bool {
+        ["no-progress", "no-recovery", "unfinished-run"].contains(self.symptom)
+    }
+
     package var title: String {
         self.issueTitle.map { "like \(self.symptom): \($0)" } ?? self.symptom
     }

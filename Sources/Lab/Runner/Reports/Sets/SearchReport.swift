@@ -14,8 +14,12 @@ struct SearchReport: SetResult {
 
     /// A search tolerates one inconclusive run in ten, and a hang is a finding without a violation.
     var status: RunStatus {
-        let runs = self.set.runs
-        if runs.contains(where: { $0.verdict == .violated }) { return .violated }
+        let runs = self.set.runs.filter { $0.isDamagedByDesign != true }
+        if runs.contains(where: { $0.verdict == .violated })
+            || self.findings.contains(where: { !$0.isHang })
+        {
+            return .violated
+        }
         let isDecided =
             self.set.isComplete && runs.count { $0.verdict == .inconclusive } * 10 <= runs.count
         return isDecided && self.findings.isEmpty ? .holds : .inconclusive
@@ -27,20 +31,29 @@ struct SearchReport: SetResult {
             self.findings.isEmpty
             ? "The search has no finding."
             : "The search has \(Figures.quantity(self.findings.count, "distinct finding")), \(known) with the symptom of a known issue."
+        let damaged = self.set.runs.count { $0.isDamagedByDesign == true }
+        let ignored =
+            "\(Figures.quantity(damaged, "run")) failed only after the lab had corrupted etcd's files, which is no finding."
         return [found] + (self.set.planned > self.set.runs.count ? ["It is unfinished."] : []) + [
             self.set.tally
-        ]
+        ] + (damaged == 0 ? [] : [ignored])
     }
 
     var table: [String] { [] }
     var paragraphs: [String] { self.set.notes }
 
-    var remarks: [String] {
-        let undecided = self.set.runs.filter { $0.verdict == .inconclusive }.prefix(5).map {
-            ($0.directory.map { "\($0): " } ?? "") + $0.sentence
+    func remarks(in directory: String) -> [String] {
+        let undecided = self.set.runs.filter {
+            $0.verdict == .inconclusive && $0.isDamagedByDesign != true
+        }.prefix(5).map {
+            ($0.directory.map { "\(directory)/\($0): " } ?? "") + $0.sentence
         }
         return self.findings.flatMap {
-            [$0.title, "  \($0.sentence)", "  \($0.counts)", "  \($0.directory)"]
+            let replay = "tern replay \(directory)/\($0.directory)"
+            return [
+                $0.title, "  \($0.sentence)", "  \($0.counts)",
+                "  \(self.set.environment ?? "")\(replay)",
+            ]
         } + self.set.notes + undecided
     }
 
@@ -55,7 +68,7 @@ struct SearchReport: SetResult {
             Section(
                 "findings",
                 "Findings",
-                .table(Table(heads: ["Symptom", "First violation", "Runs", "Folder"], rows: rows))
+                .table(Table(heads: ["Symptom", "First occurrence", "Runs", "Folder"], rows: rows))
             )
         ]
     }

@@ -55,7 +55,7 @@ extension SetReport {
     }
 
     /// The text below the table: notes, differences, expectations and failed runs.
-    package var remarks: [String] {
+    package func remarks(in directory: String) -> [String] {
         let captions =
             (self.overviewRows.isEmpty ? [] : [self.overviewCaption])
             + (self.timedVariants.isEmpty ? [] : [Self.caption])

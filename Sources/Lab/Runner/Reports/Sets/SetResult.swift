@@ -10,8 +10,8 @@ package protocol SetResult: Sendable {
     var reasons: [String] { get }
     /// The lines of the tables for a terminal; empty if nothing was measured.
     var table: [String] { get }
-    /// The text below these tables.
-    var remarks: [String] { get }
+    /// The text below these tables; `directory` is the set's path, as a shell word.
+    func remarks(in directory: String) -> [String]
     /// The paragraphs of the page and of the summary that follow the verdict, and their sections.
     var paragraphs: [String] { get }
     var sections: [Section?] { get }

@@ -69,14 +69,20 @@ package struct Explorer: Sendable {
             planned: 1
         )
         set.findings = []
+        set.environment = self.space.environment
         if self.space.cluster != nil {
             set.notes = [
                 "Findings refer to your cluster file, and contain its flags and variables; check them before you share them."
             ]
         }
         self.printer.say(
-            "search \(self.directory.id): first seed \(self.limits.seeds.lowerBound), \(self.limits.jobs) at a time"
+            "search \(self.directory.id) on \(self.space.storeName): first seed \(self.limits.seeds.lowerBound), \(self.limits.jobs) at a time"
         )
+        if self.limits.shrinkTime > 0 || self.limits.replays > 0 {
+            self.printer.say(
+                "each finding then takes up to \(SpanText.print(self.limits.shrinkTime)) of shrinking and \(Figures.quantity(self.limits.replays, "replay"))"
+            )
+        }
         try await withThrowingTaskGroup(of: Result?.self) { group in
             var (started, hasGivenUp) = (0, false)
             func start() {
@@ -124,17 +130,19 @@ package struct Explorer: Sendable {
     }
 
     private func command(until last: UInt64) -> String {
-        ShellWord.line(
-            ["tern", "explore"] + self.space.arguments + [
-                "--seeds", "\(self.limits.seeds.lowerBound)..\(last)",
-            ]
-        )
+        (self.space.environment ?? "")
+            + ShellWord.line(
+                ["tern", "explore"] + self.space.arguments + [
+                    "--seeds", "\(self.limits.seeds.lowerBound)..\(last)",
+                ]
+            )
     }
 
     /// Nil if the task is cancelled.
     private func run(seed: UInt64, number: Int) async throws -> Result? {
         try Files.makeDirectories(self.directory.file("experiments"))
-        let file = try self.space.experiment(seed: seed).writeMovable(
+        let file = try self.space.writeExperiment(
+            seed: seed,
             to: self.directory.file("experiments/seed-\(seed).yaml")
         )
         var child = ChildRun(RunPlan.Options(argument: file), number: number, in: self.directory)
@@ -148,21 +156,25 @@ package struct Explorer: Sendable {
             )
         if sample.directory == nil { sample.sentence += " (seed \(seed))" }
         try FindingFolder.deleteData(ofRun: child.path)
-        return Result(
-            seed: seed,
-            child: child,
-            sample: sample,
-            symptoms: (try? Symptom.all(ofRun: child.path, sample)) ?? []
-        )
+        let judgement =
+            sample.directory == nil ? nil : try? RunFiles(path: child.path).report().judgement
+        let symptoms = Symptom.all(in: judgement, sample).filter { !$0.mayFollow }
+        if symptoms.isEmpty, sample.verdict != .holds, judgement?.course.damageByDesign != nil {
+            sample.isDamagedByDesign = true
+        }
+        return Result(seed: seed, child: child, sample: sample, symptoms: symptoms)
     }
 
     private func add(_ result: Result, to set: inout RunSet, at time: Int64) throws {
         var (sample, findings) = (result.sample, set.findings ?? [])
         (sample.faults, sample.samples, sample.remarks) = ([], nil, nil)
         var isKept =
-            sample.verdict == .inconclusive
-            && set.runs.count { $0.verdict == .inconclusive } < Self.keptRuns.inconclusive
-        if sample.verdict == .violated, result.symptoms.isEmpty { isKept = true }
+            sample.verdict == .inconclusive && result.symptoms.isEmpty
+            && set.runs.count { $0.verdict == .inconclusive && $0.directory != nil }
+                < Self.keptRuns.inconclusive
+        if sample.verdict == .violated, result.symptoms.isEmpty, sample.isDamagedByDesign != true {
+            isKept = true
+        }
         for symptom in result.symptoms {
             let index = findings.firstIndex { $0.symptom == symptom.name } ?? findings.count
             if index == findings.count {
@@ -170,7 +182,7 @@ package struct Explorer: Sendable {
                     symptom: symptom.name,
                     sentence: symptom.sentence,
                     foundAfter: time,
-                    directory: "findings/\(index + 1)-\(symptom.kind)"
+                    directory: "findings/\(index + 1)-\(symptom.slug)"
                 )
                 (finding.issue, finding.issueTitle) = (symptom.issue?.number, symptom.issue?.title)
                 findings.append(finding)

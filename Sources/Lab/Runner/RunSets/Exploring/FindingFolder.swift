@@ -15,6 +15,8 @@ import Verdicts
 
 /// The files of a finding that a bug report needs, without data, keys or passwords.
 struct FindingFolder {
+    private static let symptomFile = "symptom.txt"
+
     private var finding: SearchFinding
     private let folder: RunDirectory
     private let scratch: RunDirectory
@@ -25,6 +27,15 @@ struct FindingFolder {
         self.scratch = RunDirectory(existing: search.file("shrinking"))
     }
 
+    /// The symptom of a finding's folder; nil for any other directory.
+    static func symptom(in folder: String) throws -> String? {
+        let path = "\(folder)/\(Self.symptomFile)"
+        guard Files.isFile(path) else { return nil }
+        return String(
+            try Files.readText(path, bytesMax: Files.smallFileBytesMax).prefix { !$0.isNewline }
+        )
+    }
+
     static func deleteData(ofRun path: String) throws {
         let run = ClusterDirectory(path: path)
         try [run.dataPath, run.secretsPath].forEach(Files.remove)
@@ -33,6 +44,10 @@ struct FindingFolder {
     /// Replaces its contents with those of a run.
     func fill(from run: String) throws {
         try Files.makeDirectories(self.folder.path)
+        try Files.writeAtomically(
+            "\(self.finding.symptom)\n".utf8,
+            to: self.folder.file(Self.symptomFile)
+        )
         // The members may have logged keys of the user's snapshot.
         let logs = try ClusterDirectory(path: run).cluster()?.hasPrivateData == true ? [] : ["logs"]
         for name in ["history.jsonl", "verdict.json", "report.html", RunFiles.experiment] + logs {
@@ -56,14 +71,14 @@ struct FindingFolder {
     ) async throws -> SearchFinding {
         var reduced = self
         defer { try? Files.remove(self.scratch.path) }
-        if time > 0, !Task.isCancelled, try RecordedRun(named: self.folder.path).violation != nil {
-            var shrinker = try await RunShrinker(
+        // Each try of a hang would take minutes.
+        if time > 0, !Task.isCancelled, !self.finding.isHang {
+            let shrinker = try await RunShrinker(
                 RecordedRun(named: self.folder.path),
                 file: nil,
                 launcher: nil,
                 directory: self.scratch.path
             )
-            shrinker.symptom = self.finding.symptom
             if let run = try await shrinker.run(budget: time, attempts: 1).run {
                 let small = try RecordedRun(named: run).experiment
                 reduced.finding.shrunkTo = small.size
@@ -113,11 +128,11 @@ struct FindingFolder {
             decoding: try Files.read(self.folder.file("experiment.yaml")),
             as: UTF8.self
         )
-        let symptom = try Symptom.all(ofRun: self.folder.path).first {
+        let symptom = Symptom.all(in: report.judgement).first {
             $0.name == self.finding.symptom
         }
         let parts: [String?] = [
-            "# \(recorded.store): \(symptom?.kind ?? self.finding.symptom)",
+            "# \(recorded.store): \(self.finding.symptom)",
             block(
                 [self.finding.title]
                     + (symptom.map { [$0.sentence, $0.detail] } ?? [self.finding.sentence])
@@ -139,7 +154,7 @@ struct FindingFolder {
             ),
             "## Reproduction", "With \(Release.text):",
             block([
-                "\(recorded.experiment.store == .etcd ? "TERN_ETCD=/path/to/etcd " : "")tern run experiment.yaml --repeat 5"
+                "\(recorded.experiment.store == .etcd ? "TERN_ETCD=/path/to/etcd " : "")tern replay . --repeat 5"
             ]),
             experiment.contains(/(?m)^cluster: .*\//)
                 ? "The cluster file is not in this folder. Elsewhere, give a copy of it with `--cluster`."
@@ -148,7 +163,7 @@ struct FindingFolder {
                 ? nil
                 : "`original.yaml` is the experiment before shrinking, which may fail more often.",
             self.finding.counts,
-            "`report.html` shows the violation, and `history.jsonl` has every request and response.",
+            "`report.html` shows the run, and `history.jsonl` has every request and response.",
         ]
         try Files.writeAtomically(
             (parts.compactMap(\.self).joined(separator: "\n\n") + "\n").utf8,

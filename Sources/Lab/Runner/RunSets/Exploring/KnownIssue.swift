@@ -1,13 +1,16 @@
 import Checkers
+import ClusterModel
 import Histories
 
-/// An issue of etcd whose symptom a violation resembles.
+/// An issue of etcd whose evidence a violation has, in a release that has the issue.
 ///
 /// It labels findings, and never steers a search.
-struct KnownIssue: Sendable {
-    let number: Int
+package struct KnownIssue: Sendable {
+    package let number: Int
     let title: String
-    /// The first patch releases of 3.4, 3.5 and 3.6 without it; empty if it is open.
+    /// The first patch releases of 3.4, 3.5 and 3.6 without it.
+    ///
+    /// A series that is missing never had it, and one with `.max` has no fix.
     private let fixes: [Int]
     private let matches: @Sendable (ViolationContext) -> Bool
 
@@ -24,41 +27,48 @@ struct KnownIssue: Sendable {
     }
 
     init?(resembling context: ViolationContext) {
+        let versions = context.history.stores(until: context.end)
+            .filter { $0.kind?.has(.etcdRelease) == true }.map(\.version)
         guard
-            let store = context.history[.store]?.wholeMatch(of: /etcd 3\.(\d+)\.(\d+)/),
-            let minor = Int(store.1), let patch = Int(store.2),
+            context.finding.kind.subject != .data
+                || !context.hasReplacedData && !context.history.hasUsers,
             let issue = Self.all.first(where: {
-                ($0.fixes.isEmpty || patch < $0.fixes.dropFirst(max(0, minor - 4)).first ?? 0)
-                    && $0.matches(context)
+                versions.contains(where: $0.affects) && $0.matches(context)
             })
         else { return nil }
         self = issue
     }
 
+    private func affects(_ version: String) -> Bool {
+        guard let parts = version.wholeMatch(of: /3\.(\d+)\.(\d+)/), let minor = Int(parts.1),
+            let patch = Int(parts.2), self.fixes.indices.contains(minor - 4)
+        else { return false }
+        return patch < self.fixes[minor - 4]
+    }
+
     /// The first match applies.
-    private static let all = [
-        Self(18667, "a failed transaction takes effect on other members", fixes: []) {
-            $0.isDivergence && $0.hasFailedRead && ($0.history.members.count > 1 || $0.hasCrash)
+    package static let all = [
+        Self(18667, "a failed transaction takes effect", fixes: [.max, .max, .max]) {
+            $0.showsFailedTransaction
         },
         Self(
             14685,
             "entries are applied twice after a crash around a defragmentation",
             fixes: [0, 6]
         ) {
-            $0.isInData && $0.hasCrash && $0.hasDefrag && !$0.history.hasUsers
-                && (!$0.isBehind || $0.history.members.count > 1)
+            $0.hasCrash && $0.hasDefrag && ($0.isSingleMember ? $0.isAhead : $0.isDivergence)
         },
         Self(17780, "the revision decreases after a crash during a compaction", fixes: [32, 14]) {
-            $0.isBehind && $0.hasCrash && $0.hasCompactedDeletion
+            $0.isBehind && $0.hasCompactedDeletion && $0.losesOnlyLastWrites
         },
         Self(14370, "a single member loses an acknowledged write", fixes: [21, 5]) {
-            $0.isInData && $0.hasCrash && $0.history.members.count == 1
+            $0.isSingleMember && $0.losesOnlyLastWrites
         },
         Self(13766, "members diverge after a crash during an apply", fixes: [0, 3]) {
-            $0.isInData && $0.hasCrash && !$0.history.hasUsers
+            $0.isDivergence && $0.hasCrashInApply
         },
         Self(20418, "a linearizable read is stale after a pause", fixes: [42, 28, 9]) {
-            $0.isKind(.staleRead) && $0.hasStall && !$0.hasCrash && !$0.history.hasUsers
+            $0.isKind(.staleRead) && $0.hasStall && !$0.hasCrash
         },
         Self(15247, "a stalled leader revokes renewed leases", fixes: [31, 13]) {
             $0.isKind(.leaseEarly) && $0.hasStall

@@ -13,6 +13,7 @@ struct SearchFocus {
     var actions: [String] = []
     /// The flags that are always set.
     var flags: Set<String> = []
+    /// The sets of kinds from which a run starts, before it adds others.
     var faults: [[FaultKind]]
     var activities: [FaultCondition.Activity] = []
     var needsPeers = false
@@ -20,12 +21,7 @@ struct SearchFocus {
     /// The choices of a run without a focus.
     static let broad = Self(
         workloads: [.register, .kubernetes, .watch, .watch, .lease, .transactions, .lock],
-        faults: [
-            [.kill], [.kill], [.pause], [.stop, .restart], [.delay], [.isolate],
-            [.isolate, .cut, .blackhole], [.slow], [.slowDisk], [.powerLoss], [.failedSync],
-            [.slowCPU],
-            [.compact], [.defrag], [.moveLeader], [.add, .promote, .remove], [.replace],
-        ],
+        faults: [[], [], [.kill], [.pause], [.isolate]],
         activities: [.campaigning]
     )
 
@@ -55,7 +51,10 @@ struct SearchFocus {
             case .defrag:
                 Self(
                     flags: ["backend-batch-interval"],
-                    faults: [[.kill, .defrag], [.kill, .defrag], [.delay, .defrag]],
+                    faults: [
+                        [.kill, .defrag], [.kill, .defrag], [.delay, .defrag],
+                        [.fullDisk, .defrag], [.failedSync, .defrag],
+                    ],
                     activities: [.defragmenting]
                 )
             case .snapshot:

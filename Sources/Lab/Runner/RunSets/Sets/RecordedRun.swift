@@ -15,8 +15,10 @@ package struct RecordedRun: Sendable {
     let experiment: Experiment
     /// The same, up to the time at which a violation stopped the load.
     let untilViolation: Experiment
-    /// The kind of its first violation.
+    /// The kind of its first violation, or its symptom.
     let violation: String?
+    /// The symptom of its finding, if it is the folder of one.
+    let symptom: String?
     let store: String
 
     /// Reads a run; the name of a set means its first violated run.
@@ -37,7 +39,8 @@ package struct RecordedRun: Sendable {
         experiment.steps.removeAll { skipped.contains("\($0)") }
         self.experiment = experiment
         let phases = history.events(of: RunPhase.self)
-        if let start = phases.first(where: { $0.event == .load })?.time,
+        // A sequential schedule runs later than its times say.
+        if !experiment.isSequential, let start = phases.first(where: { $0.event == .load })?.time,
             let end = phases.first(where: { $0.event == .recovery })?.time
         {
             experiment.steps.removeAll { $0.at > end - start }
@@ -48,7 +51,8 @@ package struct RecordedRun: Sendable {
         }
         self.untilViolation = experiment
         self.path = Screen.shortened(path: files.resolvedPath)
-        self.violation = sample.violations.first
+        self.symptom = try FindingFolder.symptom(in: files.path)
+        self.violation = self.symptom ?? sample.violations.first
         self.store = sample.storeName
     }
 

@@ -31,6 +31,8 @@ package struct SetRunner: Sendable {
     private var isSoak = false
     /// The store of the run that is replayed.
     private var originalStore: String?
+    /// The symptom of the finding that is replayed.
+    private var symptom: String?
 
     /// Checks every variant, and makes the set's directory.
     ///
@@ -109,6 +111,7 @@ package struct SetRunner: Sendable {
         self.start = set
         self.duration = experiment.duration
         self.originalStore = recorded.store
+        self.symptom = recorded.symptom
     }
 
     private static func check(rounds: Int, variants: Int) throws {
@@ -181,6 +184,7 @@ package struct SetRunner: Sendable {
             }
             guard var sample = finished else { break }
             sample.variant = variant.settings
+            try sample.lookFor(self.symptom, inRun: child.path)
             failures = sample.directory == nil ? failures + 1 : 0
             try self.add(sample, of: child, to: &set)
             report = try SetReport(set).write(to: self.directory)

@@ -30,8 +30,6 @@ package struct RunShrinker: Sendable {
     private let options: RunPlan.Options
     private let directory: RunDirectory
     private let file: String
-    /// The symptom that a smaller experiment must keep, if the kind of violation is not enough.
-    var symptom: String?
 
     /// Without `file`, the small experiment is written to the directory of the search.
     package init(
@@ -74,7 +72,7 @@ package struct RunShrinker: Sendable {
         try SetReport(set).write(to: self.directory)
         var failures = 0
         printer.say(
-            "shrinking \(self.symptom ?? self.violation) from \(original.size), for at most \(SpanText.print(budget))"
+            "shrinking \(self.violation) from \(original.size), for at most \(SpanText.print(budget))"
         )
         let smallest = try await self.recorded.untilViolation.shrunk(attempts: attempts) {
             proposal in
@@ -82,7 +80,9 @@ package struct RunShrinker: Sendable {
             options.argument = try proposal.write(to: self.directory.file("\(original.name).yaml"))
             defer { try? Files.remove(options.argument) }
             // A proposal may be invalid, as with a restore whose backup was removed.
-            do { try await options.check() } catch is YAMLError { return false }
+            do { try await options.check() } catch let error
+                where error is YAMLError || error is UnfitExperiment
+            { return false }
             let child = ChildRun(options, number: set.runs.count + 1, in: self.directory)
             guard var sample = try await child.run(within: budget - clock.now) else {
                 result.complete = false
@@ -92,9 +92,8 @@ package struct RunShrinker: Sendable {
             guard failures < SetRunner.failuresMax else {
                 throw SetRunner.failure(of: "\(failures) runs in a row", sample, in: self.directory)
             }
-            let fails =
-                try self.symptom.map(Symptom.all(ofRun: child.path, sample).map(\.name).contains)
-                ?? sample.violations.contains(self.violation)
+            try sample.lookFor(self.recorded.symptom, inRun: child.path)
+            let fails = sample.violations.contains(self.violation)
             let outcome =
                 fails
                 ? "still violated"

@@ -108,15 +108,10 @@ struct MembershipClient {
     }
 
     private func problem(in listed: [Member], of cluster: ResolvedCluster) -> String? {
-        for member in cluster.members {
-            guard
-                let entry = listed.first(where: {
-                    $0.peerURLs.contains("\(member.advertisePeerURL)")
-                })
-            else { return "lacks \(member.name)" }
-            if entry.isLearner != (member.isLearner ?? false) {
-                return "shows \(member.name) as a \(entry.isLearner ? "learner" : "voter")"
-            }
+        let hasOwnLearners = self.session.experiment.workload.changesMembers == true
+        let urls = cluster.members.map { "\($0.advertisePeerURL)" }
+        let real = listed.filter {
+            !hasOwnLearners || !$0.isLearner || $0.peerURLs.contains(where: urls.contains)
         }
         let ids = listed.map(\.id)
         if let id = self.present.subtracting(ids).min() {
@@ -125,8 +120,6 @@ struct MembershipClient {
         if let id = self.removed.intersection(ids).min() {
             return "shows \(String(id, radix: 16)), whose removal was acknowledged"
         }
-        let hasOwnLearners = self.session.experiment.workload.changesMembers == true
-        return listed.count { !hasOwnLearners || !$0.isLearner } > cluster.members.count
-            ? "shows a member that was removed" : nil
+        return cluster.mismatch(in: real)
     }
 }

@@ -1,22 +1,35 @@
+import Clusters
+import ClusterModel
 import Documents
 package import Experiments
 package import Reports
 
 package enum RunOutcomeText {
-    /// The verdict, the cost of each fault, the report's path and the command that repeats the run.
-    package static func text(_ report: RunReport, directory: RunDirectory) -> String {
+    /// The cost of each fault, the report's path, the command that repeats the run, and last the verdict.
+    ///
+    /// With `isBrief`, figures that the report has too are left out, so that a short run fits a screen.
+    package static func text(
+        _ report: RunReport,
+        directory: RunDirectory,
+        isBrief: Bool = false
+    ) -> String {
         // The tables of an assessment would fill several screens.
         let review = report.reviewLines
-        var lines =
-            report.judgement.lines
-            + (review.isEmpty ? report.terminalSections.flatMap(\.terminalLines) : review)
+        let tables =
+            review.isEmpty ? report.terminalSections(isBrief: isBrief).flatMap(\.terminalLines) : []
         var notes = review.isEmpty ? report.outageNotes : []
-        if !report.faults.isEmpty, let note = report.timesNote { notes.append(note) }
+        if !report.faults.isEmpty, let note = isBrief ? report.timesOrigin : report.timesNote {
+            notes.append(note)
+        }
         if !report.differences.isEmpty { notes.append(report.differences) }
-        if !notes.isEmpty { lines += [""] + notes }
         let security = report.details.security
-        lines += [""] + (security.isEmpty ? [] : ["security: \(security)"])
-        lines += ["report  \(directory.report)", "rerun   \(report.details.rerunCommand)"]
-        return lines.joined(separator: "\n")
+        if !["", ResolvedCluster.noSecurity].contains(security) {
+            notes.append("security: \(security)")
+        }
+        let paths = ["report  \(directory.report)", "rerun   \(report.details.rerunCommand)"]
+        return [tables, review, notes + paths, report.judgement.lines].map {
+            $0.drop(while: \.isEmpty)
+        }
+        .filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }
 }

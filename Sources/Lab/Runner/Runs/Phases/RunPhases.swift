@@ -61,6 +61,9 @@ struct RunPhases: Sendable {
             await (membership.value ?? self.memberListCheck)?.finish()
             session.record(recorder.delays, since: start)
             await self.supervision?.recordDelays(since: start)
+            if let supervision = self.supervision {
+                await ClusterAudit.run(under: supervision, isFinal: true)
+            }
         } cleanUp: { succeeded in
             if !succeeded { await self.programs?.stop() }
             await canary?.stop(cancelling: true)

@@ -208,7 +208,12 @@ package struct RunSession: Sendable {
     /// Ends the load at the first violation: what comes after it shows nothing more.
     private func checkMeanwhile(under supervisor: ControlClient?) async {
         // Asked after the file was read, the supervisor knows of every fault that has affected it.
-        var sweeper = RunSweeper(path: self.directory.history, held: self.experiment.held) {
+        var held = self.experiment.held
+        // An audit looks for all symptoms, and only wrong data makes the later ones meaningless.
+        if self.experiment.isAudited {
+            (held.watch, held.lease, held.users) = (false, false, false)
+        }
+        var sweeper = RunSweeper(path: self.directory.history, held: held) {
             history in
             let begun = try await supervisor?.faults().map(\.fault) ?? []
             return history.hasEvents(of: begun) ? history : nil

@@ -22,6 +22,7 @@ final class ScheduleRunner: Sendable {
     private let session: RunSession
     private let queue: FaultQueue
     private let healer: FaultHealer
+    private let supervision: RunSupervision
 
     /// How long an optional fault that is aimed at the leader waits for there to be one, at least, in
     /// nanoseconds.
@@ -31,6 +32,7 @@ final class ScheduleRunner: Sendable {
 
     init(_ supervision: RunSupervision, target: any LoadTarget) {
         self.target = target
+        self.supervision = supervision
         self.session = supervision.session
         self.schedule = supervision.session.script.schedule
         self.duration =
@@ -135,6 +137,9 @@ final class ScheduleRunner: Sendable {
                     }
                 }
                 return
+            }
+            if step.fault.runsToCompletion || step.duration != nil {
+                await ClusterAudit.run(under: self.supervision, isFinal: false)
             }
             overrun = self.recorder.clock.now - start - (step.end ?? step.at)
             self.board.note(overrun: overrun)
@@ -266,6 +271,7 @@ final class ScheduleRunner: Sendable {
         {
             return nil
         }
+        let earlier = self.board.snapshot.faults.map(\.id).max() ?? 0
         do {
             var mapped: [String] = []
             if step.fault.has(.cutsPower),
@@ -296,11 +302,37 @@ final class ScheduleRunner: Sendable {
             mapped.removeAll { file in !record.resolved.contains { file.hasPrefix("\($0)/") } }
             if !mapped.isEmpty { self.recorder.record(MappedFilesEvent(files: mapped)) }
             await self.events.take(record)
+            if let failed = record.probes.first(where: { !$0.passed }) {
+                self.audit(failureOf: step.fault, "\(failed.name) \(failed.detail)", hasBegun: true)
+            }
             return record
         } catch {
             self.doubt(step, error)
+            let hasBegun = self.board.snapshot.faults.contains {
+                $0.id > earlier && $0.fault == step.fault
+            }
+            self.audit(failureOf: step.fault, "\(error)", hasBegun: hasBegun)
             return nil
         }
+    }
+
+    /// Ends the load of an audited run after a failed operation, since the later steps rely on its result.
+    ///
+    /// An operation that has begun had passed the lab's checks, so its procedure should have worked.
+    private func audit(failureOf fault: Fault, _ reason: String, hasBegun: Bool) {
+        guard self.session.experiment.isAudited, fault.runsToCompletion, !Task.isCancelled else {
+            return
+        }
+        if hasBegun {
+            self.recorder.record(
+                AnomalyEvent(
+                    "\(fault.kind)-failed",
+                    cause: reason,
+                    "\"\(fault)\" failed: \(reason)."
+                )
+            )
+        }
+        self.board.stopLoad()
     }
 
     private func doubt(_ step: ScheduledFault, _ error: any Error) {

@@ -46,6 +46,33 @@ extension ClusterAdmin {
         return .result(member.name, "is listed as a voter and serves linearizable reads")
     }
 
+    /// Registers a member's peer URL again, which must change nothing.
+    func update(_ member: ResolvedMember) async throws -> ProbeResult {
+        func current() async throws -> Member {
+            try await self.retry("find \(member.name) in the member list") {
+                try await self.entry(of: member)
+            }
+        }
+        let before = try await current()
+        _ = try await self.retry("update \(member.name)") {
+            try await self.leader().client.memberUpdate(
+                MemberUpdateRequest(id: before.id, peerURLs: before.peerURLs),
+                timeout: .seconds(5)
+            )
+        }
+        let after = try await current()
+        guard after.isLearner == before.isLearner else {
+            let role = after.isLearner ? "learner" : "voter"
+            return .result(member.name, "became a \(role) by the update", passed: false)
+        }
+        let isSame = after.id == before.id && after.peerURLs == before.peerURLs
+        return .result(
+            member.name,
+            isSame ? "is listed as before" : "has another ID or peer URL",
+            passed: isSame
+        )
+    }
+
     func remove(_ member: ResolvedMember) async throws -> ProbeResult {
         try await self.unregister(member)
         let remains: String

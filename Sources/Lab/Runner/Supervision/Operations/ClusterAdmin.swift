@@ -78,7 +78,8 @@ package struct ClusterAdmin: Sendable {
             case .corrupt, .oldDisk:
                 results += try await self.startOrReplace(member, formerID: pending.formerID)
             case .upgrade, .downgrade: results.append(try await self.upgrade(member, pending))
-            case .moveLeader, .compact, .defrag, .backup, .restore, .rotateCertificates, nil:
+            case .moveLeader, .compact, .defrag, .backup, .restore, .rotateCertificates,
+                .updateMember, nil:
                 throw ControlError("\(pending.fault) cannot be resumed")
             }
             try await self.roster.update { $0.pendingOperation?.members.removeAll { $0 == name } }

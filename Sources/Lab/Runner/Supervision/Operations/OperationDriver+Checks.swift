@@ -111,7 +111,7 @@ extension OperationDriver {
                 for: member
             )
             return nil
-        case .corrupt, .compact, .oldDisk, .rotateCertificates: return nil
+        case .corrupt, .compact, .oldDisk, .rotateCertificates, .updateMember: return nil
         }
     }
 
@@ -192,7 +192,7 @@ extension OperationDriver {
         case .upgrade, .downgrade:
             for name in names { try await self.admin.requireQuorum(without: name) }
         case .moveLeader, .compact, .defrag, .backup, .restore, .corrupt, .rotateCertificates,
-            .oldDisk:
+            .oldDisk, .updateMember:
             break
         case .forceNewCluster:
             let healthy = await self.admin.healthyMembers()

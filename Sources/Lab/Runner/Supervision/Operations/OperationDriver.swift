@@ -29,6 +29,7 @@ actor OperationDriver: FaultDriver {
         let members = fault.action.members.compactMap { cluster[$0] }
         switch self.operation {
         case .moveLeader: self.results = [try await admin.moveLeader(to: members[0])]
+        case .updateMember: self.results = [try await admin.update(members[0])]
         case .compact(let revision): self.results = [try await admin.compact(upTo: revision)]
         case .defrag:
             for member in members { self.results.append(try await admin.defragment(member)) }
@@ -115,7 +116,7 @@ actor OperationDriver: FaultDriver {
             pending.formerID = self.admin.roster.observer.census.clusterID
             pending.backupRevision = revision
         case .promote, .remove, .moveLeader, .compact, .defrag, .backup, .rotateCertificates,
-            .forceNewCluster:
+            .forceNewCluster, .updateMember:
             break
         }
         try await self.admin.roster.update { [pending, added] cluster in

@@ -72,3 +72,8 @@ struct DataOption: ParsableArguments {
     )
     var data: InitialData?
 }
+
+enum RunningCluster {
+    /// Nil unless exactly one cluster is up.
+    static var only: ResolvedCluster? { try? ClusterCatalog().find(nil, advice: "").cluster() }
+}

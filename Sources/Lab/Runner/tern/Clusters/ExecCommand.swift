@@ -19,7 +19,7 @@ struct ExecCommand: AsyncParsableCommand {
 
     @OptionGroup var cluster: ClusterOption
 
-    @Option(help: "Pass only the endpoint of this member, or of @leader.")
+    @Option(help: "Pass only the endpoints of these members, such as n1,n2 or @leader.")
     var member: String?
 
     @Argument(parsing: .captureForPassthrough, help: "Command and arguments.")
@@ -37,7 +37,9 @@ struct ExecCommand: AsyncParsableCommand {
             words[words.startIndex].hasSuffix("etcdctl")
             || words[words.startIndex].hasSuffix("ternctl")
         if let member = self.member {
-            let names = try await client.members(meantBy: [member])
+            let names = try await client.members(
+                meantBy: member.split(separator: ",").map(String.init)
+            )
             if let unknown = names.first(where: { status[$0] == nil }) {
                 throw LaunchError.unknownMember(
                     unknown,

@@ -10,11 +10,17 @@ struct LogsCommand: AsyncParsableCommand {
         example: "tern logs --follow @leader"
     )
 
+    /// The number of recent lines in which elections are sought.
+    private static let searchedLines = 10_000
+
     @Argument(help: "Member names, or roles such as @leader. All members by default.")
     var members: [String] = []
 
     @Flag(name: .shortAndLong, help: "Keep printing new lines.")
     var follow = false
+
+    @Flag(help: "Print only the lines about elections, with names in place of IDs.")
+    var elections = false
 
     @Option(
         name: [.customShort("n"), .long],
@@ -34,15 +40,31 @@ struct LogsCommand: AsyncParsableCommand {
         let names = try await directory.members(meantBy: self.members)
         let logs = try ClusterLogs(directory, members: names)
         let style = LogStyle.chosen(json: self.options.output == .json)
+        var recent = try await logs.tail(
+            self.elections ? Self.searchedLines : self.tail,
+            warn: note
+        )
+        var account: ElectionLog?
+        if self.elections {
+            account = try await ElectionLog(
+                learningFrom: ClusterLogs(directory, members: []).tail(Self.searchedLines)
+            )
+            recent = recent.compactMap { account?.account(of: $0) }.suffix(self.tail)
+        }
         guard self.follow else {
-            for line in try await logs.tail(self.tail, warn: note) { print(style.show(line)) }
+            for line in recent { print(style.show(line)) }
             return
         }
         _ = try await directory.runningClient()
         // Ctrl-C is how one stops following, and no mishap.
-        try await Interruption.whileWatching(isQuiet: true) {
-            for line in try await logs.tail(self.tail, warn: note) { print(style.show(line)) }
-            for await line in logs.follow() { print(style.show(line)) }
+        try await Interruption.whileWatching(isQuiet: true) { [account, recent] in
+            var account = account
+            for line in recent { print(style.show(line)) }
+            for await line in logs.follow() {
+                if let shown = account == nil ? line : account?.account(of: line) {
+                    print(style.show(shown))
+                }
+            }
         }
     }
 }

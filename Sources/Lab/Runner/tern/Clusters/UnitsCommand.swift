@@ -1,3 +1,5 @@
+import Supervision
+import Platform
 import ArgumentParser
 import Basics
 import ClusterCommands
@@ -16,16 +18,17 @@ struct UnitsCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "render",
             abstract: "Render one service per member, a target and a slice.",
-            usage: "tern units render <file> [<options>]",
+            usage: "tern units render [<file>] [<options>]",
             discussion: "Without --out, the units are printed to standard output.",
             example: "tern units render my-cluster.yaml --out /etc/systemd/system"
         )
 
         @Argument(
-            help: "Cluster file, or the name of a shipped or previously started cluster.",
+            help:
+                "Cluster file, name of a cluster, or name of a member of the running cluster. By default, the running cluster.",
             completion: .file(extensions: ["yaml", "yml", "json"])
         )
-        var file: String
+        var file: String?
 
         @Option(help: "Output directory.", completion: .directory)
         var out: String?
@@ -41,14 +44,21 @@ struct UnitsCommand: ParsableCommand {
         @OptionGroup var options: OutputOptions
 
         func run() throws {
+            var (file, member) = try (
+                self.file ?? ClusterCatalog().find(nil, advice: "tern units render FILE").name,
+                self.member
+            )
+            if !Files.exists(file), let cluster = RunningCluster.only, cluster[file] != nil {
+                (file, member) = (cluster.name, file)
+            }
             let preview = try ClusterPreview(
-                file: self.file,
-                shipped: ShippedFiles.file(self.file),
+                file: file,
+                shipped: ShippedFiles.file(file),
                 links: self.links,
                 launcher: self.launcher.launcher
             )
             preview.notes.forEach(note)
-            let units = try preview.units(ofMember: self.member)
+            let units = try preview.units(ofMember: member)
             try preview.secureUnits(areWritten: self.out != nil).forEach(note)
             let paths = try self.out.map { try UnitRenderer.write(units, into: $0) }
             switch (self.options.output, paths) {

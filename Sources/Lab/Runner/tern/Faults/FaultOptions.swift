@@ -1,3 +1,4 @@
+import Platform
 import ArgumentParser
 import ClusterCommands
 import Faults
@@ -13,6 +14,7 @@ struct FaultOptions: ParsableArguments {
     )
     var seed: UInt64?
 
+    @OptionGroup var probes: ProbeOption
     @OptionGroup var consent: ConsentOption
     @OptionGroup var cluster: ClusterOption
     @OptionGroup var output: OutputOptions
@@ -22,9 +24,30 @@ struct FaultOptions: ParsableArguments {
     /// Exits with 2 if a probe failed.
     func inject(_ request: FaultRequest) async throws {
         let directory = try self.cluster.directory()
-        let result = try await ClusterActions(on: directory, consent: self.consent.value)
-            .inject(request) { try await request.send(to: $0, of: directory.name) }
+        let result = try await self.probes.actions(
+            on: directory,
+            consent: self.consent.value,
+            self.output
+        )
+        .inject(request) { try await request.send(to: $0, of: directory.name) }
         try self.output.finish(with: result)
+    }
+}
+
+/// The option of the commands that inject or heal faults.
+struct ProbeOption: ParsableArguments {
+    @Flag(name: .shortAndLong, help: "Show every probe, and not only those that failed.")
+    var verbose = false
+
+    func actions(
+        on directory: ClusterDirectory,
+        consent: Consent = Consent(isGiven: false),
+        _ options: OutputOptions
+    ) -> ClusterActions {
+        var actions = ClusterActions(on: directory, consent: consent)
+        actions.isVerbose = self.verbose
+        actions.awaitsElection = Terminal.isOutput && options.output == .text
+        return actions
     }
 }
 

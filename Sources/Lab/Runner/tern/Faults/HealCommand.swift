@@ -14,6 +14,7 @@ struct HealCommand: AsyncParsableCommand {
     @Flag(help: "Heal all faults.")
     var all = false
 
+    @OptionGroup var probes: ProbeOption
     @OptionGroup var cluster: ClusterOption
     @OptionGroup var options: OutputOptions
 
@@ -24,7 +25,7 @@ struct HealCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let actions = ClusterActions(on: try self.cluster.directory())
+        let actions = self.probes.actions(on: try self.cluster.directory(), self.options)
         try self.options.finish(with: await actions.heal(self.ids, all: self.all))
     }
 }

@@ -10,9 +10,9 @@ struct ExploreCommand: AsyncParsableCommand {
         abstract: "Search for bugs with random experiments.",
         usage: "tern explore [<options>]",
         discussion: """
-            Each seed draws a cluster, workloads, faults and store flags for a short run. Violations are grouped by \
-            symptom, and each finding is then shrunk and replayed. Exits with 1 if a run was violated, with 2 if \
-            a cluster hung or over a tenth of the runs were inconclusive, and otherwise with 0.
+            Each seed draws a cluster, workloads, faults, operations and store flags for a short run. Failures are \
+            grouped by symptom, and each finding is then shrunk and replayed. Exits with 1 if there is a finding, with 2 if \
+            a cluster only hung or over a tenth of the runs were inconclusive, and otherwise with 0.
             """,
         example: "tern explore --store etcd --for 30m"
     )
@@ -38,6 +38,15 @@ struct ExploreCommand: AsyncParsableCommand {
 
     @Option(help: "Store to run: etcd, a release such as etcd@3.5.24, or tern for ternd.")
     var store: StoreChoice?
+
+    @Option(
+        name: .customLong("upgrade-to"),
+        help: ArgumentHelp(
+            "Release or executable for upgrades and downgrades, such as 3.6.14 or tern. Repeatable.",
+            valueName: "release"
+        )
+    )
+    var upgradeTargets: [String] = []
 
     @Option(
         name: .shortAndLong,
@@ -103,10 +112,15 @@ struct ExploreCommand: AsyncParsableCommand {
             self.shrinkFor ?? 120_000_000_000, self.jobs, self.replays
         )
         let explorer = try Explorer(
-            SearchSpace(cluster: self.cluster, store: self.store),
+            SearchSpace(
+                cluster: self.cluster,
+                store: self.store,
+                upgradeTargets: self.upgradeTargets
+            ),
             limits,
             out: self.out
         )
+        warnOfDebugBuild()
         let format = self.options.output
         throw try await Interruption.whileWatching {
             try format.show(await explorer.run(), in: explorer.directory)

@@ -179,6 +179,8 @@ struct RunCommand: AsyncParsableCommand {
                 try self.options.show(["warnings": warnings], as: lines.joined(separator: "\n"))
             )
         }
+        let experiment = try options.experiment()
+        if self.set.isSet || experiment.isLong { warnOfDebugBuild() }
         guard self.set.isSet else { return try await self.runOnce(options) }
         try await self.options.run(
             SetRunner(
@@ -237,7 +239,9 @@ struct RunCommand: AsyncParsableCommand {
         print(
             self.options.output == .json
                 ? report.text(as: .json)
-                : Screen.output.prose(RunOutcomeText.text(report, directory: directory))
+                : Screen.output.prose(
+                    RunOutcomeText.text(report, directory: directory, isBrief: Terminal.isOutput)
+                )
         )
         throw ExitCode(report.status.exitCode)
     }

@@ -1,3 +1,4 @@
+import Clusters
 import Experiments
 import RunSets
 import ArgumentParser
@@ -45,15 +46,14 @@ extension OutputOptions {
 extension OutputFormat {
     /// Prints a set's result, and returns its exit code.
     func show(_ report: any SetResult, in directory: RunDirectory) throws -> ExitCode {
+        let path = ShellWord.line([Screen.shortened(path: directory.path)])
         let blocks = [
-            [Screen.output.prose(report.sentence)], report.table,
-            report.remarks.map(Screen.output.prose),
+            report.table, report.remarks(in: path).map(Screen.output.prose),
             [
                 "report  \(Screen.shortened(path: directory.report))",
-                report.set.findings?.isEmpty == false
-                    ? "folders \(Screen.shortened(path: directory.file("findings")))" : nil,
-                "rerun   \(report.set.reproduce)", "",
-            ].compactMap(\.self),
+                "rerun   \(report.set.reproduce)",
+            ],
+            [Screen.output.prose(report.sentence), ""],
         ]
         let text = blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(
             separator: "\n\n"

@@ -130,8 +130,10 @@ import Testing
 
     @Test func `every operation has a case`() throws {
         let kinds = try Self.cases.map { try Fault(parsing: $0.operation).kind }
-        // A rotation replaces one file atomically, and leaves nothing to resume.
-        #expect(Set(kinds + [.rotateCertificate]).isSuperset(of: FaultKind.operations))
+        // A rotation and an update are atomic, and leave nothing to resume.
+        #expect(
+            Set(kinds + [.rotateCertificate, .updateMember]).isSuperset(of: FaultKind.operations)
+        )
     }
 
     /// The supervisor is killed after the first visible step, in a new cluster after the second, and so on.

@@ -46,6 +46,13 @@ struct Pins: Sendable {
                 ),
                 at: event.keyValue.modRevision
             )
+            // No watch may have seen the write itself.
+            if let previous = event.previous {
+                self.add(
+                    Pin(rank: rank, value: previous.value, isDelete: false, witness: -1),
+                    at: previous.modRevision
+                )
+            }
         }
     }
 

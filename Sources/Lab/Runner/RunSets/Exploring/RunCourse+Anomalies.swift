@@ -1,0 +1,57 @@
+import ClusterModel
+import Faults
+import Histories
+import Verdicts
+
+extension RunCourse {
+    /// The first damage to the files of a store without checksums, after which it may do anything.
+    var damageByDesign: Int64? {
+        let hasChecksums = self.history.stores(until: .max).allSatisfy {
+            $0.kind?.has(.checksums) == true
+        }
+        return hasChecksums
+            ? nil : self.faults.first { $0.fault.has(.damagesFiles) }?.requestedStart
+    }
+
+    /// The anomalies that the audit recorded, and those that the history shows.
+    var anomalies: [(time: Int64, event: AnomalyEvent)] {
+        self.history.events(of: AnomalyEvent.self) + self.runtimeErrors + self.refusalsForSpace
+    }
+
+    /// A fault may excuse an exit, but not a nil pointer or a bad index, unless the member's files were changed.
+    private var runtimeErrors: [(time: Int64, event: AnomalyEvent)] {
+        let judged = self.history.events(of: MemberCrash.self).filter { time, crash in
+            crash.firstLine?.contains("runtime error") == true && crash.machineError == nil
+                && !self.faults.contains {
+                    $0.requestedStart <= time && $0.resolved.contains(crash.member)
+                        && ($0.fault.has(.damagesFiles)
+                            || $0.fault.has(.forgetsEntries) && time <= $0.end ?? time)
+                }
+        }
+        return judged.map { time, crash in
+            let cause = Symptom.signature(ofCrashLog: crash.log) ?? "runtime error"
+            return (
+                time,
+                AnomalyEvent(
+                    "crash",
+                    cause: cause,
+                    "\(crash.member) crashed with \(crash.firstLine ?? "")."
+                )
+            )
+        }
+    }
+
+    /// With the alarm NOSPACE, a cluster still serves reads and deletions.
+    private var refusalsForSpace: [(time: Int64, event: AnomalyEvent)] {
+        let history = self.history
+        let isForSpace = history.labels.map { $0.contains("database space exceeded") }
+        let refused = history.operations.first { operation in
+            isForSpace[Int(operation.error)] && operation.kind == .transaction
+                && !(history.steps[operation.success] + history.steps[operation.failure]).contains {
+                    if case .put = $0 { true } else { false }
+                }
+        }
+        let sentence = "A request that only reads or deletes was refused for lack of space."
+        return refused.map { [($0.ret, AnomalyEvent("refused-for-space", sentence))] } ?? []
+    }
+}
