@@ -8,6 +8,13 @@ package struct ToolResult: Sendable {
     /// What it wrote to its standard error output.
     package let errors: String
 
+    /// The line of its output that has a verdict; empty if there is none.
+    package var verdict: Substring {
+        self.output.split(separator: "\n").last {
+            $0.starts(with: /Holds:|Violated:|Inconclusive:/)
+        } ?? ""
+    }
+
     /// The exit status, or -1 when a signal ended it.
     package var status: Int32 {
         guard case .exited(let status) = self.exit else { return -1 }

@@ -176,7 +176,7 @@ def expect_refusals(lab: Lab, board: Board) -> None:
     assert board.state()["workload"] == "off" and lab.status()["activeFaults"] == []
     assert not list(lab.directory.glob("*.yaml"))
     # The same request from the page is the cluster's first fault.
-    assert board.post("command", ["pause", "n1", "-c", "three"])[1].startswith("fault 1: pause n1 took effect")
+    assert board.post("command", ["pause", "n1", "-c", "three"])[1].startswith("n1 paused.")
     board.do("unpause n1")
 
 

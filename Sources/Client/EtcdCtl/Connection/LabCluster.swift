@@ -34,7 +34,8 @@ enum LabCluster {
                     + "its endpoints; add it to PATH, or set --endpoints"
             )
         }
-        if Terminal.isErrorOutput {
+        // The name of a member could also be that of a host.
+        if Terminal.isErrorOutput || !members.isEmpty {
             Console.note("ternctl: using lab cluster \(names[0])")
         }
         let selection = members.isEmpty ? [] : ["--member", members.joined(separator: ",")]

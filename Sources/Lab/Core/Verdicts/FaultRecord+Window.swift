@@ -38,8 +38,10 @@ extension FaultRecord {
     /// share (the isolated member), or without such a one every end.
     package var hit: [String] {
         let links = self.links.map(\.names)
-        // The links around a target come in pairs, each of which starts inside it.
-        if case .around(let targets, _) = self.fault.link?.topology, targets.count == 1 {
+        // The links around a target come in pairs, each of which starts inside it. `@all` has no outside.
+        if case .around(let targets, _) = self.fault.link?.topology, targets.count == 1,
+            targets != [.all]
+        {
             return stride(from: 0, to: links.count, by: 2).compactMap { links[$0].first }.reduce(
                 into: []) { if !$0.contains($1) { $0.append($1) } }
         }

@@ -22,6 +22,7 @@ package struct Judgement: Sendable {
     package let outcome: CheckOutcome
     package let results: [ExpectationResult]
     package let status: RunStatus
+    package private(set) var caveats = ExpectationResult.Caveats()
     /// Sentences that follow the verdict: crashes, likely causes and next steps.
     package private(set) var remarks: [String] = []
 
@@ -80,6 +81,7 @@ package struct Judgement: Sendable {
             checks: checks,
             restores: restores
         )
+        self.caveats = ExpectationResult.Caveats(of: course, held: expectations)
         self.remarks =
             (self.status == .holds ? [] : course.exits.sentences) + crashes.remarks + pauses.remarks
             + effects.remarks.filter { !outcome.undecided.map(\.sentence).contains($0) }

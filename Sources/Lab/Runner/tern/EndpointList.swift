@@ -1,16 +1,31 @@
-import ClusterModel
 import ArgumentParser
+import ClusterModel
 
 /// One or more endpoints separated by commas, as in etcdctl's `--endpoints`.
-///
-/// The name of a member of the running cluster stands for its client URL.
 struct EndpointList: ExpressibleByArgument {
     let items: [String]
 
     init?(argument: String) {
-        let words = argument.split { $0 == "," }.map { String($0.trimmingPrefix { $0 == " " }) }
-        let cluster = words.allSatisfy { $0.contains(":") } ? nil : RunningCluster.only
-        self.items = words.map { word in cluster?[word].map { "\($0.advertiseClientURL)" } ?? word }
+        self.items = argument.split { $0 == "," }.map { String($0.trimmingPrefix { $0 == " " }) }
         if self.items.isEmpty { return nil }
+    }
+}
+
+extension [EndpointList] {
+    /// The endpoints, with its client URL for each name of a member of the running cluster.
+    ///
+    /// Such a name could also be a host, so each replacement is announced.
+    func resolvingMembers() -> [String] {
+        let words = self.flatMap(\.items)
+        guard words.contains(where: { !$0.contains(":") }), let cluster = RunningCluster.only else {
+            return words
+        }
+        return words.map { word in
+            guard let member = cluster[word] else { return word }
+            note(
+                "note: \(word) is the member of the lab cluster \(cluster.name); for a host of that name, write \(word):2379"
+            )
+            return "\(member.advertiseClientURL)"
+        }
     }
 }

@@ -17,7 +17,7 @@ enum HelpTopics {
           status    Show the leader, the members and the active faults.
           kill      Kill a member: tern kill @leader
           isolate   Partition a member from the others: tern isolate n1
-          heal      End the faults.
+          heal      End a fault, or with --all every fault.
           logs      Print the members' logs.
           board     Watch and break a cluster in a browser.
           down      Stop a cluster.
@@ -53,7 +53,8 @@ enum HelpTopics {
             \(list(FaultKind.operations))
 
             A target is a member's name, or @leader, @follower, @followers, @any, @majority
-            or @all. A fault lasts for the time of --for, or until tern heal.
+            or @all. A fault lasts for the time of --for, or until tern heal. After
+            tern stop, use tern start.
             """
     }
 }

@@ -143,7 +143,7 @@ import Verdicts
                 && verdict.results.filter { !$0.isApplicable }.map(\.name) == ["users"]
         )
 
-        expectWording([verdict.sentence] + verdict.results.map(\.line))
+        expectWording([verdict.sentence] + verdict.results.map { $0.line() })
     }
 
     @Test(arguments: [

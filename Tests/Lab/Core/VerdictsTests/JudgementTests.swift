@@ -118,7 +118,7 @@ private struct Sketch {
         let verdict = Sketch.healthy.verdict()
         #expect(verdict.status == .holds)
         #expect(verdict.results.map(\.name) == ["linearizable", "lostAcks", "agreement"])
-        expectWording([verdict.sentence, verdict.results[0].line])
+        expectWording([verdict.sentence, verdict.results[0].line()])
 
     }
 

@@ -32,17 +32,17 @@ import Testing
         let seen = self.probe("link n1>n2", "did not answer within 300 ms")
         let blind = Self.blind
         let lines = self.done([seen, blind])
-        #expect(lines[0] == "ring took effect (1 of 2 probes could run).")
+        #expect(lines[0] == "ring → n1, n3 took effect (1 of 2 probes could run).")
         #expect(lines[2] == "  during  link n1→n2  ok      did not answer within 300 ms")
         #expect(lines[3] == "  during  link n1→n3  --      \(blind.detail)")
-        #expect(self.done([seen])[0] == "ring took effect.")
+        #expect(self.done([seen])[0] == "ring → n1, n3 took effect.")
     }
 
     @Test func `only failed probes are shown by default`() {
         let passed = self.probe("link n1>n2", "did not answer")
         #expect(
             self.done([passed], isVerbose: false) == [
-                "ring took effect.", "Fault 9 lasts until tern heal 9.",
+                "ring → n1, n3 took effect.", "Fault 9 lasts until tern heal 9.",
             ]
         )
         let failed = self.probe("link n1>n3", "answered", passed: false)
@@ -77,8 +77,10 @@ import Testing
 
     @Test func `a fault that no probe could ask about is only in force by the rules`() {
         let blind = Self.blind
-        #expect(self.done([blind])[0] == "ring is active, but was not seen to take effect.")
+        #expect(
+            self.done([blind])[0] == "ring → n1, n3 is active, but was not seen to take effect."
+        )
         let failed = self.probe("link n1>n2", "answered in 0.4 ms", passed: false)
-        #expect(self.done([blind, failed])[0] == "ring DID NOT TAKE EFFECT.")
+        #expect(self.done([blind, failed])[0] == "ring → n1, n3 DID NOT TAKE EFFECT.")
     }
 }

@@ -6,10 +6,19 @@ import Verdicts
 @Suite struct OperationsTests {
     private let report = OperationsRun.report()
 
+    @Test func `the checks do not deny the rollback`() {
+        let lines = self.report.judgement.lines
+        #expect(
+            lines.contains { $0.contains("was lost, apart from the rollback by a restore") },
+            "\(lines)"
+        )
+    }
+
     @Test func `the verdict gives the cost of the restore`() {
         #expect(
             self.report.sentence == "Holds: 2 of 2 expectations met in 200 operations. "
                 + "The fault took effect and was healed. All 6 cluster operations completed. "
+                + "The store went from etcd 3.5.16 to ternd (as etcd 3.6.14). "
                 + "The restore rolled back 20 acknowledged writes, which is not a violation. "
                 + "Service resumed 3.00 s after the request. "
                 + "1 watcher silently missed the rollback."

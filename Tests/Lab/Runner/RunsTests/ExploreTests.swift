@@ -65,7 +65,7 @@ import Verdicts
         #expect(
             try Files.list("\(path)/\(finding.directory)").sorted() == [
                 "README.md", "experiment.resolved.yaml", "experiment.yaml", "history.jsonl", "logs",
-                "report.html", "verdict.json",
+                "report.html", "symptom.txt", "verdict.json",
             ]
         )
     }

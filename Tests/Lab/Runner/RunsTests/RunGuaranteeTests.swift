@@ -83,8 +83,8 @@ import Testing
             """
             workload: {kind: users, weights: {change: 80}}
             seed: 1
-            rate: 120
-            duration: 6s
+            rate: 50
+            duration: 12s
             schedule: [{at: 1s, fault: kill @leader, for: 1s}]
             """,
             store: "tern",

@@ -73,12 +73,12 @@ import Verdicts
         let report = RunReport(Judgement(of: self.history, held: expectations), details: details)
         let text = RunOutcomeText.text(report, directory: RunDirectory(existing: "/runs/x"))
         let lines = text.split(separator: "\n").map(String.init)
-        #expect(lines[0].hasPrefix("Holds: "))
-        #expect(text.contains("newLeaderWithin: expected at most 5s, observed 2s"))
+        #expect(lines.last?.hasPrefix("Holds: ") == true)
+        #expect(text.contains("The longest time without a leader was 2s, within 5s"))
         #expect(text.contains("NEW LEADER           WRITE OUTAGE  READ OUTAGE  RECOVERY\n"))
         #expect(text.contains("kill @leader → n1  2.00 s (n2, term 3)"))
         #expect(
-            lines.suffix(2) == ["report  /runs/x/report.html", "rerun   tern run quick --seed 7"]
+            text.contains("\nreport  /runs/x/report.html\nrerun   tern run quick --seed 7\n")
         )
     }
 }

@@ -31,7 +31,7 @@ import Verdicts
             result = try await place.tern(["run", "quick", "--seed", "7"])
         }
         #expect(result.status == 0, "\(result.output)\(result.errors)")
-        #expect(result.output.hasPrefix("Holds: "))
+        #expect(result.verdict.hasPrefix("Holds: "))
         #expect(result.output.contains("rerun   tern run quick --seed 7"))
         for name in [
             "experiment.resolved.yaml", "cluster.resolved.json", "verdict.json", "summary.md",
@@ -46,7 +46,7 @@ import Verdicts
         #expect(page.contains("--initial-cluster-state") && page.contains("verdict.json"))
         let checked = try await place.tern(["check", place.latest.path])
         #expect(checked.status == 0, "\(checked.output)\(checked.errors)")
-        #expect(Self.firstLine(checked) == Self.firstLine(result))
+        #expect(checked.verdict == result.verdict)
         let history = try place.history()
         let events = Set(history.events.map(\.name))
         #expect(events.isSuperset(of: ["phase", "leader", "member", "fault", "agreement"]))
@@ -56,10 +56,6 @@ import Verdicts
         let listed = try await place.tern(["ls"])
         #expect(listed.output.contains("quick  Holds  "))
         try await Self.expectChangesAreJudged(place, history)
-    }
-
-    private static func firstLine(_ result: ToolResult) -> Substring {
-        result.output.prefix { $0 != "\n" }
     }
 
     /// One member's hash is another one in the file: then the run was violated, whoever asks.
@@ -73,9 +69,9 @@ import Verdicts
         try Files.writeAtomically(Array(changed.utf8), to: place.latest.history)
         let checked = try await place.tern(["check", place.latest.path])
         #expect(checked.status == 1)
-        #expect(checked.output.hasPrefix("Violated: The members hold different data"))
+        #expect(checked.verdict.hasPrefix("Violated: The members hold different data"))
         let told = try await place.tern(["report", "latest"])
-        #expect(Self.firstLine(told) == Self.firstLine(checked))
+        #expect(told.verdict == checked.verdict)
         #expect(told.status == 1)
     }
 
@@ -118,13 +114,13 @@ import Verdicts
         let result = try await place.tern(["run", "try.yaml"])
         #expect(result.status == 1, "\(result.output)\(result.errors)")
         // Mostly it is n1, cut off; n2 may be a moment behind just as the partition begins.
-        let verdict = Self.firstLine(result)
+        let verdict = result.verdict
         #expect(verdict.hasPrefix("Violated: n"))
         #expect(verdict.contains(" answered a serializable read with data older than "))
         for command in ["check", "report"] {
             let again = try await place.tern([command, place.latest.path])
             #expect(again.status == 1)
-            #expect(Self.firstLine(again) == Self.firstLine(result))
+            #expect(again.verdict == result.verdict)
         }
         let history = try place.history()
         // Found while it ran: the load ended long before its time, and the run as it always does.

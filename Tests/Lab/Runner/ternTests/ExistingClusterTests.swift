@@ -26,7 +26,7 @@ import Testing
         sourceLocation: SourceLocation = #_sourceLocation
     ) {
         let isDelayed =
-            result.output.hasPrefix("Inconclusive: The test harness delayed")
+            result.verdict.hasPrefix("Inconclusive: The test harness delayed")
             && !result.output.contains("more reason")
         #expect(
             result.status == 0 || isDelayed,
@@ -95,7 +95,7 @@ import Testing
             let checked = try await shell.tern("check", ".tern/runs/latest/history.jsonl")
             #expect(
                 checked.status == result.status
-                    && checked.output.prefix(60) == result.output.prefix(60)
+                    && checked.verdict.prefix(60) == result.verdict.prefix(60)
             )
         }
         foreign.cancel()
@@ -120,7 +120,7 @@ import Testing
             let result = try await shell.tern(command)
             let start = "Violated: n1 answered a serializable read"
             #expect(
-                result.status == 1 && result.output.hasPrefix(start),
+                result.status == 1 && result.verdict.hasPrefix(start),
                 "\(result.output)\(result.errors)"
             )
         }

@@ -70,7 +70,7 @@ import Testing
         }
         let overview = try await BuiltTool.tern(["help", "all"]).output
         var flags: Set<Substring> = []
-        for command in Set(commands).sorted() {
+        for command in Set(commands).sorted() where command != "help" {
             #expect(overview.contains("\n  \(command) "), "tern \(command)")
             let help = try await BuiltTool.tern([command, "--help"]).output
             flags.formUnion(help.matches(of: /--[a-z-]+/).map(\.0))

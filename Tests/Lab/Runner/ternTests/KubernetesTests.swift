@@ -17,7 +17,7 @@ import Testing
         )
         let url = fixture.members[0].clientURL
         let result = try await Self.check(url)
-        #expect(result.status == 0 && result.output.hasPrefix("Holds: all 9 "), "\(result.output)")
+        #expect(result.status == 0 && result.verdict.hasPrefix("Holds: all 9 "), "\(result.output)")
         #expect(try await Etcdctl(endpoint: url).all().isEmpty)
         let listed = try await Self.check("127.0.0.1:port,\(url)")
         #expect(listed.status == 64 && listed.output.hasPrefix("endpoint \(url)\nHolds: "))

@@ -399,7 +399,12 @@ import Testing
             #expect(!pause.output.contains("\"\(stopped)\""), "\(pause.output)")
             #expect(try await shell.tern("unpause", "@all").status == 0)
             let both = try await shell.tern("pause", others[0], others[1])
-            #expect(both.output.contains("targets \(others[0]), \(others[1])"), "\(both.output)")
+            #expect(
+                both.output.hasPrefix(
+                    "\(others[0]), \(others[1]) paused. The cluster has no quorum."
+                ),
+                "\(both.output)"
+            )
             #expect(try await shell.tern("unpause", others[0], others[1]).status == 0)
 
             let start = try await shell.tern("start", "@all")

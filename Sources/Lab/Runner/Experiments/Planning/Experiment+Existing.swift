@@ -72,6 +72,7 @@ extension Experiment {
         if self.workload.resolvedWeights.contains(where: {
             $0.action == compaction && $0.weight > 0
         }) {
+            self.workload.weights.removeAll { $0.action == compaction }
             self.workload.weights.append(.init(compaction, 0))
             notes.append("the workload does not compact this cluster")
         }

@@ -83,7 +83,7 @@ extension SetReport {
         )
         blocks.append(
             self.variants.filter { !$0.expectations.isEmpty }.flatMap {
-                [$0.name] + $0.expectations.map(\.line)
+                [$0.name] + $0.expectations.map { $0.line() }
             }
         )
         blocks.append(self.set.notableRuns.flatMap { [$0[0]] + $0.dropFirst().map { "  \($0)" } })

@@ -157,7 +157,7 @@ struct FindingFolder {
                 "\(recorded.experiment.store == .etcd ? "TERN_ETCD=/path/to/etcd " : "")tern replay . --repeat 5"
             ]),
             experiment.contains(/(?m)^cluster: .*\//)
-                ? "The cluster file is not in this folder. Elsewhere, give a copy of it with `--cluster`."
+                ? "The cluster file is not in this folder. Elsewhere, put the path of a copy into `experiment.yaml`."
                 : nil,
             self.finding.shrunkTo == nil
                 ? nil

@@ -20,12 +20,17 @@ package struct RecordedRun: Sendable {
     /// The symptom of its finding, if it is the folder of one.
     let symptom: String?
     let store: String
+    private let file: String
 
     /// Reads a run; the name of a set means its first violated run.
     package init(named name: String) throws {
         let files = try RunFiles(named: name)
         let history = try files.record().history
-        let file = RunDirectory(existing: files.path).experiment
+        let directory = RunDirectory(existing: files.path)
+        self.symptom = try FindingFolder.symptom(in: files.path)
+        // The resolved file of a finding has paths of the machine that found it.
+        let file = self.symptom == nil ? directory.experiment : directory.file("experiment.yaml")
+        self.file = file
         guard Files.isFile(file), !history.isOfExistingCluster else {
             throw UnfitExperiment(
                 description:
@@ -51,14 +56,15 @@ package struct RecordedRun: Sendable {
         }
         self.untilViolation = experiment
         self.path = Screen.shortened(path: files.resolvedPath)
-        self.symptom = try FindingFolder.symptom(in: files.path)
         self.violation = self.symptom ?? sample.violations.first
         self.store = sample.storeName
     }
 
     /// The options that run its resolved experiment.
     package var options: RunPlan.Options {
-        RunPlan.Options(argument: RunDirectory(existing: self.path).experiment)
+        RunPlan.Options(
+            argument: self.symptom == nil ? RunDirectory(existing: self.path).experiment : self.file
+        )
     }
 }
 

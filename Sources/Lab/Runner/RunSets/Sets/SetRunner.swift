@@ -176,8 +176,12 @@ package struct SetRunner: Sendable {
             let title = (["run \(index + 1)/\(set.planned)"] + variant.settings).joined(
                 separator: " "
             )
-            let child = ChildRun(variant.options, number: index + 1, in: self.directory)
-            let finished = try await child.run {
+            var child = ChildRun(variant.options, number: index + 1, in: self.directory)
+            // The symptom of a finding may be a run that hangs.
+            child.keepsOverdue = self.symptom != nil
+            let finished = try await child.run(
+                within: child.keepsOverdue ? Explorer.runLimit : .max
+            ) {
                 printer.redraw(
                     TextWrap.truncated("\(timeLeft()) | \(title)", to: Screen.errors.width)
                 )

@@ -75,5 +75,12 @@ struct DataOption: ParsableArguments {
 
 enum RunningCluster {
     /// Nil unless exactly one cluster is up.
-    static var only: ResolvedCluster? { try? ClusterCatalog().find(nil, advice: "").cluster() }
+    ///
+    /// An installed cluster must be named, and so never counts.
+    static var only: ResolvedCluster? {
+        guard let directory = try? ClusterCatalog().find(nil, advice: ""), !directory.isInstalled,
+            case .running = directory.supervision()
+        else { return nil }
+        return try? directory.cluster()
+    }
 }

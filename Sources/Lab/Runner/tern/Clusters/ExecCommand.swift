@@ -38,7 +38,9 @@ struct ExecCommand: AsyncParsableCommand {
             || words[words.startIndex].hasSuffix("ternctl")
         if let member = self.member {
             let names = try await client.members(
-                meantBy: member.split(separator: ",").map(String.init)
+                meantBy: member.split(separator: ",", omittingEmptySubsequences: false).map(
+                    String.init
+                )
             )
             if let unknown = names.first(where: { status[$0] == nil }) {
                 throw LaunchError.unknownMember(

@@ -83,7 +83,7 @@ struct CheckCommand: AsyncParsableCommand {
     func run() async throws {
         guard self.endpoints.isEmpty else {
             let check = KubernetesCheck(
-                endpoints: self.endpoints.flatMap(\.items),
+                endpoints: self.endpoints.resolvingMembers(),
                 tls: self.tls.isGiven ? try self.tls.context() : nil
             )
             return try await check.run(self.options)

@@ -77,7 +77,7 @@ struct EndpointOptions: ParsableArguments {
     func settings() throws -> EndpointSettings? {
         guard !self.endpoints.isEmpty else { return nil }
         var settings = EndpointSettings(
-            endpoints: self.endpoints.flatMap(\.items),
+            endpoints: self.endpoints.resolvingMembers(),
             parent: self.prefix ?? "/"
         )
         if self.tls.isGiven || self.skipsVerification {

@@ -50,7 +50,7 @@ import Verdicts
         )
         let result = try await shell.tern("run", "try.yaml", "--store", "tern")
         #expect(
-            result.output.contains(/(FAIL|\? +) writeOutage/),
+            result.output.contains(/FAIL A write outage|\? +Write outages/),
             "\(result.output)\(result.errors)"
         )
     }
