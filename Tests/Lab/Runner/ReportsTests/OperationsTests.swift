@@ -9,7 +9,7 @@ import Verdicts
     @Test func `the checks do not deny the rollback`() {
         let lines = self.report.judgement.lines
         #expect(
-            lines.contains { $0.contains("was lost, apart from the rollback by a restore") },
+            lines.contains { $0.contains("earlier writes, apart from the rollback by a restore") },
             "\(lines)"
         )
     }

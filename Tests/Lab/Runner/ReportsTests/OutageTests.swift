@@ -154,6 +154,23 @@ import Verdicts
         #expect(outage.leadership == .lost(after: SmallRun.nanoseconds(6.2 - 2.02)))
     }
 
+    @Test(arguments: [
+        ("isolate n1", ["n1>n2", "n2>n1"], ["n1"]),
+        (
+            "isolate @all", ["n1>n2", "n2>n1", "n1>n3", "n3>n1", "n2>n3", "n3>n2"],
+            ["n1", "n2", "n3"]
+        ),
+    ])
+    func `an isolation hits its target`(fault: String, links: [String], hit: [String]) throws {
+        let record = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: fault),
+            resolved: links,
+            requestedStart: 0
+        )
+        #expect(record.hit == hit)
+    }
+
     @Test func `a link fault hits the end that all its links share`() {
         func record(_ resolved: [String]) -> FaultRecord {
             FaultRecord(id: 1, fault: .ring, resolved: resolved, requestedStart: 0)

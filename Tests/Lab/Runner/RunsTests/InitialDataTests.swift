@@ -109,6 +109,18 @@ import Verdicts
         }
     }
 
+    @Test func `the resolved experiment of a run that may not compact can be run again`()
+        async throws
+    {
+        let shell = try Shell(
+            experiment: "workload: {kind: watch}\nrate: 50\nduration: 1s",
+            cluster: "one"
+        )
+        _ = try await shell.tern("run", "try.yaml", "--store", "tern", "--data", "100KB")
+        #expect(try Files.readText(shell.latest.experiment).contains("compact: 0"))
+        try await shell.succeed("run", shell.latest.experiment, "--dry-run")
+    }
+
     @Test func `a snapshot with users needs the root password`() async throws {
         let shell = try Shell(experiment: "rate: 50\nduration: 1s", cluster: "one")
         var environment = shell.environment

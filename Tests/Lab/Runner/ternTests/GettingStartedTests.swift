@@ -69,7 +69,8 @@ import Testing
             $0.prefixMatch(of: /tern ([a-z-]+)/).map { String($0.1) }
         }
         let overview = try await BuiltTool.tern(["help", "all"]).output
-        var flags: Set<Substring> = []
+        let store = try await BuiltTool.run(BuiltTool.path("ternd"), ["--help"]).output
+        var flags = Set(store.matches(of: /--[a-z-]+/).map(\.0))
         for command in Set(commands).sorted() where command != "help" {
             #expect(overview.contains("\n  \(command) "), "tern \(command)")
             let help = try await BuiltTool.tern([command, "--help"]).output

@@ -5,6 +5,7 @@ struct HealCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "heal",
         abstract: "Heal faults and verify that they have ended.",
+        usage: "tern heal [<ids> ...] [<options>]",
         example: "tern heal --all"
     )
 
