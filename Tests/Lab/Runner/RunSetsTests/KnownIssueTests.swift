@@ -13,24 +13,29 @@ import Verdicts
         after faults: [String] = [],
         members: [String] = ["n1", "n2", "n3"],
         release: String = "3.5.1",
-        witness: [OperationID] = [],
+        witness: [OperationID]? = nil,
+        snapshotOn: String = "n1",
         prepare: (inout History) -> Void = { _ in }
     ) throws -> String? {
         var history = History()
         history.header = HeaderKey.fields([.store: "etcd \(release)"])
         history.members = members
-        history.events = [SymptomEvent(.installedSnapshot, of: "n1", count: 1).event(at: 1)]
+        history.events = [SymptomEvent(.installedSnapshot, of: snapshotOn, count: 1).event(at: 1)]
         prepare(&history)
+        // By default, the witness is a response of n1.
+        if witness == nil { Self.put(at: 2, into: &history) }
         let records = try faults.enumerated().map {
             FaultRecord(
                 id: $0 + 1,
                 fault: try Fault(parsing: $1),
-                resolved: ["n1"],
+                resolved: [String($1.split(separator: " ")[1])],
                 requestedStart: 1
             )
         }
         var violation = Violation(kind, sentence: "")
-        (violation.feature, violation.witness) = (feature, witness)
+        (violation.feature, violation.witness) = (
+            feature, witness ?? [history.operations.count - 1]
+        )
         let judgement = Judgement(
             course: RunCourse(of: history, faults: records),
             outcome: CheckOutcome(violations: [violation])
@@ -92,7 +97,7 @@ import Verdicts
 
     @Test func `faults tell the issues of data and leases apart`() throws {
         #expect(
-            try self.name(of: .membersDiffer, after: ["kill n1", "defrag n1"]) == "etcd issue 14685"
+            try self.name(of: .membersDiffer, after: ["defrag n1", "kill n1"]) == "etcd issue 14685"
         )
         #expect(
             try self.name(of: .membersDiffer, after: ["kill n1 --at @apply"]) == "etcd issue 13766"
@@ -101,6 +106,48 @@ import Verdicts
         #expect(try self.name(of: .staleRead, after: ["pause n1"]) == "etcd issue 20418")
         #expect(try self.name(of: .leaseEarly, after: ["slow-disk n1 1s"]) == "etcd issue 15247")
         #expect(try self.name(of: .staleRead, after: ["isolate n1"]) == "stale-read")
+    }
+
+    @Test func `a cause on another member gives no label`() throws {
+        #expect(
+            try self.name(of: .membersDiffer, after: ["defrag n3", "kill n1"]) == "members-differ"
+        )
+        #expect(try self.name(of: .staleRead, after: ["pause n2"]) == "stale-read")
+        #expect(try self.name(of: .watchUnique, snapshotOn: "n2") == "watch-unique")
+        #expect(
+            try self.name(of: .watchResumable, .earlyEvent, snapshotOn: "n2") == "watch-resumable"
+        )
+    }
+
+    @Test(arguments: [("n1", "watch-bookmarkable"), ("n2", "etcd issue 15220")])
+    func `a watch through an upgraded member gets no label`(upgraded: String, name: String) throws {
+        let entries = ["n1", "n2"].map {
+            RosterEvent.Entry(
+                member: $0,
+                isLearner: false,
+                kind: "etcd",
+                version: $0 == upgraded ? "3.6.14" : "3.5.1"
+            )
+        }
+        let found = try self.name(of: .watchBookmarkable) {
+            $0.events.append(RosterEvent(entries: entries).event(at: -60_000_000_000))
+        }
+        #expect(found == name)
+    }
+
+    @Test(arguments: [
+        (["kill n1"], "etcd issue 19179"), (["kill n2"], "watch-reliable"), ([], "watch-reliable"),
+    ])
+    func `a resumed compaction needs a restart`(faults: [String], name: String) throws {
+        let found = try self.name(
+            of: .watchReliable,
+            .missedDeletion(revision: 7),
+            after: faults,
+            release: "3.5.16"
+        ) {
+            _ = $0.invoke(process: 0, member: 0, label: 0, compactingTo: 7, at: 1)
+        }
+        #expect(found == name)
     }
 
     @Test func `features tell the issues of watches apart`() throws {

@@ -70,6 +70,30 @@ import Verdicts
         )
     }
 
+    @Test func `a runtime error at the start is a finding, and the search goes on`() async throws {
+        let shell = try Shell()
+        var environment = shell.environment
+        environment["TERN_TERND"] = "\(shell.scratch.path)/ternd"
+        let script = #"""
+            #!/bin/sh
+            case "$*" in */runs/*) echo 'panic: runtime error: index out of range' >&2; exit 2 ;; esac
+            exec '\#(try BuiltTool.path("ternd"))' "$@"
+            """#
+        try Files.writeAtomically(script.utf8, to: "\(shell.scratch.path)/ternd", mode: 0o755)
+        let result = try await BuiltTool.run(
+            BuiltTool.path("tern"),
+            "explore --store tern -c one --seeds 1..5 --shrink-for 0s --replays 1 --out search"
+                .split(separator: " ").map(String.init),
+            environment: environment,
+            directory: shell.scratch.path,
+            limit: .seconds(400)
+        )
+        #expect(result.status == 1, "\(result.output)\(result.errors)")
+        let findings = try RunSet.named("\(shell.scratch.path)/search")?.set.findings
+        #expect(findings?.map(\.symptom) == ["crash: panic: runtime error: index out of range"])
+        #expect(findings?.first?.seeds.count == 5 && findings?.first?.reproduced == 1)
+    }
+
     @Test(.enabled(if: TestMachine.hasRecentKernel, "needs Linux 5.19"))
     func `conditions, a delayed thread and the harder clients work together`() async throws {
         let shell = try Shell(

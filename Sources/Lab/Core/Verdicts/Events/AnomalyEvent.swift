@@ -5,6 +5,7 @@ package import Histories
 /// It changes no verdict. A search reports it as a finding.
 package struct AnomalyEvent: RunEvent, Hashable {
     package static let eventName = "anomaly"
+    private static let failureSuffix = "-failed"
 
     /// The name of the check, such as `alarms`.
     package let check: String
@@ -17,6 +18,13 @@ package struct AnomalyEvent: RunEvent, Hashable {
         self.cause = cause
         self.sentence = sentence
     }
+
+    /// The failure of an operation on a healthy cluster.
+    package static func failure(of kind: String, cause: String, _ sentence: String) -> Self {
+        Self(kind + Self.failureSuffix, cause: cause, sentence)
+    }
+
+    package var isFailedOperation: Bool { self.check.hasSuffix(Self.failureSuffix) }
 
     package init?(_ event: LabEvent) {
         guard let check = event["check"], let sentence = event["text"] else { return nil }

@@ -86,7 +86,7 @@ package struct SymptomEvent: RunEvent {
     package static let eventName = "symptom"
 
     package var kind: Kind
-    var member: String
+    package var member: String
     var count: Int
 
     package init(_ kind: Kind, of member: String, count: Int) {

@@ -146,7 +146,7 @@ package struct Explorer: Sendable {
             to: self.directory.file("experiments/seed-\(seed).yaml")
         )
         var child = ChildRun(RunPlan.Options(argument: file), number: number, in: self.directory)
-        child.keepsOverdue = true
+        child.seeksSymptoms = true
         let finished = try await child.run(within: Self.runLimit)
         guard finished != nil || !Task.isCancelled else { return nil }
         var sample =
@@ -154,6 +154,7 @@ package struct Explorer: Sendable {
             ?? RunSample(
                 failure: "it took more than \(SpanText.print(Self.runLimit))"
             )
+        if finished == nil { sample.isOverdue = true }
         if sample.directory == nil { sample.sentence += " (seed \(seed))" }
         try FindingFolder.deleteData(ofRun: child.path)
         let judgement =

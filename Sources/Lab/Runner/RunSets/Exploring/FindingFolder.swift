@@ -96,8 +96,7 @@ struct FindingFolder {
                 number: 1,
                 in: self.scratch
             )
-            // The symptom may be a run that hangs.
-            child.keepsOverdue = true
+            child.seeksSymptoms = true
             guard let sample = try await child.run(within: Explorer.runLimit) else { break }
             reduced.finding.replays += 1
             if try Symptom.all(ofRun: child.path, sample).contains(where: {

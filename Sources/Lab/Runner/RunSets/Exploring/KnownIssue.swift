@@ -27,10 +27,11 @@ package struct KnownIssue: Sendable {
     }
 
     init?(resembling context: ViolationContext) {
-        let versions = context.history.stores(until: context.end)
-            .filter { $0.kind?.has(.etcdRelease) == true }.map(\.version)
+        let versions = context.releases
+        // Replaced data and users are other causes of wrong data, unless the witness itself shows the cause.
         guard
             context.finding.kind.subject != .data
+                || context.isKind(.failedTookEffect) && context.showsFailedTransaction
                 || !context.hasReplacedData && !context.history.hasUsers,
             let issue = Self.all.first(where: {
                 versions.contains(where: $0.affects) && $0.matches(context)
@@ -56,7 +57,7 @@ package struct KnownIssue: Sendable {
             "entries are applied twice after a crash around a defragmentation",
             fixes: [0, 6]
         ) {
-            $0.hasCrash && $0.hasDefrag && ($0.isSingleMember ? $0.isAhead : $0.isDivergence)
+            $0.hasCrashAroundDefrag && ($0.isSingleMember ? $0.isAhead : $0.isDivergence)
         },
         Self(17780, "the revision decreases after a crash during a compaction", fixes: [32, 14]) {
             $0.isBehind && $0.hasCompactedDeletion && $0.losesOnlyLastWrites
@@ -68,10 +69,10 @@ package struct KnownIssue: Sendable {
             $0.isDivergence && $0.hasCrashInApply
         },
         Self(20418, "a linearizable read is stale after a pause", fixes: [42, 28, 9]) {
-            $0.isKind(.staleRead) && $0.hasStall && !$0.hasCrash
+            $0.isKind(.staleRead) && $0.hasRecentStallOfMember && !$0.hasCrash
         },
-        Self(15247, "a stalled leader revokes renewed leases", fixes: [31, 13]) {
-            $0.isKind(.leaseEarly) && $0.hasStall
+        Self(15247, "a renewed lease is revoked after a stall", fixes: [31, 13]) {
+            $0.isKind(.leaseEarly) && $0.hasRecentStall
         },
         Self(15220, "a progress notification is out of order with events", fixes: [25, 8]) {
             ($0.isKind(.watchBookmarkable) || $0.finding.feature == .staleProgress)
@@ -88,7 +89,8 @@ package struct KnownIssue: Sendable {
             $0.missesDeletion
         },
         Self(19179, "a watch misses a deletion after a resumed compaction", fixes: [36, 18]) {
-            $0.missesDeletion
+            context in
+            context.compactionOfMissedDeletion.map { context.hasRestart(after: $0.call) } ?? false
         },
     ]
 }

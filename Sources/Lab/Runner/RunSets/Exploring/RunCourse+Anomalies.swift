@@ -6,7 +6,7 @@ import Verdicts
 extension RunCourse {
     /// The first damage to the files of a store without checksums, after which it may do anything.
     var damageByDesign: Int64? {
-        let hasChecksums = self.history.stores(until: .max).allSatisfy {
+        let hasChecksums = self.history.stores().allSatisfy {
             $0.kind?.has(.checksums) == true
         }
         return hasChecksums
@@ -15,30 +15,19 @@ extension RunCourse {
 
     /// The anomalies that the audit recorded, and those that the history shows.
     var anomalies: [(time: Int64, event: AnomalyEvent)] {
-        self.history.events(of: AnomalyEvent.self) + self.runtimeErrors + self.refusalsForSpace
+        self.history.events(of: AnomalyEvent.self) + self.refusalsForSpace
     }
 
-    /// A fault may excuse an exit, but not a nil pointer or a bad index, unless the member's files were changed.
-    private var runtimeErrors: [(time: Int64, event: AnomalyEvent)] {
-        let judged = self.history.events(of: MemberCrash.self).filter { time, crash in
+    /// The crashes with a nil pointer or a bad index, which only a change of the member's files excuses.
+    var runtimeErrors: [(time: Int64, crash: MemberCrash)] {
+        self.history.events(of: MemberCrash.self).filter { time, crash in
             crash.firstLine?.contains("runtime error") == true && crash.machineError == nil
                 && !self.faults.contains {
                     $0.requestedStart <= time && $0.resolved.contains(crash.member)
                         && ($0.fault.has(.damagesFiles)
                             || $0.fault.has(.forgetsEntries) && time <= $0.end ?? time)
                 }
-        }
-        return judged.map { time, crash in
-            let cause = Symptom.signature(ofCrashLog: crash.log) ?? "runtime error"
-            return (
-                time,
-                AnomalyEvent(
-                    "crash",
-                    cause: cause,
-                    "\(crash.member) crashed with \(crash.firstLine ?? "")."
-                )
-            )
-        }
+        }.map { ($0.time, $0.event) }
     }
 
     /// With the alarm NOSPACE, a cluster still serves reads and deletions.

@@ -60,7 +60,10 @@ extension SwarmDrawing {
         for step in steps
         where file == Self.defragmentationCopy && step.fault.disk != nil && !step.fault.keepsDown {
             let time = step.at / Self.millisecond + 100
-            steps += step.fault.targets.flatMap { self.step("defrag \($0)", at: time, for: nil) }
+            steps += step.fault.targets.filter {
+                // An added member may be a learner, which refuses a defragmentation.
+                if case .member(let name) = $0 { cluster[name] != nil } else { true }
+            }.flatMap { self.step("defrag \($0)", at: time, for: nil) }
         }
         let request = FaultCondition.after(action: self.one(of: experiment.workload.requestActions))
         return steps

@@ -41,6 +41,11 @@ extension SwarmDrawing {
         {
             drawn.removeSubrange(join...)
         }
+        // A new cluster cannot start from a member with damaged files.
+        let damaged = drawn.filter { $0.fault.has(.damagesFiles) }.flatMap(\.fault.targets)
+        drawn = drawn.prefix { step in
+            !step.fault.has(.startsEpoch) || !step.fault.targets.contains(where: damaged.contains)
+        }
         var steps = Array(drawn.prefix(self.one(of: [3, 4, 6])))
         if !steps.isEmpty { steps += self.lastStep(after: steps, on: cluster) }
         var time = 1_000 * Self.millisecond

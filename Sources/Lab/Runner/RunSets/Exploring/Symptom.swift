@@ -42,7 +42,9 @@ package struct Symptom: Sendable {
     }
 
     static func all(in judgement: Judgement?, _ sample: RunSample) -> [Symptom] {
-        guard sample.isOverdue == true else { return judgement.map(Self.all(in:)) ?? [] }
+        let symptoms = judgement.map(Self.all(in:)) ?? []
+        guard sample.isOverdue == true, symptoms.isEmpty, judgement?.course.damageByDesign == nil
+        else { return symptoms }
         let sentence =
             "The run was stopped after \(SpanText.print(Explorer.runLimit)). The store or the lab may have hung."
         return [Symptom(kind: "unfinished-run", sentence: sentence)]
@@ -52,11 +54,27 @@ package struct Symptom: Sendable {
         let course = judgement.course
         let damage = course.damageByDesign
         func isBeforeDamage(_ time: Int64) -> Bool { damage.map { time < $0 } ?? true }
+        // The store is not held to progress that the lab or the machine prevented.
+        let wasHindered =
+            course.faults.contains(where: \.isStuck)
+            || judgement.outcome.undecided.contains {
+                [.environment, .labFailure].contains($0.reason)
+            }
 
         let violations = judgement.outcome.violations.map { ViolationContext(of: $0, in: course) }
         var symptoms = Self.symptoms(of: violations.filter { isBeforeDamage($0.end) })
         let hasViolation = symptoms.contains { $0.mayCauseOthers }
+        let crashes = course.runtimeErrors.filter { isBeforeDamage($0.time) }.map(\.crash)
+        symptoms += crashes.map {
+            Symptom(
+                kind: "crash",
+                sentence: "\($0.member) crashed with \($0.firstLine ?? "").",
+                signature: "crash: \(Self.signature(ofCrashLog: $0.log) ?? "runtime error")",
+                mayFollow: hasViolation
+            )
+        }
         for (time, anomaly) in course.anomalies where isBeforeDamage(time) {
+            if anomaly.isFailedOperation, wasHindered { continue }
             var symptom = Symptom(kind: anomaly.check, sentence: anomaly.sentence)
             if !anomaly.cause.isEmpty {
                 symptom.signature = "\(anomaly.check): \(Self.pattern(of: anomaly.cause))"
@@ -64,7 +82,20 @@ package struct Symptom: Sendable {
             symptom.mayFollow = hasViolation
             symptoms.append(symptom)
         }
-        if symptoms.isEmpty, damage == nil { symptoms = Self.symptoms(without: judgement) }
+        if damage == nil {
+            if symptoms.isEmpty,
+                let missed = judgement.results.first(where: { $0.status == .violated })
+            {
+                symptoms = [
+                    Symptom(kind: missed.name, sentence: missed.sentence, detail: missed.detail)
+                ]
+            }
+            let hasOtherCause =
+                hasViolation || !crashes.isEmpty
+                || course.anomalies.contains { $0.event.isFailedOperation }
+                || violations.contains { $0.isKind(.memberCrash) }
+            if !wasHindered, !hasOtherCause { symptoms += Self.hangs(in: judgement) }
+        }
         var names: Set<String> = []
         return symptoms.filter { names.insert($0.name).inserted }
     }
@@ -94,8 +125,9 @@ package struct Symptom: Sendable {
             }
             let subject = violation.kind.subject
             symptom.issue = KnownIssue(resembling: context)
-            if context.isDivergence, context.history.hasUsers {
-                symptom.signature = "inconsistent data under the workload users"
+            // Permissions add ways for data to differ, which must not hide those without users.
+            if subject == .data, context.history.hasUsers {
+                symptom.signature = "\(violation.name) under the workload users"
             }
             let isFirst =
                 (symptom.issue != nil && subject != .data) || subjects.insert(subject).inserted
@@ -105,18 +137,10 @@ package struct Symptom: Sendable {
         }
     }
 
-    /// The missed expectation or the hang of a run that has no other symptom.
-    private static func symptoms(without judgement: Judgement) -> [Symptom] {
-        if let result = judgement.results.first(where: { $0.status == .violated }) {
-            return [Symptom(kind: result.name, sentence: result.sentence, detail: result.detail)]
-        }
+    /// The failure of the cluster to serve again after the faults were healed.
+    private static func hangs(in judgement: Judgement) -> [Symptom] {
         let doubts = judgement.outcome.undecided
-        // The store is not held to a recovery that the lab or the machine prevented.
-        guard !judgement.course.faults.contains(where: \.isStuck),
-            !doubts.contains(where: {
-                [.environment, .labFailure, .faultNotHealed].contains($0.reason)
-            })
-        else { return [] }
+        guard !doubts.contains(where: { $0.reason == .faultNotHealed }) else { return [] }
         if let doubt = doubts.first(where: { $0.reason == .noRecovery }) {
             return [Symptom(kind: "no-recovery", sentence: doubt.sentence)]
         }
@@ -134,7 +158,7 @@ package struct Symptom: Sendable {
     }
 
     /// Nil if the log has no panic or fatal error.
-    static func signature(ofCrashLog log: [String]) -> String? {
+    private static func signature(ofCrashLog log: [String]) -> String? {
         let lines = log.map { $0.drop(while: \.isWhitespace) }
         guard let line = lines.first, line.contains(/(?i)panic|fatal|precondition|SIG[A-Z]+:/)
         else { return nil }

@@ -13,7 +13,7 @@ struct ViolationContext {
     /// The end of the witness.
     let end: Int64
     /// The faults before that time, and the times of the crashes among them.
-    private let faults: [Fault]
+    private let faults: [FaultRecord]
     private let crashes: [Int64]
     private let witness: [Operation]
 
@@ -29,7 +29,7 @@ struct ViolationContext {
         let end = times.max() ?? crash ?? .max
         let records = course.faults.filter { $0.requestedStart <= end && !$0.didNothing }
         self.end = end
-        (self.finding, self.history, self.faults) = (finding, history, records.map(\.fault))
+        (self.finding, self.history, self.faults) = (finding, history, records)
         self.crashes = records.filter { $0.fault.has(.interruptsWrites) }.map {
             $0.effectiveStart ?? $0.requestedStart
         }
@@ -61,30 +61,84 @@ struct ViolationContext {
             && self.witness[1].revision > self.witness[0].revision / 2
     }
 
-    /// Whether a watch skipped a deletion at the revision of a compaction.
-    var missesDeletion: Bool {
-        guard case .missedDeletion(let revision) = self.finding.feature else { return false }
-        return self.history.operations.contains {
+    /// The member that gave the last wrong response; nil if the witness has none.
+    private var member: String? {
+        let index =
+            self.finding.messages.last.map { self.history.watchBatches[$0].member }
+            ?? self.witness.last?.member
+        return index.flatMap { self.history.members.dropFirst(Int($0)).first }
+    }
+
+    /// The releases of etcd that can have caused it.
+    ///
+    /// Wrong data outlasts an upgrade, and may come from any member. A watch depends only on its member.
+    var releases: [String] {
+        let subject = self.finding.kind.subject
+        return self.history.stores(
+            of: subject == .watches ? self.member : nil,
+            during: (subject == .data ? .min : self.recentTime)...self.end
+        ).filter { $0.kind?.has(.etcdRelease) == true }.map(\.version)
+    }
+
+    /// The earliest time of a cause that leaves no trace in the data.
+    private var recentTime: Int64 {
+        min(self.witness.last?.call ?? self.end, self.end) - 10 * Self.second
+    }
+
+    /// The compaction at whose revision a watch skipped a deletion.
+    var compactionOfMissedDeletion: Operation? {
+        guard case .missedDeletion(let revision) = self.finding.feature else { return nil }
+        return self.history.operations.first {
             $0.kind == .compaction && $0.outcome != .fail && $0.argument == revision
         }
     }
 
+    var missesDeletion: Bool { self.compactionOfMissedDeletion != nil }
     var hasCrash: Bool { !self.crashes.isEmpty }
-    var hasStall: Bool { self.faults.contains { $0.has(.stalls) } }
-    var hasDefrag: Bool {
-        self.faults.contains { $0.has(.defragments) || $0.crashPoint?.group == .defrag }
+
+    /// Whether the member of the wrong response was restarted after a time.
+    func hasRestart(after time: Int64) -> Bool {
+        self.faults.contains {
+            ($0.fault.has(.interruptsWrites) || $0.fault.has(.restartsMembers)
+                || $0.fault.keepsDown)
+                && self.hitsMember($0) && $0.end ?? .max >= time
+        }
+    }
+
+    private func hitsMember(_ record: FaultRecord) -> Bool {
+        self.member.map(record.resolved.contains) ?? false
+    }
+
+    private var recentStalls: [FaultRecord] {
+        self.faults.filter { $0.fault.has(.stalls) && $0.end ?? .max >= self.recentTime }
+    }
+    var hasRecentStall: Bool { !self.recentStalls.isEmpty }
+    var hasRecentStallOfMember: Bool { self.recentStalls.contains(where: self.hitsMember) }
+
+    /// Whether a member crashed during or after its own defragmentation.
+    var hasCrashAroundDefrag: Bool {
+        self.faults.filter { $0.fault.has(.interruptsWrites) }.contains { crash in
+            crash.fault.crashPoint?.group == .defrag
+                || self.faults.contains {
+                    $0.fault.has(.defragments) && $0.requestedStart <= crash.end ?? .max
+                        && $0.resolved.contains(where: crash.resolved.contains)
+                }
+        }
     }
     var hasCrashInApply: Bool {
-        self.faults.contains {
+        self.faults.map(\.fault).contains {
             $0.has(.interruptsWrites) && [.apply, .backend].contains($0.crashPoint?.group)
         }
     }
+    /// Whether the member of the wrong response installed a snapshot; the history lacks the time.
     var hasSnapshot: Bool {
-        self.history.events(of: SymptomEvent.self).contains { $0.event.kind == .installedSnapshot }
+        self.history.events(of: SymptomEvent.self).contains {
+            $0.event.kind == .installedSnapshot && $0.event.member == self.member
+        }
     }
     /// Whether an operation has replaced data, which is another possible cause of wrong data.
     var hasReplacedData: Bool {
-        self.faults.contains {
+        self.faults.map(\.fault).contains {
             $0.has(.swapsFiles) || $0.has(.startsEpoch) || $0.has(.damagesFiles)
         }
     }
@@ -129,14 +183,19 @@ struct ViolationContext {
 }
 
 extension History {
-    /// The stores that members ran until a time, each as its kind and version.
-    func stores(until end: Int64) -> [(kind: StoreKind?, version: String)] {
-        let first = (self[.store] ?? "").split(separator: ", ").map { $0.split(separator: " ") }.map
-        {
-            (StoreKind(rawValue: String($0.first ?? "")), String($0.last ?? ""))
-        }
-        let later = self.events(of: RosterEvent.self).filter { $0.time > 0 && $0.time <= end }
-        return first
-            + later.flatMap(\.event.entries).map { (StoreKind(rawValue: $0.kind), $0.version) }
+    /// The stores that one member or all members ran during a time, each as its kind and version.
+    func stores(
+        of member: String? = nil,
+        during time: ClosedRange<Int64> = .min ... .max
+    ) -> [(kind: StoreKind?, version: String)] {
+        let rosters = self.events(of: RosterEvent.self).filter { $0.time <= time.upperBound }
+        let current = rosters.lastIndex { $0.time <= time.lowerBound }
+        let listed = rosters.dropFirst(current ?? 0).flatMap(\.event.entries)
+            .filter { member == nil || $0.member == member }
+            .map { (StoreKind(rawValue: $0.kind), $0.version) }
+        guard current == nil else { return listed }
+        let initial = (self[.store] ?? "").split(separator: ", ").map { $0.split(separator: " ") }
+        return listed
+            + initial.map { (StoreKind(rawValue: String($0.first ?? "")), String($0.last ?? "")) }
     }
 }

@@ -8,8 +8,8 @@ import Verdicts
 /// One run of a set, in a `tern run` process of its own, whose memory and namespaces end with it.
 struct ChildRun {
     let path: String
-    /// Whether a run that exceeds its limit is judged by its partial history, and its files stay.
-    var keepsOverdue = false
+    /// Whether a hang, or a runtime error that makes the run fail, is a result whose files stay.
+    var seeksSymptoms = false
     private let options: RunPlan.Options
     private let relativePath: String
 
@@ -42,11 +42,12 @@ struct ChildRun {
         defer { killer.cancel() }
         let exit = await process.wait()
         let (directory, files) = (RunDirectory(existing: self.path), RunFiles(path: self.path))
-        let isOverdue = isCutShort && self.keepsOverdue && !Task.isCancelled
+        let isOverdue = isCutShort && self.seeksSymptoms && !Task.isCancelled
         // The history may show a violation from before the run failed or hung.
         if !Files.exists(directory.report), isOverdue || !isCutShort,
             let report = try? files.report(),
             report.status == .violated || isOverdue && report.status == .inconclusive
+                || self.seeksSymptoms && !report.judgement.course.runtimeErrors.isEmpty
         {
             try report.write(to: directory)
         }

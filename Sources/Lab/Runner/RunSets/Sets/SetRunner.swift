@@ -177,10 +177,9 @@ package struct SetRunner: Sendable {
                 separator: " "
             )
             var child = ChildRun(variant.options, number: index + 1, in: self.directory)
-            // The symptom of a finding may be a run that hangs.
-            child.keepsOverdue = self.symptom != nil
+            child.seeksSymptoms = self.symptom != nil
             let finished = try await child.run(
-                within: child.keepsOverdue ? Explorer.runLimit : .max
+                within: child.seeksSymptoms ? Explorer.runLimit : .max
             ) {
                 printer.redraw(
                     TextWrap.truncated("\(timeLeft()) | \(title)", to: Screen.errors.width)

@@ -57,7 +57,7 @@ extension ClusterAudit {
                 )
             ).member?.id
         else { return }
-        await self.require("promotion", waits: false) {
+        await self.require("promotion") {
             try await self.firstProblem { member, client in
                 do throws(EtcdClientError) {
                     _ = try await client.memberPromote(
@@ -67,9 +67,8 @@ extension ClusterAudit {
                     return "\(member.name) promoted a learner that never started."
                 } catch {
                     guard error.etcdError != .learnerNotReady else { return nil }
-                    guard error.origin == .server, error.etcdError?.code != .unavailable else {
-                        throw error
-                    }
+                    // The member has just served a read, so even its timeouts are wrong if they persist.
+                    guard error.origin == .server else { throw error }
                     return
                         "\(member.name) answered the promotion of a learner that is not in sync with \"\(error.message)\"."
                 }

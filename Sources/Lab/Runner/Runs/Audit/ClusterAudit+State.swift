@@ -112,7 +112,8 @@ extension ClusterAudit {
             let roles = try await client.userGet(AuthUserGetRequest(name: user)).roles
             items += ["the user \(user)"] + roles.map { "the role \($0) of \(user)" }
         }
-        for role in try await client.roleList().roles {
+        // Since 3.6, etcd reports a permission for root that it does not store.
+        for role in try await client.roleList().roles where role != "root" {
             let permissions = try await client.roleGet(AuthRoleGetRequest(role: role)).perm
             items.append("the role \(role)")
             items += permissions.map {

@@ -112,8 +112,12 @@ package actor LoadGenerator {
         return client
     }
 
-    package func shutdown() async {
+    func endWatches() async {
         for client in self.clients { await client.watches.end() }
+    }
+
+    package func shutdown() async {
+        await self.endWatches()
         for client in self.clients {
             for store in [client.store] + client.users.values { await store.shutdown() }
         }

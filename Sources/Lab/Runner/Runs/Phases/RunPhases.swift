@@ -62,6 +62,8 @@ struct RunPhases: Sendable {
             session.record(recorder.delays, since: start)
             await self.supervision?.recordDelays(since: start)
             if let supervision = self.supervision {
+                // The audit's writes are not in the history, so no recorded watch may see them.
+                await load.endWatches()
                 await ClusterAudit.run(under: supervision, isFinal: true)
             }
         } cleanUp: { succeeded in

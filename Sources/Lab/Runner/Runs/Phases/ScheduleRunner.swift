@@ -303,30 +303,34 @@ final class ScheduleRunner: Sendable {
             if !mapped.isEmpty { self.recorder.record(MappedFilesEvent(files: mapped)) }
             await self.events.take(record)
             if let failed = record.probes.first(where: { !$0.passed }) {
-                self.audit(failureOf: step.fault, "\(failed.name) \(failed.detail)", hasBegun: true)
+                self.audit(failureOf: step.fault, "\(failed.name) \(failed.detail)", record: record)
             }
             return record
         } catch {
             self.doubt(step, error)
-            let hasBegun = self.board.snapshot.faults.contains {
+            let record = self.board.snapshot.faults.first {
                 $0.id > earlier && $0.fault == step.fault
             }
-            self.audit(failureOf: step.fault, "\(error)", hasBegun: hasBegun)
+            self.audit(failureOf: step.fault, "\(error)", record: record)
             return nil
         }
     }
 
     /// Ends the load of an audited run after a failed operation, since the later steps rely on its result.
     ///
-    /// An operation that has begun had passed the lab's checks, so its procedure should have worked.
-    private func audit(failureOf fault: Fault, _ reason: String, hasBegun: Bool) {
+    /// An operation that has a record had passed the lab's checks. It should have worked, unless another fault overlapped it.
+    private func audit(failureOf fault: Fault, _ reason: String, record: FaultRecord?) {
         guard self.session.experiment.isAudited, fault.runsToCompletion, !Task.isCancelled else {
             return
         }
-        if hasBegun {
+        if let record,
+            self.board.snapshot.faults.allSatisfy({
+                $0.id == record.id || $0.end ?? .max <= record.requestedStart
+            })
+        {
             self.recorder.record(
-                AnomalyEvent(
-                    "\(fault.kind)-failed",
+                AnomalyEvent.failure(
+                    of: "\(fault.kind)",
                     cause: reason,
                     "\"\(fault)\" failed: \(reason)."
                 )

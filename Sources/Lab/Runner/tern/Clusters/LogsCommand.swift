@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterCommands
+import Platform
 import Supervision
 
 struct LogsCommand: AsyncParsableCommand {
@@ -12,6 +13,7 @@ struct LogsCommand: AsyncParsableCommand {
 
     /// The number of recent lines in which elections are sought.
     private static let searchedLines = 10_000
+    private static let defaultTail = 200
 
     @Argument(help: "Member names, or roles such as @leader. All members by default.")
     var members: [String] = []
@@ -26,7 +28,7 @@ struct LogsCommand: AsyncParsableCommand {
         name: [.customShort("n"), .long],
         help: ArgumentHelp("Number of recent lines to print.", valueName: "number")
     )
-    var tail = 200
+    var tail = Self.defaultTail
 
     @OptionGroup var cluster: ClusterOption
     @OptionGroup var options: OutputOptions
@@ -53,6 +55,9 @@ struct LogsCommand: AsyncParsableCommand {
         }
         guard self.follow else {
             for line in recent { print(style.show(line)) }
+            if recent.count == Self.defaultTail, Screen.errors.terminalWidth != nil {
+                note("These are the last \(Self.defaultTail) lines. Use --tail for more.")
+            }
             return
         }
         _ = try await directory.runningClient()

@@ -5,6 +5,7 @@ import Clusters
 import EtcdAPI
 import EtcdClient
 import Faults
+import LabPlatform
 
 extension ClusterAdmin {
     /// The version that a downgrade to this store leads to; throws if it is not possible.
@@ -53,6 +54,7 @@ extension ClusterAdmin {
     }
 
     func confirmDowngrade(to target: String) async throws -> ProbeResult {
+        await self.awaitEndOfDowngrade()
         var versions: [MinorVersion?] = [try await self.clusterVersion()]
         for member in await self.roster.cluster.members {
             versions.append(
@@ -69,5 +71,19 @@ extension ClusterAdmin {
             "is \(isDone ? "" : "not ")at version \(target) on every member",
             passed: isDone
         )
+    }
+
+    /// Waits for the timer on which the leader ends a downgrade, before which no upgrade raises the cluster version.
+    private func awaitEndOfDowngrade() async {
+        await pollUntil(within: .seconds(15), every: .milliseconds(250)) {
+            do {
+                let lower = "3.\(try await self.clusterVersion().minor - 1)"
+                _ = try await self.leader().client.downgrade(
+                    DowngradeRequest(action: .validate, version: lower),
+                    timeout: .seconds(5)
+                )
+                return true
+            } catch { return (error as? EtcdClientError)?.etcdError != .downgradeInProcess }
+        }
     }
 }

@@ -1,0 +1,40 @@
+import Experiments
+import Histories
+import Platform
+import RunSets
+import TestSupport
+import Testing
+import Verdicts
+
+@Suite struct AuditTests {
+    private func anomalies(of history: History) -> [String] {
+        history.events(of: AnomalyEvent.self).map(\.event.check)
+    }
+
+    @Test func `a healthy cluster has no anomaly after operations`() async throws {
+        let shell = try Shell(
+            experiment: """
+                audit: true
+                sequential: true
+                workload: {kind: watch}
+                duration: 3s
+                schedule: [{at: 1s, fault: move-leader @follower}, {at: 2s, fault: defrag n1}]
+                """,
+            cluster: "secure"
+        )
+        let history = try await shell.run(store: "tern")
+        #expect(self.anomalies(of: history) == [])
+        #expect(!history.events(of: NoteEvent.self).contains { $0.event.text.contains("audit") })
+    }
+
+    /// etcd 3.4 does not check the permissions of every request.
+    @Test func `an anomaly is a symptom, and changes no verdict`() async throws {
+        let shell = try Shell(experiment: "audit: true\nduration: 3s", cluster: "secure")
+        #expect(self.anomalies(of: try await shell.run(store: "etcd")).contains("permissions"))
+        #expect(
+            try Symptom.all(ofRun: shell.latest.path).contains {
+                $0.name.hasPrefix("permissions: ")
+            }
+        )
+    }
+}
