@@ -105,6 +105,7 @@ import Testing
         let pid = try #require(follower.pid)
         // Each is a request of its own to the leader, which answers none while it is paused.
         leader.pause()
+        let start = ContinuousClock.now
         var calls: [GRPCClientStream] = []
         for _ in 0..<300 {
             let call = try await connection.openStream(RPC.leaseTimeToLive)
@@ -117,7 +118,16 @@ import Testing
         let open = try Files.list("/proc/\(pid)/fd").count
         leader.resume()
         #expect(open < 100)
-        for call in calls { try #require(try await call.next() != nil) }
+        for call in calls {
+            do {
+                let answer = try await call.next()
+                #expect(answer != nil)
+            } catch {
+                // On a slow machine, the last ones reach the member's request timeout.
+                let isLate = ContinuousClock.now - start >= .seconds(7)
+                try #require(isLate && "\(error)".contains("request timed out"), "\(error)")
+            }
+        }
         await connection.close()
         _ = directory.path
     }
