@@ -1,4 +1,6 @@
 import Experiments
+import Checkers
+import Faults
 import Histories
 import Platform
 import RunSets
@@ -25,6 +27,26 @@ import Verdicts
         let history = try await shell.run(store: "tern")
         #expect(self.anomalies(of: history) == [])
         #expect(!history.events(of: NoteEvent.self).contains { $0.event.text.contains("audit") })
+    }
+
+    @Test(arguments: [("defrag n1", ["defrag-failed"]), ("isolate n2", [])])
+    func `a failed operation is a symptom unless the lab could not heal a fault`(
+        unfinished: String,
+        symptoms: [String]
+    ) throws {
+        var history = History()
+        history.events = [AnomalyEvent.failure(of: "defrag", cause: "", "It failed.").event(at: 2)]
+        let record = FaultRecord(
+            id: 1,
+            fault: try Fault(parsing: unfinished),
+            requestedStart: 1,
+            probes: [ProbeResult(phase: .after, name: ProbeResult.undoName, passed: false)]
+        )
+        let judgement = Judgement(
+            course: RunCourse(of: history, faults: [record]),
+            outcome: CheckOutcome(violations: [])
+        )
+        #expect(Symptom.all(in: judgement).map(\.name) == symptoms)
     }
 
     /// etcd 3.4 does not check the permissions of every request.

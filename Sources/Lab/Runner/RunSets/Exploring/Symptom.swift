@@ -56,7 +56,7 @@ package struct Symptom: Sendable {
         func isBeforeDamage(_ time: Int64) -> Bool { damage.map { time < $0 } ?? true }
         // The store is not held to progress that the lab or the machine prevented.
         let wasHindered =
-            course.faults.contains(where: \.isStuck)
+            course.faults.contains { $0.isStuck && !$0.isOperation }
             || judgement.outcome.undecided.contains {
                 [.environment, .labFailure].contains($0.reason)
             }
