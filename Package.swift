@@ -482,7 +482,11 @@ let package = Package(
             ["Basics", "EtcdAPI", "EtcdClient", "MVCC", "MVCCSupport"] + nio
         ),
         tests("Lab/Core/HistoriesTests", ["Basics", "CheckerSupport", "Histories"]),
-        tests("Lab/Core/CheckersTests", ["Basics", "Checkers", "CheckerSupport", "Histories"]),
+        tests(
+            "Lab/Core/CheckersTests",
+            ["Basics", "Checkers", "CheckerSupport", "Histories"],
+            exclude: ["healed-split.jsonl"]
+        ),
         tests("Lab/Core/FaultsTests", ["Basics", "Faults"]),
         tests(
             "Lab/Core/VerdictsTests",

@@ -32,12 +32,20 @@ struct Replay: Sendable {
     let options: SweepOptions
     let pins: Pins
     private(set) var check: AnswerCheck
-    private var gaps: GapChoices
+    private(set) var gaps: GapChoices
     private var frames: [Frame] = []
     private var choices: [GapChoices.Choice] = []
     private var nextHistorical = 0
     private var deepest: Mismatch?
     private var work = 0
+    /// The choices of the last local search by revision, which are tried first.
+    private var guesses: [Int: GapChoices.Choice.Kind] = [:]
+    private var guessStepsLeft: Int
+    /// The mismatches since the deepest one last advanced.
+    private var stalls = 0
+
+    /// The number of such mismatches between two local searches.
+    private static let patience = 500
 
     init(
         _ history: History,
@@ -52,6 +60,7 @@ struct Replay: Sendable {
         self.pins = pins
         self.gaps = gaps
         self.options = options
+        self.guessStepsLeft = 3 * options.searchStepsMax
         self.check = AnswerCheck(of: history, keySpace: keySpace)
     }
 
@@ -61,7 +70,15 @@ struct Replay: Sendable {
         let workMax = self.options.searchStepsMax + 4 * self.log.highest
         while true {
             if let found = mismatch {
-                if (self.deepest?.revision ?? 0) <= found.revision { self.deepest = found }
+                let furthest = self.deepest?.revision ?? 0
+                if furthest <= found.revision { self.deepest = found }
+                self.stalls = furthest < found.revision ? 1 : self.stalls + 1
+                if self.stalls.isMultiple(of: Self.patience),
+                    let resumed = self.guess(upTo: furthest)
+                {
+                    (revision, mismatch) = (resumed - 1, nil)
+                    continue
+                }
                 guard let resumed = self.backtrack(found.blames) else {
                     return .contradiction(self.deepest ?? found)
                 }
@@ -105,13 +122,16 @@ struct Replay: Sendable {
             return nil
         }
         let base = self.choices.count
-        let isPlanned = self.gaps.appendPlanned(
-            to: &self.choices,
-            for: gap,
-            at: revision,
-            self.check,
-            self.history
-        )
+        let guess = self.guesses[revision]
+        let isPlanned =
+            guess == nil
+            && self.gaps.appendPlanned(
+                to: &self.choices,
+                for: gap,
+                at: revision,
+                self.check,
+                self.history
+            )
         self.frames.append(
             Frame(
                 revision: revision,
@@ -123,6 +143,9 @@ struct Replay: Sendable {
             )
         )
         if !isPlanned { self.addChoices(for: gap, at: revision, besides: 0) }
+        if let guess, let index = self.choices[base...].firstIndex(where: { $0.kind == guess }) {
+            self.choices.swapAt(base, index)
+        }
         self.check.store.keepsTrail = true
         if self.chooseNext() { return nil }
         // The frame without choices is still there and gathers the blame.
@@ -184,8 +207,7 @@ struct Replay: Sendable {
         var blames = blames
         while let frame = self.frames.last {
             if frame.revision <= blames { return nil }
-            self.check.store.rewind(to: frame.mark)
-            if frame.next > frame.base { self.gaps.unspend(self.choices[frame.next - 1]) }
+            self.undoChoice(of: frame)
             self.frames[self.frames.count - 1].blames = min(frame.blames, blames)
             if self.chooseNext() {
                 self.rewindHistorical(to: frame.revision)
@@ -203,6 +225,43 @@ struct Replay: Sendable {
             self.frames.removeLast()
         }
         return nil
+    }
+
+    /// Replaces the choices for the gaps before a mismatch with those of a local search.
+    ///
+    /// Only the order of the choices changes, so the search stays complete. Each further attempt at the
+    /// same mismatch includes more distant gaps, and has more steps.
+    ///
+    /// - Returns: The revision at which to resume; nil if nothing was found, and nothing has changed.
+    private mutating func guess(upTo revision: Int) -> Int? {
+        let attempt = self.stalls / Self.patience
+        guard self.guessStepsLeft > 0,
+            let run = self.log.runOfGaps(upTo: revision, distance: 15 * attempt)
+        else { return nil }
+        var (replay, resumed) = (self, Int?.none)
+        while let frame = replay.frames.last, frame.revision >= run.lowerBound {
+            replay.undoChoice(of: frame)
+            replay.choices.removeSubrange(frame.base...)
+            replay.frames.removeLast()
+            resumed = frame.revision
+        }
+        guard let resumed else { return nil }
+        replay.rewindHistorical(to: resumed)
+        var search = LocalSearch(resumed...run.upperBound, of: replay)
+        let steps = min(self.guessStepsLeft, attempt * self.options.searchStepsMax / 2)
+        var stepsLeft = steps
+        let guesses = search.run(stepsLeft: &stepsLeft)
+        // Its preparation takes time in proportion to the history.
+        self.guessStepsLeft -= steps - stepsLeft + self.log.gaps.count
+        guard let guesses else { return nil }
+        (replay.guesses, replay.guessStepsLeft) = (guesses, self.guessStepsLeft)
+        self = replay
+        return resumed
+    }
+
+    private mutating func undoChoice(of frame: Frame) {
+        self.check.store.rewind(to: frame.mark)
+        if frame.next > frame.base { self.gaps.unspend(self.choices[frame.next - 1]) }
     }
 
     private mutating func rewindHistorical(to revision: Int) {

@@ -61,6 +61,11 @@ struct ReplayedStore: Sendable {
         self.set(rank, state)
     }
 
+    mutating func replace(_ rank: Int, with state: KeyState) {
+        self.note(rank, self.states[rank])
+        self.set(rank, state)
+    }
+
     func firstLive(from rank: Int, below end: Int) -> Int? {
         if rank >= end { return nil }
         var word = rank >> 6

@@ -21,6 +21,9 @@ struct GapChoices: Sendable {
         static let foreign = Choice(kind: .foreign, priority: KeyTimeline.Room.unneeded - 1)
     }
 
+    /// A request that is not spent, or -1 for a foreign write, and the choice that spends it.
+    typealias Candidate = (id: Int32, kind: Choice.Kind)
+
     /// The request that alone can have made a gap, by the gap's position.
     let forced: [Int32?]
     private let matches: [[Int32]]
@@ -138,8 +141,24 @@ struct GapChoices: Sendable {
         choices[base...].sort { $0.priority < $1.priority }
     }
 
-    private func mayBeForeign(_ gap: Int) -> Bool {
+    func mayBeForeign(_ gap: Int) -> Bool {
         self.hasForeignWrites && self.pins.ofGap[gap].isEmpty
+    }
+
+    /// The latest requests that may fill the gaps at some revisions, a few for each gap.
+    func candidates(for revisions: [Int], _ history: History) -> [Candidate] {
+        var all: [Candidate] = self.writes.others.filter { !self.writes.isSpent[Int($0)] }.map {
+            ($0, .other($0))
+        }
+        func add(_ requests: UnknownWrites.Class, as kind: Choice.Kind) {
+            all += requests.operations[requests.spent...].map { ($0, kind) }
+        }
+        for (rank, puts) in self.writes.puts { add(puts, as: .put(rank)) }
+        for (rank, deletes) in self.writes.deletes { add(deletes, as: .delete(rank)) }
+        for (key, puts) in self.writes.guardedPuts { add(puts, as: .guarded(key)) }
+        let latest = all.filter { self.isInTime($0.id, at: revisions.last ?? 1, history) }
+            .sorted { $0.id > $1.id }.prefix(4 * revisions.count + 50)
+        return latest + (self.hasForeignWrites ? revisions.map { _ in (-1, .foreign) } : [])
     }
 
     /// Spends a request on a gap and says which; -1 for a foreign write.
@@ -228,7 +247,7 @@ struct GapChoices: Sendable {
         return id >= 0 && self.isInTime(id, at: revision, history)
     }
 
-    private func isInTime(_ id: Int32, at revision: Int, _ history: History) -> Bool {
+    func isInTime(_ id: Int32, at revision: Int, _ history: History) -> Bool {
         self.omitsBound || history.operations[Int(id)].call <= self.shownBy[revision]
     }
 
