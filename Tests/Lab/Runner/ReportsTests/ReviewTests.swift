@@ -66,7 +66,7 @@ import Verdicts
     @Test(arguments: [
         (["alarms": "NOSPACE"], [Advice.Kind.alarm]), (["falseLearners": "1"], [.memberRecords]),
         (["members": "4", "unknownMembers": "1"], [.memberRecords]),
-        (["members": "3", "unknownMembers": "2"], []),
+        (["members": "2", "unknownMembers": "1"], [.memberRecords]), (["members": "5"], []),
         (["sizeInUse": "200000000"], [.defragmentation]),
     ])
     func `a snapshot is advised on`(_ fields: [String: String], _ kinds: [Advice.Kind]) throws {

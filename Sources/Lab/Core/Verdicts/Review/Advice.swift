@@ -230,27 +230,29 @@ extension ReviewEvidence {
         guard let snapshot = self.snapshot,
             self.version(at: 0).lexicographicallyPrecedes([3, 5, 26])
         else { return nil }
-        // A restore into more members can leave an outdated configuration, with no record too many.
-        let surplus = min(
-            snapshot.unknownMembers,
-            max(0, snapshot.members) - self.course.initialVoters.count
-        )
         let parts = [
             snapshot.falseLearners > 0
                 ? "\(Figures.quantity(snapshot.falseLearners, "voter")) recorded as a learner"
                 : nil,
-            surplus > 0 ? "\(Figures.quantity(surplus, "record")) of a former member" : nil,
+            snapshot.unknownMembers > 0
+                ? "\(Figures.quantity(snapshot.unknownMembers, "member record")) outside its Raft configuration"
+                : nil,
         ].compactMap(\.self)
         return parts.isEmpty ? nil : parts.joined(separator: " and ")
     }
 
     private var memberRecords: Advice? {
-        self.faultyRecords.map {
+        // The snapshot cannot tell these two causes apart, and the copy's size may not be the cluster's.
+        let cause =
+            self.snapshot?.unknownMembers == 0
+            ? ""
+            : " Such a record is a former member's, unless the cluster was restored into more members."
+        return self.faultyRecords.map {
             Advice(
                 kind: .memberRecords,
                 change: "Upgrade every member to etcd 3.5.26 or later before you go to 3.6.",
                 evidence:
-                    "The snapshot shows \($0). etcd 3.6 trusts these records. A restore erases them, so the copy does not have them.",
+                    "The snapshot shows \($0).\(cause) etcd 3.6 trusts these records. A restore erases them, so the copy does not have them.",
                 source: "etcd's issue 19557, and its blog post on zombie members"
             )
         }
