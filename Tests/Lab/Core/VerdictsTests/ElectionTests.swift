@@ -130,6 +130,21 @@ extension FaultOutage.Leadership {
         #expect(self.run.results == [.elected("n2", 3, after: 1_340)])
     }
 
+    /// A power loss can erase the votes of a store that does not sync them.
+    @Test(arguments: [("n1", 3), ("n1", 2), ("n2", 2)])
+    mutating func `a leader of a term that was used before is elected`(winner: String, term: Int) {
+        self.run.leads("n1", 3, at: 600)
+        self.run.write(at: 700, term: 3)
+        self.run.hit(.kill(.leader, signal: 9), 1_000..<1_400)
+        self.run.write(at: 990, term: 3, after: 15)
+        self.run.leads("", 3, at: 1_030)
+        self.run.leads(winner, term, at: 2_500)
+        self.run.write(at: 2_600, term: Int64(term))
+        let course = self.run.course
+        #expect(self.run.results == [.elected(winner, Int64(term), after: 1_500)])
+        #expect(course.timeToFirst(.write, after: course.outages[0]) == 1_601 * Run.millisecond)
+    }
+
     @Test mutating func `a thawed leader's claim alone does not end the vacancy`() {
         self.run.hit(.pause(.leader), 1_000..<2_300)
         self.run.write(at: 2_200, term: 3, after: 2_810)

@@ -234,7 +234,9 @@ extension RunCourse {
         var first = Int64.max
         for operation in operations[oldest...] {
             guard operation.call < min(first, loadEnd) else { break }
-            let isLater = operation.term > 0 ? operation.term >= term : operation.call > loss
+            let isLater =
+                operation.term > 0 && outage.vacancy?.newTerms != 0
+                ? operation.term >= term : operation.call > loss
             if operation.ret >= loss, isLater, self.history.acknowledges(operation, as: wanted) {
                 first = min(first, operation.ret)
             }

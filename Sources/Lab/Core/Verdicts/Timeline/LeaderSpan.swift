@@ -26,12 +26,14 @@ extension LeaderSpan {
     ///   - deaths: For each member, the times at which its process ended, ascending.
     ///   - restores: The times of the restores, ascending.
     ///   - end: The end of the run.
+    ///   - hasServed: Whether a request that was called during a report was served in the report's term.
     /// - Returns: The spans, ascending.
     static func all(
         in events: [(time: Int64, event: LeaderEvent)],
         deaths: [String: [Int64]],
         restores: [Int64],
-        end: Int64
+        end: Int64,
+        hasServed: (LeaderSpan) -> Bool
     ) -> [LeaderSpan] {
         let reported = Self.reported(in: events, end: end)
         var spans: [LeaderSpan] = []
@@ -39,7 +41,7 @@ extension LeaderSpan {
             var own = reported.filter { $0.time.overlaps(start..<stop) }
             if epoch > 0 { Self.clearOldReports(in: &own, restoredAt: start, after: spans) }
             for index in own.indices { own[index].time = own[index].time.clamped(to: start..<stop) }
-            spans += Self.resolved(own, deaths: deaths).map {
+            spans += Self.resolved(own, deaths: deaths, hasServed: hasServed).map {
                 LeaderSpan(time: $0.time, member: $0.member, term: $0.term, epoch: epoch)
             }
         }
@@ -66,8 +68,11 @@ extension LeaderSpan {
     }
 
     /// The leaders of one epoch.
-    private static func resolved(_ reports: [LeaderSpan], deaths: [String: [Int64]]) -> [LeaderSpan]
-    {
+    private static func resolved(
+        _ reports: [LeaderSpan],
+        deaths: [String: [Int64]],
+        hasServed: (LeaderSpan) -> Bool
+    ) -> [LeaderSpan] {
         var spans: [LeaderSpan] = []
         func add(_ member: String, _ term: Int64, from start: Int64, to stop: Int64) {
             guard start < stop else { return }
@@ -81,12 +86,16 @@ extension LeaderSpan {
         var newest = (member: "", term: Int64.min, start: Int64.min, death: Int64.max)
         for span in reports {
             let (start, stop) = (span.time.lowerBound, span.time.upperBound)
-            // Members that have lost their votes in a power loss can use a term again.
-            let isReused =
-                span.term == newest.term && newest.death <= start
-                && deaths[span.member]?.contains { newest.start < $0 && $0 <= start } == true
-                && span.member != newest.member
-            if !span.member.isEmpty, span.term > newest.term || span.term == 0 || isReused {
+            // Members that have lost their votes in a power loss can use a term again. The evidence is a
+            // served request, or another member that leads the same term after its own restart.
+            func isReused() -> Bool {
+                guard newest.death <= start else { return false }
+                let hasRestarted =
+                    deaths[span.member]?.contains { newest.start < $0 && $0 <= start } == true
+                return hasRestarted && span.member != newest.member && span.term == newest.term
+                    || hasServed(span)
+            }
+            if !span.member.isEmpty, span.term > newest.term || span.term == 0 || isReused() {
                 let times = deaths[span.member] ?? []
                 let death = times[times.countInFront { $0 <= start }...].first
                 newest = (span.member, span.term, start, death ?? .max)

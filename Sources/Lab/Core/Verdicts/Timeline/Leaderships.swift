@@ -65,13 +65,15 @@ struct Leaderships {
         var leaders: [Leadership] = []
         for span in timeline.leaders where !span.member.isEmpty {
             let term = Term(epoch: span.epoch, number: span.term)
-            if let last = leaders.last, last.member == span.member, last.term == term {
+            if let last = leaders.last, last.member == span.member, last.term == term,
+                !timeline.dies(span.member, in: last.firstReport..<span.time.lowerBound + 1)
+            {
                 leaders[leaders.count - 1].reports.append(span.time)
             } else {
                 leaders.append(Leadership(member: span.member, term: term, reports: [span.time]))
             }
         }
-        let starts = leaders.indices.map { self.start(of: leaders[$0], after: leaders[..<$0].last) }
+        let starts = leaders.indices.map { self.start(of: leaders[$0], after: leaders[..<$0]) }
         for (index, leader) in leaders.enumerated() {
             let limit = starts[(index + 1)...].first ?? end
             self.spans += self.periods(
@@ -102,6 +104,10 @@ struct Leaderships {
                 term: new?.term,
                 isSameTerm: new.map {
                     ($0.member, $0.epoch, $0.term) == (old.member, old.epoch, old.term)
+                        && !self.timeline.dies(
+                            old.member,
+                            in: old.time.lowerBound..<time.upperBound + 1
+                        )
                 }
                     ?? false,
                 newTerms: max(0, lastTerm &- old.term),
@@ -113,9 +119,11 @@ struct Leaderships {
     }
 
     /// The first evidence of a leader: a poll, or an earlier response in its term.
-    private func start(of leader: Leadership, after previous: Leadership?) -> Int64 {
-        guard let previous, leader.term.number > 0 else { return leader.firstReport }
-        let responses = self.served[leader.term, default: []]
+    private func start(of leader: Leadership, after earlier: ArraySlice<Leadership>) -> Int64 {
+        guard let previous = earlier.last, leader.term.number > 0 else { return leader.firstReport }
+        // The responses of a term that is used again begin with those of its earlier leader.
+        let since = earlier.last { $0.term == leader.term }?.reports.last?.upperBound ?? .min
+        let responses = self.served[leader.term, default: []].drop { $0.call < since }
             .prefix { $0.call < leader.firstReport }.map(\.ret)
         return max(previous.firstReport, responses.reduce(leader.firstReport, min))
     }

@@ -77,7 +77,13 @@ package struct RunTimeline: Sendable {
             deaths: self.deaths,
             restores: self.restores,
             end: end
-        )
+        ) { report in
+            history.operations[
+                history.operations.countInFront { $0.call < report.time.lowerBound }...
+            ]
+            .prefix { $0.call < report.time.upperBound }
+            .contains { $0.term == report.term && history.acknowledges($0, as: .write) }
+        }
         // Where nothing else is said, everybody has a vote for the whole run.
         if self.voters.isEmpty { self.voters = [(0, self.members.map(\.name))] }
     }
