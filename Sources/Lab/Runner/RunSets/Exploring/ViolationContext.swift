@@ -12,7 +12,7 @@ struct ViolationContext {
     let history: History
     /// The end of the witness.
     let end: Int64
-    /// The faults before that time, and the times of the crashes among them.
+    /// The faults before that time, and the times of all crashes before it.
     private let faults: [FaultRecord]
     private let crashes: [Int64]
     private let witness: [Operation]
@@ -30,9 +30,12 @@ struct ViolationContext {
         let records = course.faults.filter { $0.requestedStart <= end && !$0.didNothing }
         self.end = end
         (self.finding, self.history, self.faults) = (finding, history, records)
-        self.crashes = records.filter { $0.fault.has(.interruptsWrites) }.map {
+        let injected = records.filter { $0.fault.has(.interruptsWrites) }.map {
             $0.effectiveStart ?? $0.requestedStart
         }
+        self.crashes =
+            (injected + history.events(of: MemberCrash.self).map(\.time).filter { $0 < end })
+            .sorted()
     }
 
     func isKind(_ kinds: Violation.Kind...) -> Bool { kinds.contains(self.finding.kind) }
