@@ -41,6 +41,8 @@ struct Replay: Sendable {
     /// The choices of the last local search by revision, which are tried first.
     private var guesses: [Int: GapChoices.Choice.Kind] = [:]
     private var guessStepsLeft: Int
+    /// The revision of the mismatch that they were to explain.
+    private var guessedFor = 0
     /// The mismatches since the deepest one last advanced.
     private var stalls = 0
 
@@ -235,7 +237,8 @@ struct Replay: Sendable {
     /// - Returns: The revision at which to resume; nil if nothing was found, and nothing has changed.
     private mutating func guess(upTo revision: Int) -> Int? {
         let attempt = self.stalls / Self.patience
-        guard self.guessStepsLeft > 0,
+        // If a guess did not help, the mismatch is in evidence that the local search ignores.
+        guard self.guessStepsLeft > 0, revision > self.guessedFor,
             let run = self.log.runOfGaps(upTo: revision, distance: 15 * attempt)
         else { return nil }
         var (replay, resumed) = (self, Int?.none)
@@ -251,10 +254,11 @@ struct Replay: Sendable {
         let steps = min(self.guessStepsLeft, attempt * self.options.searchStepsMax / 2)
         var stepsLeft = steps
         let guesses = search.run(stepsLeft: &stepsLeft)
-        // Its preparation takes time in proportion to the history.
-        self.guessStepsLeft -= steps - stepsLeft + self.log.gaps.count
+        // The copy of the replay takes time too.
+        self.guessStepsLeft -= steps - stepsLeft + revision / 16
         guard let guesses else { return nil }
         (replay.guesses, replay.guessStepsLeft) = (guesses, self.guessStepsLeft)
+        replay.guessedFor = revision
         self = replay
         return resumed
     }

@@ -6,6 +6,8 @@ public struct SweepOptions: Hashable, Sendable {
     public var serializableReadsAreLinearizable = true
 
     /// The most choices the search for an explanation of unknown outcomes makes before it gives up.
+    ///
+    /// The local searches that it calls may take three times as many steps in all.
     public var searchStepsMax = 2_000_000
 
     /// The most events that the keys look at while they settle who wrote what nobody saw; what is not

@@ -10,6 +10,8 @@ import Histories
 struct LocalSearch {
     /// The probability that an exchange is kept although it adds one to the cost.
     private static let tolerance = 0.02
+    /// The most keys that are corrected for one response, since each has it compared again.
+    private static let correctionsMax = 16
 
     private let history: History
     private let log: RevisionLog
@@ -54,7 +56,12 @@ struct LocalSearch {
     /// Replays the revisions and adds up the mismatches, until they exceed a limit.
     private mutating func cost(upTo limit: Int, _ stepsLeft: inout Int) -> Int {
         let mark = self.check.store.mark
-        defer { self.check.store.rewind(to: mark) }
+        self.check.compared = 0
+        defer {
+            self.check.store.rewind(to: mark)
+            // A long list costs as much as many revisions.
+            stepsLeft -= self.check.compared / 16
+        }
         var (cost, gap, next) = (0, self.firstGap, 0)
         for revision in self.revisions {
             let writer = self.log.writers[revision]
@@ -113,7 +120,9 @@ struct LocalSearch {
             cost += 1
             if case .branch = mismatch {
                 omitsBranch = true
-            } else if let (rank, state) = self.correction(of: mismatch), !corrected.contains(rank) {
+            } else if let (rank, state) = self.correction(of: mismatch), !corrected.contains(rank),
+                corrected.count < Self.correctionsMax
+            {
                 let version = self.check.store.states[rank].version
                 // Each further write that the key lacks, or has too many, counts too.
                 if state.create == self.check.store.states[rank].create, !self.history.lacksVersions
