@@ -9,6 +9,8 @@ package struct Election: Interruption, Sendable, Hashable {
     package var term: Int64?
     /// Whether the old leader returned without an election.
     package var isSameTerm: Bool
+    /// Whether the new term is no higher than the old one, because a power loss erased the votes.
+    var reusesTerm: Bool
     /// The number of terms that began in it.
     var newTerms: Int64
     /// From the loss of the old leader to the first evidence of the next.

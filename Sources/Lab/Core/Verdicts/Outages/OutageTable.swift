@@ -235,7 +235,7 @@ extension RunCourse {
         for operation in operations[oldest...] {
             guard operation.call < min(first, loadEnd) else { break }
             let isLater =
-                operation.term > 0 && outage.vacancy?.newTerms != 0
+                operation.term > 0 && outage.vacancy?.reusesTerm == false
                 ? operation.term >= term : operation.call > loss
             if operation.ret >= loss, isLater, self.history.acknowledges(operation, as: wanted) {
                 first = min(first, operation.ret)

@@ -230,29 +230,25 @@ extension ReviewEvidence {
         guard let snapshot = self.snapshot,
             self.version(at: 0).lexicographicallyPrecedes([3, 5, 26])
         else { return nil }
+        // A restore into more members can leave an outdated Raft configuration, which looks the same.
         let parts = [
             snapshot.falseLearners > 0
                 ? "\(Figures.quantity(snapshot.falseLearners, "voter")) recorded as a learner"
                 : nil,
             snapshot.unknownMembers > 0
-                ? "\(Figures.quantity(snapshot.unknownMembers, "member record")) outside its Raft configuration"
+                ? "\(Figures.quantity(snapshot.unknownMembers, "record")) of a former member, unless the cluster itself was restored into more members"
                 : nil,
         ].compactMap(\.self)
         return parts.isEmpty ? nil : parts.joined(separator: " and ")
     }
 
     private var memberRecords: Advice? {
-        // The snapshot cannot tell these two causes apart, and the copy's size may not be the cluster's.
-        let cause =
-            self.snapshot?.unknownMembers == 0
-            ? ""
-            : " Such a record is a former member's, unless the cluster was restored into more members."
-        return self.faultyRecords.map {
+        self.faultyRecords.map {
             Advice(
                 kind: .memberRecords,
                 change: "Upgrade every member to etcd 3.5.26 or later before you go to 3.6.",
                 evidence:
-                    "The snapshot shows \($0).\(cause) etcd 3.6 trusts these records. A restore erases them, so the copy does not have them.",
+                    "The snapshot shows \($0). etcd 3.6 trusts these records. The copy has new ones, and so is not affected.",
                 source: "etcd's issue 19557, and its blog post on zombie members"
             )
         }

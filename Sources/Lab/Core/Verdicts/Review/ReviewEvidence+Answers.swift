@@ -155,7 +155,7 @@ extension ReviewEvidence {
 
     private var upgrade: Answer {
         let records = self.faultyRecords.map {
-            "The snapshot shows \($0), which can break an upgrade to etcd 3.6."
+            "The snapshot shows \($0). Such records can break an upgrade to etcd 3.6."
         }
         guard let step = self.assessment.steps.first(where: { $0.topic == .upgrade }) else {
             return Answer(
@@ -183,8 +183,9 @@ extension ReviewEvidence {
         let reachesNext = !self.version(at: trial.row.window.upperBound).lexicographicallyPrecedes([
             3, 6,
         ])
+        let warning = self.snapshot?.falseLearners == 0 ? "Perhaps not yet." : "Not yet."
         let verdict =
-            records.flatMap { reachesNext ? "Not yet. \($0)" : nil }
+            records.flatMap { reachesNext ? "\(warning) \($0)" : nil }
             ?? (self.isDataIntact && !down.isEmpty ? self.consent(to: up + down) : nil)
         return Answer(
             .upgrade,

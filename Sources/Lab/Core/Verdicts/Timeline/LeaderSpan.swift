@@ -26,7 +26,7 @@ extension LeaderSpan {
     ///   - deaths: For each member, the times at which its process ended, ascending.
     ///   - restores: The times of the restores, ascending.
     ///   - end: The end of the run.
-    ///   - hasServed: Whether a request that was called during a report was served in the report's term.
+    ///   - hasServed: Whether a reported leader has served a request.
     /// - Returns: The spans, ascending.
     static func all(
         in events: [(time: Int64, event: LeaderEvent)],
@@ -120,6 +120,19 @@ extension LeaderSpan {
             spans.append(LeaderSpan(time: time..<end, member: event.member, term: event.term))
         }
         return spans
+    }
+}
+
+extension History {
+    /// Whether a reported leader served a write or a linearizable read that was called during the report.
+    func showsService(by report: LeaderSpan) -> Bool {
+        let first = self.operations.countInFront { $0.call < report.time.lowerBound }
+        // An apiserver's response has no term, so a late one may be the next leader's.
+        let certainUntil = report.time.upperBound - 1_000_000_000
+        return self.operations[first...].prefix { $0.call < report.time.upperBound }.contains {
+            ($0.term == report.term || $0.term == 0 && $0.ret < certainUntil)
+                && (self.acknowledges($0, as: .write) || self.acknowledges($0, as: .read))
+        }
     }
 }
 

@@ -73,7 +73,16 @@ struct Leaderships {
                 leaders.append(Leadership(member: span.member, term: term, reports: [span.time]))
             }
         }
-        let starts = leaders.indices.map { self.start(of: leaders[$0], after: leaders[..<$0]) }
+        // The responses of a term that is used again begin with those of its earlier leader.
+        var lastReports: [Term: Int64] = [:]
+        let starts = leaders.enumerated().map { index, leader in
+            defer { lastReports[leader.term] = leader.reports.last?.upperBound }
+            return self.start(
+                of: leader,
+                after: leaders[..<index].last,
+                since: lastReports[leader.term] ?? .min
+            )
+        }
         for (index, leader) in leaders.enumerated() {
             let limit = starts[(index + 1)...].first ?? end
             self.spans += self.periods(
@@ -98,19 +107,21 @@ struct Leaderships {
             let time = old.time.upperBound..<(new?.time.lowerBound ?? self.end)
             guard new != nil || !time.isEmpty else { return nil }
             let lastTerm = new?.term ?? self.timeline.leaders.last?.term ?? old.term
+            let isSameLeader =
+                new.map { ($0.member, $0.epoch, $0.term) == (old.member, old.epoch, old.term) }
+                ?? false
+            let isSameTerm =
+                isSameLeader
+                && !self.timeline.dies(old.member, in: old.time.lowerBound..<time.upperBound + 1)
+            let reusesTerm =
+                !isSameTerm && new?.epoch == old.epoch && 0 < lastTerm && lastTerm <= old.term
             return Election(
                 oldLeader: old.member,
                 newLeader: new?.member,
                 term: new?.term,
-                isSameTerm: new.map {
-                    ($0.member, $0.epoch, $0.term) == (old.member, old.epoch, old.term)
-                        && !self.timeline.dies(
-                            old.member,
-                            in: old.time.lowerBound..<time.upperBound + 1
-                        )
-                }
-                    ?? false,
-                newTerms: max(0, lastTerm &- old.term),
+                isSameTerm: isSameTerm,
+                reusesTerm: reusesTerm,
+                newTerms: reusesTerm ? 1 : max(0, lastTerm &- old.term),
                 time: time,
                 counted: majority.pieces(of: time),
                 isCutShort: majority.touchesRestore(time)
@@ -119,10 +130,8 @@ struct Leaderships {
     }
 
     /// The first evidence of a leader: a poll, or an earlier response in its term.
-    private func start(of leader: Leadership, after earlier: ArraySlice<Leadership>) -> Int64 {
-        guard let previous = earlier.last, leader.term.number > 0 else { return leader.firstReport }
-        // The responses of a term that is used again begin with those of its earlier leader.
-        let since = earlier.last { $0.term == leader.term }?.reports.last?.upperBound ?? .min
+    private func start(of leader: Leadership, after previous: Leadership?, since: Int64) -> Int64 {
+        guard let previous, leader.term.number > 0 else { return leader.firstReport }
         let responses = self.served[leader.term, default: []].drop { $0.call < since }
             .prefix { $0.call < leader.firstReport }.map(\.ret)
         return max(previous.firstReport, responses.reduce(leader.firstReport, min))

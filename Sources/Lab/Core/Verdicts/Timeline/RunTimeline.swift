@@ -76,14 +76,9 @@ package struct RunTimeline: Sendable {
             in: history.events(of: LeaderEvent.self),
             deaths: self.deaths,
             restores: self.restores,
-            end: end
-        ) { report in
-            history.operations[
-                history.operations.countInFront { $0.call < report.time.lowerBound }...
-            ]
-            .prefix { $0.call < report.time.upperBound }
-            .contains { $0.term == report.term && history.acknowledges($0, as: .write) }
-        }
+            end: end,
+            hasServed: history.showsService
+        )
         // Where nothing else is said, everybody has a vote for the whole run.
         if self.voters.isEmpty { self.voters = [(0, self.members.map(\.name))] }
     }
