@@ -79,6 +79,18 @@ import Verdicts
         #expect(found == name)
     }
 
+    @Test(arguments: [(Int64(99), "etcd issue 13766"), (2, "duplicate-revision")])
+    func `the loss of all data is no divergence`(revision: Int64, name: String) throws {
+        let found = try self.name(
+            of: .duplicateRevision,
+            after: ["kill n1 --at @apply"],
+            witness: [0, 2]
+        ) {
+            for answer in [revision, 100, revision] { Self.put(at: answer, into: &$0) }
+        }
+        #expect(found == name)
+    }
+
     @Test func `a failed transaction is a known issue only if it failed on a revision`() throws {
         for (witness, name) in [(0, "etcd issue 18667"), (nil, "failed-took-effect")]
             as [(OperationID?, String)]

@@ -27,6 +27,29 @@ import Verdicts
         #expect(schedules.count > 10)
     }
 
+    @Test(arguments: [
+        ([4, 6], Int?.some(1)), ([4, 6, 5], nil), ([6, 5], nil), ([6, 5, 4], 2), ([5, 4], 1),
+        ([7, 5, 6], nil),
+    ])
+    func `an upgrade target needs the releases on the way to it`(minors: [Int], unreachable: Int?) {
+        let releases = minors.map {
+            PlannedRelease(store: "etcd", binary: "\($0)", minor: $0, emulatesVersions: false)
+        }
+        #expect(releases.firstUnreachable == unreachable)
+    }
+
+    @Test func `draws move members to the upgrade target`() throws {
+        let space = try SearchSpace(cluster: "three", store: .etcd, upgradeTargets: ["tern"])
+        let shell = try Shell()
+        let hasUpgrade = try (UInt64(1)...60).contains { seed in
+            try Files.readText(
+                space.writeExperiment(seed: seed, to: "\(shell.scratch.path)/try.yaml")
+            )
+            .contains(/upgrade [n\d ]+ --store tern/)
+        }
+        #expect(hasUpgrade)
+    }
+
     @Test func `a search groups the runs of a crashing store, and keeps no data`() async throws {
         let shell = try Shell()
         var environment = shell.environment

@@ -16,6 +16,30 @@ public struct PlannedRelease: Codable, Hashable, Sendable {
     }
 }
 
+extension [PlannedRelease] {
+    /// The index of a release to which no upgrades and downgrades lead from the first one.
+    public var firstUnreachable: Int? {
+        var minors = Set(self.prefix(1).map(\.minor))
+        func isReached(_ release: PlannedRelease) -> Bool {
+            release.emulatesVersions
+                || !minors.isDisjoint(with: [release.minor - 1, release.minor])
+                || release.minor + 1 >= PlannedVersions.minors.downgrade
+                    && minors.contains(release.minor + 1)
+        }
+        // Each pass adds the releases that are one more step away.
+        for _ in self {
+            for release in self.dropFirst() where isReached(release) {
+                minors.insert(
+                    release.emulatesVersions
+                        ? Swift.max(PlannedVersions.minors.emulated, minors.min() ?? 0)
+                        : release.minor
+                )
+            }
+        }
+        return self.firstIndex { !isReached($0) }
+    }
+}
+
 /// The releases that members will run, and the changes that etcd's upgrade procedure then allows.
 ///
 /// The cluster version is the lowest version of a member. It rises by itself, and falls only by a downgrade.
@@ -26,7 +50,7 @@ struct PlannedVersions: Hashable, Sendable {
     }
 
     /// The oldest version that can be emulated, and the oldest cluster version with a downgrade.
-    private static let minors = (emulated: 5, downgrade: 6)
+    fileprivate static let minors = (emulated: 5, downgrade: 6)
 
     private let releases: [PlannedRelease]
     private var running: [String: Running] = [:]

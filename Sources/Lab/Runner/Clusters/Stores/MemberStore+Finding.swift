@@ -12,7 +12,11 @@ extension MemberStore {
         guard let path = Executables.find(binary, path: search.environment["PATH"]),
             Files.isFile(path)
         else {
-            throw ClustersError("--binary \(binary)", "there is no such executable", exitCode: 64)
+            throw ClustersError(
+                "cannot run \"\(binary)\"",
+                "there is no such executable",
+                exitCode: 64
+            )
         }
         let output = try BriefCommand.output(of: path, ["--version"])
         return try MemberStore(

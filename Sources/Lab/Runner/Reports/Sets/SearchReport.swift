@@ -30,12 +30,18 @@ struct SearchReport: SetResult {
         let found =
             self.findings.isEmpty
             ? "The search has no finding."
-            : "The search has \(Figures.quantity(self.findings.count, "distinct finding")), \(known) with the symptom of a known issue."
+            : "The search has \(Figures.quantity(self.findings.count, "distinct finding")), \(known) labelled as a known issue."
         let damaged = self.set.runs.count { $0.isDamagedByDesign == true }
         let ignored =
             "\(Figures.quantity(damaged, "run")) failed only after the lab had corrupted etcd's files, which is no finding."
-        return [found] + (self.set.planned > self.set.runs.count ? ["It is unfinished."] : []) + [
+        let hasOnlyAuditFindings =
+            self.findings.contains { !$0.isHang }
+            && !self.set.runs.contains { $0.verdict == .violated }
+        let tally =
             self.set.tally
+            + (hasOnlyAuditFindings ? " A finding of the audit changes no run's verdict." : "")
+        return [found] + (self.set.planned > self.set.runs.count ? ["It is unfinished."] : []) + [
+            tally
         ] + (damaged == 0 ? [] : [ignored])
     }
 

@@ -130,15 +130,19 @@ struct FindingFolder {
         let symptom = Symptom.all(in: report.judgement).first {
             $0.name == self.finding.symptom
         }
+        var stores: [String] = []
+        for store in report.history.stores() {
+            let name = "\(store.kind == .tern ? "ternd as etcd" : "etcd") \(store.version)"
+            if !stores.contains(name) { stores.append(name) }
+        }
         let parts: [String?] = [
-            "# \(recorded.store): \(self.finding.symptom)",
+            "# \(stores.count > 1 ? stores.joined(separator: " and ") : recorded.store): \(self.finding.title)",
             block(
-                [self.finding.title]
-                    + (symptom.map { [$0.sentence, $0.detail] } ?? [self.finding.sentence])
+                symptom.map { [$0.sentence, $0.detail] } ?? [self.finding.sentence]
             ),
             self.finding.issue.map {
                 "The symptom resembles https://github.com/etcd-io/etcd/issues/\($0); the cause may differ."
-            },
+            } ?? "It has no label. Tern's docs/lab/known-bugs.md also lists bugs that get none.",
             "## Configuration",
             block(
                 [
@@ -158,11 +162,13 @@ struct FindingFolder {
             experiment.contains(/(?m)^cluster: .*\//)
                 ? "The cluster file is not in this folder. Elsewhere, put the path of a copy into `experiment.yaml`."
                 : nil,
+            experiment.contains("--binary ")
+                ? "Elsewhere, also change the paths after `--binary` in `experiment.yaml`." : nil,
             self.finding.shrunkTo == nil
                 ? nil
                 : "`original.yaml` is the experiment before shrinking, which may fail more often.",
             self.finding.counts,
-            "`report.html` shows the run, and `history.jsonl` has every request and response.",
+            "`report.html` shows the run, and `history.jsonl` has every request and response of the workload. The audit runs on a healthy cluster, and its requests are not recorded.",
         ]
         try Files.writeAtomically(
             (parts.compactMap(\.self).joined(separator: "\n\n") + "\n").utf8,

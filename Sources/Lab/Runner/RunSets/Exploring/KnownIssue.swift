@@ -32,7 +32,7 @@ package struct KnownIssue: Sendable {
         guard
             context.finding.kind.subject != .data
                 || context.isKind(.failedTookEffect) && context.showsFailedTransaction
-                || !context.hasReplacedData && !context.history.hasUsers,
+                || !context.hasReplacedData && !context.history.hasUsers && !context.losesMostData,
             let issue = Self.all.first(where: {
                 versions.contains(where: $0.affects) && $0.matches(context)
             })
@@ -66,7 +66,7 @@ package struct KnownIssue: Sendable {
             $0.isSingleMember && $0.losesOnlyLastWrites
         },
         Self(13766, "members diverge after a crash during an apply", fixes: [0, 3]) {
-            $0.isDivergence && $0.hasCrashInApply
+            $0.isDivergence && $0.hasCrashInApply && !$0.isSingleMember
         },
         Self(20418, "a linearizable read is stale after a pause", fixes: [42, 28, 9]) {
             $0.isKind(.staleRead) && $0.hasRecentStallOfMember && !$0.hasCrash

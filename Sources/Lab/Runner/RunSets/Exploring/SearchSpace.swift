@@ -45,6 +45,12 @@ package struct SearchSpace: Sendable {
         // The plan of versions assumes that all members start on one release.
         if resolved.stores.count == 1 {
             self.stores.releases = (resolved.stores + targets).map(PlannedRelease.init)
+            if let index = self.stores.releases.firstUnreachable {
+                throw UnfitExperiment(
+                    description:
+                        "no run could go from \(ClusterText.stores(resolved.stores)) to \(ClusterText.stores([targets[index - 1]])): an upgrade needs an --upgrade-to for each minor release on the way, and a downgrade starts from 3.6 or later"
+                )
+            }
         } else if !targets.isEmpty {
             throw UnfitExperiment(
                 description: "--upgrade-to needs a cluster whose members all run the same store"

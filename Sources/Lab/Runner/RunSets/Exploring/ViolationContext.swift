@@ -12,7 +12,7 @@ struct ViolationContext {
     let history: History
     /// The end of the witness.
     let end: Int64
-    /// The faults before that time, and the times of all crashes before it.
+    /// The faults before that time, and the times of the crashes among them.
     private let faults: [FaultRecord]
     private let crashes: [Int64]
     private let witness: [Operation]
@@ -30,12 +30,9 @@ struct ViolationContext {
         let records = course.faults.filter { $0.requestedStart <= end && !$0.didNothing }
         self.end = end
         (self.finding, self.history, self.faults) = (finding, history, records)
-        let injected = records.filter { $0.fault.has(.interruptsWrites) }.map {
+        self.crashes = records.filter { $0.fault.has(.interruptsWrites) }.map {
             $0.effectiveStart ?? $0.requestedStart
         }
-        self.crashes =
-            (injected + history.events(of: MemberCrash.self).map(\.time).filter { $0 < end })
-            .sorted()
     }
 
     func isKind(_ kinds: Violation.Kind...) -> Bool { kinds.contains(self.finding.kind) }
@@ -62,6 +59,14 @@ struct ViolationContext {
         }
         return self.witness[1].revision >= max(2, (older.map(\.revision).max() ?? 0) - 1)
             && self.witness[1].revision > self.witness[0].revision / 2
+    }
+
+    /// Whether the store has gone back by over half of its revisions after a crash, which no known issue does.
+    var losesMostData: Bool {
+        guard self.isBehind, self.hasCrash, self.witness.count == 2, self.witness[1].outcome == .ok
+        else { return false }
+        let older = self.history.operations.filter { $0.outcome == .ok && $0.ret <= self.end }
+        return self.witness[1].revision < (older.map(\.revision).max() ?? 0) / 2
     }
 
     /// The member that gave the last wrong response; nil if the witness has none.

@@ -10,7 +10,8 @@ import NIOPosix
 struct PermissionAudit {
     private typealias Request = (EtcdClient) async throws(EtcdClientError) -> Void
 
-    /// The user may read and write the first key, only write the second, and do nothing with the third.
+    private static let setup =
+        "The user may read and write tern/audit/1, only write tern/audit/2, and do nothing with tern/audit/3, which has a lease."
     private static let keys = (
         open: Array("tern/audit/1".utf8), writeOnly: Array("tern/audit/2".utf8),
         closed: Array("tern/audit/3".utf8)
@@ -51,7 +52,7 @@ struct PermissionAudit {
                     for (text, request) in requests where try await !Self.isDenied(request, client)
                     {
                         return
-                            "\(member.name) allowed \(text), although its user lacks the permission."
+                            "\(member.name) allowed \(text), although its user lacks the permission. \(Self.setup)"
                     }
                     return nil
                 }
