@@ -29,6 +29,8 @@ extension HTTP2Handler {
             guard self.output.readableBytes > 0 else { break }
             self.handOver(context)
         } while self.isOutputFull && !self.isClosed
+        // The connection may now be idle for a long time.
+        if self.output.capacity > Self.idleOutputBytesMax { self.output = ByteBuffer() }
         self.flushed()
         self.closeIfDone(context)
     }
@@ -117,6 +119,10 @@ extension HTTP2Handler {
             self.isOutputFull = true
             return NGHTTP2_ERR_WOULDBLOCK.rawValue
         }
+        // One allocation for a long message is cheaper than a copy at each doubling.
+        self.output.reserveCapacity(
+            min(self.output.writerIndex + stream.outbound.byteCount + 256, Self.outputChunkBytes)
+        )
         self.output.writeBytes(UnsafeRawBufferPointer(start: frameHeader, count: 9))
         stream.outbound.write(count, into: &self.output)
         self.dataSent(stream, count: count)

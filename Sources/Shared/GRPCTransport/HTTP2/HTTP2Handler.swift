@@ -19,6 +19,8 @@ class HTTP2Handler: ChannelInboundHandler {
     ///
     /// With the 16 KiB frame that exceeds it, this fills a buffer of 128 KiB.
     static let outputChunkBytes = 111 * 1024
+    /// The largest output buffer that a connection keeps when it has nothing to send.
+    static let idleOutputBytesMax = 8 * 1024
 
     /// How much a connection hands over before others have their turn.
     ///

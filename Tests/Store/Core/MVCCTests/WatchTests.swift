@@ -444,6 +444,32 @@ struct WatchTests {
         #expect(keyspace.watcherCounts.behind == 1)
     }
 
+    @Test func `watchers that resume from different revisions share their reads`() throws {
+        let keyspace = Keyspace(MemoryBackend())
+        for _ in 0..<400 { try Self.put(keyspace, "other") }
+        for start in stride(from: Int64(2), to: 400, by: 10) {
+            keyspace.watch(1, WatchCreateRequest(key: Array("k".utf8), startRevision: start))
+        }
+        var steps = 0
+        while keyspace.watchStep(rowsMax: 10) { steps += 1 }
+        // One pass takes 40 steps, and a pass for each watcher 800.
+        #expect(steps <= 80 && keyspace.watcherCounts.behind == 0)
+    }
+
+    @Test func `the watchers of a blocked stream are set aside until it has room`() throws {
+        let keyspace = Keyspace(MemoryBackend())
+        for _ in 0..<5 { keyspace.watch(1, WatchCreateRequest(key: Array("k".utf8))) }
+        keyspace.blockStream(1, true)
+        try Self.put(keyspace, "k")
+        #expect(!keyspace.watchStep())
+        keyspace.cancelWatch(1, 1)
+        #expect(!keyspace.hasWatchersBehind && keyspace.watcherCounts.behind == 4)
+        keyspace.blockStream(1, false)
+        while keyspace.watchStep() {}
+        #expect(Self.taken(keyspace).filter { !$0.events.isEmpty }.map(\.watchID) == [0, 2, 3, 4])
+        #expect(keyspace.watcherCounts.behind == 0)
+    }
+
     private static func install(_ store: MemoryBackend, in keyspace: Keyspace<MemoryBackend>) throws
     {
         var image = try keyspace.image(of: store)

@@ -56,7 +56,7 @@ extension Keyspace {
         if request.prevKV || request.ignoreValue || request.ignoreLease {
             before = self.liveState(request.key)?.modified
         }
-        if request.prevKV, let before { self.splice(before, false, 2, into: &writer) }
+        if request.prevKV, let before { self.splice(before, 2, into: &writer) }
         guard request.ignoreValue || request.ignoreLease, let before else {
             return self.write(request.key, request.value, lease: request.lease)
         }
@@ -88,7 +88,7 @@ extension Keyspace {
         writer.int64(2, Int64(deleted))
         for place in self.found.indices {
             if request.prevKV {
-                self.splice(self.found[place].state.modified, false, 3, into: &writer)
+                self.splice(self.found[place].state.modified, 3, into: &writer)
             }
             self.delete(self.found[place].handle)
         }

@@ -129,7 +129,7 @@ extension Keyspace {
         let start = writer.bytes.count
         for key in self.found {
             guard writer.bytes.count - start <= bytesMax else { return false }
-            self.splice(key.state.modified, keysOnly, 2, into: &writer)
+            self.splice(key, keysOnly, into: &writer)
         }
         return true
     }

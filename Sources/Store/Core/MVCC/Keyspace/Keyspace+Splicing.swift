@@ -1,27 +1,36 @@
 import Basics
 import EtcdAPI
+import StoreBasics
 
 /// Copies stored rows into responses without decoding them.
 extension Keyspace {
-    /// Appends a row to an answer, with its value or without.
-    func splice(
-        _ revision: Revision,
-        _ keyOnly: Bool,
-        _ field: Int,
-        into writer: inout WireWriter
-    ) {
-        guard keyOnly else {
-            return self.readRow(revision) { writer.message(field, encoded: $0) }
+    /// Appends a row to an answer.
+    func splice(_ revision: Revision, _ field: Int, into writer: inout WireWriter) {
+        self.readRow(revision) { writer.message(field, encoded: $0) }
+    }
+
+    /// Appends a key to a range's answer, with its value or without.
+    ///
+    /// Without the value, the index and the leases know the rest, unless the key has changed since.
+    func splice(_ key: FoundKey, _ keyOnly: Bool, into writer: inout WireWriter) {
+        let state = key.state
+        guard keyOnly else { return self.splice(state.modified, 2, into: &writer) }
+        var kv = KeyValue()
+        if self.index.current(key.handle)?.modified == state.modified {
+            kv.key = self.index.keys.withKey(key.handle) { $0.copied }
+            (kv.createRevision, kv.modRevision) = (state.created, state.modified.main)
+            (kv.version, kv.lease) = (state.version, self.lessor.lease(of: key.handle))
+        } else {
+            kv = self.keyValue(state.modified)
+            kv.value = []
         }
-        var kv = self.keyValue(revision)
-        kv.value = []
-        writer.message(field, kv)
+        writer.message(2, kv)
     }
 
     /// Appends the rows of several keys to a range's answer, with one read of the backend.
     func splice(_ keys: [FoundKey], _ keysOnly: Bool, into writer: inout WireWriter) {
         guard keys.count > 1, !keysOnly else {
-            for key in keys { self.splice(key.state.modified, keysOnly, 2, into: &writer) }
+            for key in keys { self.splice(key, keysOnly, into: &writer) }
             return
         }
         var rowKeys: [UInt8] = []

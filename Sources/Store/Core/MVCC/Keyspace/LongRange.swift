@@ -171,7 +171,7 @@ extension Keyspace {
         range.answered += 1
         guard let bytes = key.state.splicedBytes(keysOnly: range.request.keysOnly) else {
             self.spliceDeferred(&range, into: &writer)
-            return self.splice(key.state.modified, range.request.keysOnly, 2, into: &writer)
+            return self.splice(key, range.request.keysOnly, into: &writer)
         }
         range.deferredBytes += bytes
         if !range.isMeasuring { range.deferred.append(key) }

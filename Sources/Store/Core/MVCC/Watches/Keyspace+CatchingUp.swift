@@ -186,6 +186,6 @@ extension Keyspace {
             self.watches.sync(slot)
             self.payProgress(watcher.stream)
         }
-        self.watches.sweptTo = next > self.currentRevision ? 0 : next
+        self.watches.endBatch(before: next > self.currentRevision ? nil : next)
     }
 }

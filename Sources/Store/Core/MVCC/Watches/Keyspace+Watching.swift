@@ -17,7 +17,7 @@ extension Keyspace {
 
     /// How many watchers all streams have, and how many of them are behind.
     public var watcherCounts: (all: Int, behind: Int) {
-        (self.watches.count, self.watches.behind.count)
+        (self.watches.count, self.watches.behind.count + self.watches.parkedCount)
     }
 
     public func watcherCount(_ stream: UInt64) -> Int {
@@ -100,7 +100,7 @@ extension Keyspace {
         if isBlocked {
             self.watches.streams[stream, default: WatchStream()].isBlocked = true
         } else {
-            self.watches.streams[stream]?.isBlocked = false
+            self.watches.unblock(stream)
         }
     }
 

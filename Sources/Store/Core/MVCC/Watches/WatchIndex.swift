@@ -103,7 +103,8 @@ struct WatchIndex: Sendable {
         return (handle, isNew)
     }
 
-    private static func take(_ place: Int, _ group: inout [UInt32]) -> UInt32? {
+    /// Removes the watcher at a place of a list, and returns the last one, which takes that place.
+    static func take(_ place: Int, _ group: inout [UInt32]) -> UInt32? {
         let last = group.removeLast()
         guard place < group.count else { return nil }
         group[place] = last

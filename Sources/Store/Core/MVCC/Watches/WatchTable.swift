@@ -36,14 +36,17 @@ struct WatchTable: Sendable {
     private var free: [UInt32] = []
     var streams: [UInt64: WatchStream] = [:]
     var index = WatchIndex()
-    /// Those behind, in the order in which they are served.
+    /// Those behind that are not parked, in the order in which they are served.
     var behind: [UInt32] = []
+    private(set) var parkedCount = 0
     /// Where in `behind` the next step begins.
     var turn = 0
     /// The batch of a revision that takes more than one step.
     var batch: CatchUpBatch?
-    /// Where the last batch ended, unless that was the current revision.
-    var sweptTo: Int64 = 0
+    /// Whether the current batch belongs to the sweep, which every second one does.
+    private var isSweeping = true
+    /// The revision that the sweep has reached; 0 after it has reached the current one.
+    private var sweptTo: Int64 = 0
     /// How many watchers want progress reports.
     private(set) var progressCount = 0
     var ticks: UInt64 = 0
@@ -132,36 +135,79 @@ struct WatchTable: Sendable {
     }
 
     private mutating func catchUp(_ slot: UInt32) {
+        guard let stream = self.watchers[Int(slot)]?.stream else { return }
+        self.unlist(slot)
+        self.streams[stream]?.behind -= 1
+    }
+
+    /// Takes a watcher that is behind off its list, whose last one takes its place.
+    private mutating func unlist(_ slot: UInt32) {
         guard let watcher = self.watchers[Int(slot)] else { return }
-        let last = self.behind.removeLast()
-        if last != slot {
-            self.behind[watcher.place] = last
-            self.watchers[Int(last)]?.place = watcher.place
+        let moved =
+            watcher.isParked
+            ? WatchIndex.take(
+                watcher.place,
+                &self.streams[watcher.stream, default: WatchStream()].parked
+            )
+            : WatchIndex.take(watcher.place, &self.behind)
+        if watcher.isParked { self.parkedCount -= 1 }
+        if let moved { self.watchers[Int(moved)]?.place = watcher.place }
+    }
+
+    private mutating func park(_ slot: UInt32, in stream: UInt64) {
+        self.unlist(slot)
+        let place = self.streams[stream]?.parked.count ?? 0
+        self.streams[stream]?.parked.append(slot)
+        self.watchers[Int(slot)]?.isParked = true
+        self.watchers[Int(slot)]?.place = place
+        self.parkedCount += 1
+    }
+
+    mutating func unblock(_ stream: UInt64) {
+        guard let parked = self.streams[stream]?.parked else { return }
+        self.streams[stream]?.isBlocked = false
+        self.streams[stream]?.parked = []
+        self.parkedCount -= parked.count
+        for slot in parked {
+            self.watchers[Int(slot)]?.isParked = false
+            self.watchers[Int(slot)]?.place = self.behind.count
+            self.behind.append(slot)
         }
-        self.streams[watcher.stream]?.behind -= 1
     }
 
     /// Up to `limit` watchers that are behind and whose streams take something, in turn.
+    ///
+    /// The same ones get both kinds of batch before the next have their turn.
     mutating func chooseBehind(limit: Int) -> [UInt32] {
         var chosen: [UInt32] = []
+        var blocked: [(slot: UInt32, stream: UInt64)] = []
         let count = self.behind.count
         guard count > 0 else { return [] }
-        for step in 0..<count where chosen.count < limit {
+        for step in 0..<count {
+            guard chosen.count < limit else { break }
             let slot = self.behind[(self.turn + step) % count]
-            guard let watcher = self.watchers[Int(slot)] else { continue }
-            if self.streams[watcher.stream]?.isBlocked == false { chosen.append(slot) }
+            guard let stream = self.watchers[Int(slot)]?.stream else { continue }
+            if self.streams[stream]?.isBlocked == false {
+                chosen.append(slot)
+            } else {
+                blocked.append((slot, stream))
+            }
         }
-        self.turn = (self.turn + chosen.count) % count
+        for (slot, stream) in blocked { self.park(slot, in: stream) }
+        self.isSweeping.toggle()
+        if self.isSweeping { self.turn = (self.turn + chosen.count) % count }
         return chosen
     }
 
     /// Begins a batch for some of the chosen watchers, if there are any.
     ///
-    /// Batches sweep from the oldest revision to the newest and start over, so that a watcher far behind
-    /// does not hold up those that have missed little.
+    /// Every second batch begins with the oldest watcher, which collects the others on its way, so that they
+    /// share the reads. The batches in between sweep from the oldest revision to the newest and start over, so
+    /// that a watcher far behind does not hold up those that have missed little.
     mutating func beginBatch(_ chosen: [UInt32]) {
         let starts = chosen.compactMap { self.watchers[Int($0)]?.next }
-        guard let first = starts.filter({ $0 > self.sweptTo }).min() ?? starts.min() else { return }
+        let ahead = self.isSweeping ? starts.filter { $0 > self.sweptTo }.min() : nil
+        guard let first = ahead ?? starts.min() else { return }
         var batch = CatchUpBatch(from: first)
         for slot in chosen {
             guard let watcher = self.watchers[Int(slot)], watcher.next >= first else { continue }
@@ -169,5 +215,10 @@ struct WatchTable: Sendable {
             if watcher.isDeferred { batch.hasDeferred = true }
         }
         self.batch = batch
+    }
+
+    /// Notes the revision before which a batch ended; nil if it has reached the current one.
+    mutating func endBatch(before next: Int64?) {
+        self.sweptTo = next.map { self.isSweeping ? $0 : max(self.sweptTo, $0) } ?? 0
     }
 }

@@ -27,7 +27,9 @@ struct Watcher: Sendable {
     ///
     /// It may then read compacted revisions whose rows are not deleted yet.
     var isDeferred = false
-    /// Its place in the list of its group or in the list of those behind.
+    /// Whether it is behind and waits in its stream's list until the stream has room.
+    var isParked = false
+    /// Its place in the list of its group, of those behind or of those parked.
     var place = 0
     /// Its group in the index, when it is synced.
     var group = WatchIndex.Group.none
@@ -46,6 +48,8 @@ struct WatchStream: Sendable {
     /// How many of its watchers are behind.
     var behind = 0
     var isBlocked = false
+    /// Those of them that were set aside while it is blocked, so that they cost no time.
+    var parked: [UInt32] = []
     /// Whether progress was asked for and is to be told once no watcher is behind.
     var owesProgress = false
 }
