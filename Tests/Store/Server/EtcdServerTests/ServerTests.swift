@@ -191,6 +191,13 @@ private final class Counter: Sendable {
         try await behind.awaitLog("received and saved database snapshot", "applied snapshot")
         let sender = try await EtcdMember.leader(of: members)
         try await sender.awaitLog("saved snapshot", "sent database snapshot")
+        let sizes = try [(sender, "sent"), (behind, "saved")].map { member, verb in
+            try Files.readText(member.logPath).split(separator: "\n").filter {
+                $0.contains("\(verb) database snapshot")
+            }
+            .compactMap { $0.firstMatch(of: /"bytes":([1-9]\d+),"took":"\d+ms"/)?.1 }
+        }
+        #expect(!Set(sizes[0]).isDisjoint(with: sizes[1]), "\(sizes)")
         #expect(
             askHTTP(sender.clientPort, "GET /metrics").contains(/send_success\{To="\w+"\} [1-9]/)
         )

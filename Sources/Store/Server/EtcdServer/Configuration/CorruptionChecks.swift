@@ -8,21 +8,25 @@ package struct CorruptionChecks: Sendable {
     let compactionInterval: Int64?
 
     init(_ values: FlagValues) {
-        // Less than 100 ms would keep the loop from its sockets; a century can be added to any clock.
-        func span(_ name: String) -> Int64? {
-            let written = values.nanoseconds(name)
-            return written > 0
-                ? min(max(written, 100_000_000), 100 * 365 * 86_400_000_000_000) : nil
-        }
         let gates = FeatureGates(values["feature-gates"])
         self.isAtStart =
             gates.isOn("InitialCorruptCheck")
             ?? values.boolean("experimental-initial-corrupt-check")
-        self.interval = span("corrupt-check-time")
+        self.interval = values.interval("corrupt-check-time")
         let checksCompactions =
             gates.isOn("CompactHashCheck")
             ?? values.boolean("experimental-compact-hash-check-enabled")
         self.compactionInterval =
-            checksCompactions ? span("compact-hash-check-time") ?? 60_000_000_000 : nil
+            checksCompactions ? values.interval("compact-hash-check-time") ?? 60_000_000_000 : nil
+    }
+}
+
+extension FlagValues {
+    /// The nanoseconds between two runs of a periodic task; nil if it is turned off.
+    ///
+    /// Less than 100 ms would keep the loop from its sockets; a century can be added to any clock.
+    func interval(_ name: String) -> Int64? {
+        let written = self.nanoseconds(name)
+        return written > 0 ? min(max(written, 100_000_000), 100 * 365 * 86_400_000_000_000) : nil
     }
 }

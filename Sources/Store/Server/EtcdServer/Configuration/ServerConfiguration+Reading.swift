@@ -53,6 +53,7 @@ extension ServerConfiguration {
         self.snapshotCatchUpEntries = UInt64(values.integer("snapshot-catchup-entries"))
         self.snapshotFilesMax = values.integer("max-snapshots")
         self.walFilesMax = values.integer("max-wals")
+        self.autoDefragInterval = values.interval("auto-defrag-interval")
         self.bootstrapDefragMegabytes = values.integer("bootstrap-defrag-threshold-megabytes")
         let quota = values.integer("quota-backend-bytes")
         self.quotaBytes = quota == 0 ? 2 << 30 : Int64(quota)

@@ -68,6 +68,8 @@ package struct ServerConfiguration: Sendable {
     package var walFilesMax: Int
     /// The reclaimable MiB from which the database is defragmented at startup; 0 for never.
     package var bootstrapDefragMegabytes: Int
+    /// The most nanoseconds between two checks for an automatic defragmentation; nil for none.
+    package var autoDefragInterval: Int64?
     /// Bytes of the database beyond which writes are refused; negative for no limit.
     package var quotaBytes: Int64
     /// Nanoseconds between database commits, and changes in one.

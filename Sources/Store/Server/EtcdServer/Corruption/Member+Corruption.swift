@@ -95,7 +95,8 @@ extension Member {
             // A learner tells no hash.
             let voters = self.core.members.filter { !$0.isLearner }.map(\.id)
             let peers = voters.filter { self.readStreams[$0] ?? 0 > 0 }
-            let asked = peers.map { self.askHash(of: $0, at: wanted) }
+            let question = PeerHash.encodeJSON(revision: wanted)
+            let asked = peers.map { self.get("/members/hashkv", from: $0, body: question) }
             EventLoopFuture.whenAllComplete(asked, on: self.loop).assumeIsolated().whenSuccess {
                 results in
                 var hashes = [self.core.id: own.hash]
@@ -113,22 +114,6 @@ extension Member {
                 )
                 body(HashComparison(hashes, of: voters.count), own.compactRevision)
             }
-        }
-    }
-
-    private func askHash(of id: UInt64, at revision: Int64) -> EventLoopFuture<HTTPResponse> {
-        let (loop, question) = (self.loop, PeerHash.encodeJSON(revision: revision))
-        let timeout = TimeAmount.milliseconds(Int64(self.configuration.requestTimeoutMilliseconds))
-        return HTTPClient.first(of: self.urls(of: id), on: loop) {
-            [tls = self.configuration.peerTLS] url in
-            HTTPClient.get(
-                url,
-                path: "/members/hashkv",
-                body: question,
-                tls: tls,
-                timeout: timeout,
-                on: loop
-            )
         }
     }
 }

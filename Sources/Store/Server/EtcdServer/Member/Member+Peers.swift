@@ -2,6 +2,7 @@ import Basics
 import HTTP
 import NIOCore
 import PeerTransport
+import Platform
 import Raft
 import ReplicaCore
 
@@ -38,9 +39,16 @@ extension Member: PeerTransportDelegate {
     }
 
     func snapshotSent(to id: UInt64, succeeded: Bool) {
+        let sending = self.counts.snapshots[id]?.sending
         self.counts.snapshotEnded(to: id, succeeded: succeeded)
         if succeeded {
-            self.logger.info("sent database snapshot", .id("remote-peer-id", id))
+            let took = sending.map { MonotonicClock.now() - $0.began } ?? 0
+            self.logger.info(
+                "sent database snapshot",
+                .id("remote-peer-id", id),
+                .number("bytes", sending?.bytes ?? 0),
+                .took(took)
+            )
         } else {
             self.logger.warn("failed to send database snapshot", .id("remote-peer-id", id))
         }
@@ -115,6 +123,15 @@ extension Member: PeerTransportDelegate {
             bound.value.core.peerVersion(id, versions.server)
             bound.value.core.peerAbility(id, V2Ability(versions, response))
             bound.value.scheduleTurn()
+        }
+    }
+
+    /// Asks a peer, and waits as long as a client's request may take.
+    func get(_ path: String, from id: UInt64, body: [UInt8] = []) -> EventLoopFuture<HTTPResponse> {
+        let timeout = TimeAmount.milliseconds(Int64(self.configuration.requestTimeoutMilliseconds))
+        return HTTPClient.first(of: self.urls(of: id), on: self.loop) {
+            [tls = self.configuration.peerTLS, loop = self.loop] url in
+            HTTPClient.get(url, path: path, body: body, tls: tls, timeout: timeout, on: loop)
         }
     }
 

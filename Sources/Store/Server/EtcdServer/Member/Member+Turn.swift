@@ -60,7 +60,7 @@ extension Member {
         self.counts.slowApplies += 1
         self.logger.warn(
             "apply request took too long",
-            .text("took", "\(took / 1_000_000)ms"),
+            .took(took),
             .number("entries", self.core.appliedIndex - index)
         )
     }

@@ -99,6 +99,7 @@ final class Member {
     var isEnding = false
     private var isOver = false
     var compactor: AutoCompactor?
+    var autoDefragmentation = AutoDefragmentation()
     var counts = MemberCounts()
     var logged = LoggedState()
 
@@ -237,6 +238,7 @@ final class Member {
                 self.becameReady = nil
                 ready?()
                 self.beginCorruptionChecks()
+                self.scheduleSpaceCheck()
             }
         }
     }

@@ -98,7 +98,7 @@ struct HealthCheckCounts {
 /// The Raft snapshots exchanged with one peer.
 struct SnapshotCounts {
     /// Nil unless one is being sent.
-    var sendBegan: Int64?
+    var sending: (began: Int64, bytes: Int)?
     private(set) var sent = 0
     private(set) var failed = 0
     private(set) var sendTimes = Histogram(from: 100_000_000, count: 10)
@@ -115,7 +115,7 @@ struct SnapshotCounts {
     }
 
     mutating func endSending(succeeded: Bool) {
-        let began = self.sendBegan.take()
+        let began = self.sending.take()?.began
         if succeeded { self.sent += 1 } else { self.failed += 1 }
         if succeeded, let began { self.sendTimes.add(MonotonicClock.now() - began) }
     }

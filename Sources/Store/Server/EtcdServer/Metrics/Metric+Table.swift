@@ -380,7 +380,7 @@ extension Metric {
             .gauge,
             "etcd_network_snapshot_send_inflights_total",
             "1 while a snapshot is sent to a peer.",
-            each: { $0.snapshotSeries("To") { Series($0, $1.sendBegan == nil ? 0 : 1) } }
+            each: { $0.snapshotSeries("To") { Series($0, $1.sending == nil ? 0 : 1) } }
         ),
         Metric(
             .histogram,

@@ -1,3 +1,4 @@
+import Access
 import Backends
 import Basics
 import EtcdAPI
@@ -8,27 +9,34 @@ import Platform
 import ReplicaCore
 
 extension Member {
-    /// Rewrites the database without its gaps while reads and writes go on.
     func defragment(_ request: DefragmentRequest, _ call: Call) {
-        let before = self.database.sizeOnDisk
-        self.ask(.commitBarrier, by: call.caller) { outcome in
-            if case .failed(let error) = outcome { return self.refuse(call, self.status(error)) }
+        self.defragment(by: call.caller) { failure in
+            if let failure { return self.refuse(call, failure) }
+            // No version of etcd gives this answer a header.
+            self.reply(to: call, with: DefragmentResponse())
+        }
+    }
+
+    /// Rewrites the database without its gaps while reads and writes go on.
+    func defragment(by caller: Caller, then done: @escaping (_ failure: GRPCError?) -> Void) {
+        let (before, began) = (self.database.sizeOnDisk, MonotonicClock.sinceBoot())
+        self.ask(.commitBarrier, by: caller) { outcome in
+            if case .failed(let error) = outcome { return done(self.status(error)) }
             self.logger.info("starting defragment")
             self.counts.defragmenting += 1
             self.rewrite { failure in
                 self.counts.defragmenting -= 1
-                self.counts.defragmentations.add(MonotonicClock.sinceBoot() - call.began)
+                self.counts.defragmentations.add(MonotonicClock.sinceBoot() - began)
                 if let failure {
                     self.logger.error("failed to defragment", .text("error", failure))
-                    return self.refuse(call, GRPCError(code: .unknown, message: failure))
+                    return done(GRPCError(code: .unknown, message: failure))
                 }
                 self.logger.info(
                     "finished defragmenting directory",
                     .number("bytes-before", before),
                     .number("bytes-after", self.database.sizeOnDisk)
                 )
-                // No version of etcd gives this answer a header.
-                self.reply(to: call, with: DefragmentResponse())
+                done(nil)
             }
         }
     }

@@ -18,7 +18,7 @@ extension Member {
 
     /// Sends a follower the committed database behind its message.
     func sendSnapshot(_ message: Message) {
-        self.counts.snapshots[message.to, default: .init()].sendBegan = MonotonicClock.now()
+        self.counts.snapshots[message.to, default: .init()].sending = (MonotonicClock.now(), 0)
         // Asked each time, because the peer may have been replaced by another program.
         HTTPClient.first(of: self.urls(of: message.to), on: self.loop) {
             [tls = self.configuration.peerTLS, loop = self.loop] url in
@@ -37,7 +37,9 @@ extension Member {
         )
         self.export(pieceBytes: Self.pieceBytes, asRows: asRows) { result in
             switch result {
-            case .success(let outlet): self.transport?.sendSnapshot(message, body: outlet)
+            case .success(let outlet):
+                outlet.onPiece = { self.counts.snapshots[message.to]?.sending?.bytes += $0 }
+                self.transport?.sendSnapshot(message, body: outlet)
             case .failure(let error):
                 self.logger.error("cannot send a snapshot", .text("error", "\(error)"))
                 self.snapshotSent(to: message.to, succeeded: false)
@@ -106,7 +108,12 @@ extension Member {
                 self.receivedDatabases[file] = $0
                 self.logger.warnIfNearQuota(self.configuration, before: $1, after: $0.sizeOnDisk)
                 self.counts.snapshots[message.from]?.endReceiving(began: began, succeeded: true)
-                self.logger.info("received and saved database snapshot", sender)
+                self.logger.info(
+                    "received and saved database snapshot",
+                    sender,
+                    .number("bytes", $1),
+                    .took(MonotonicClock.now() - began)
+                )
             },
             aborted: {
                 self.counts.snapshots[message.from]?.endReceiving(began: began, succeeded: false)

@@ -28,6 +28,8 @@ final class SnapshotOutlet: SnapshotSource {
     private var ahead: EventLoopFuture<ByteBuffer?>?
 
     var byteCount: Int? { self.export.byteCount }
+    /// Called with the length of each piece that is taken.
+    var onPiece: (Int) -> Void = { _ in }
 
     init(
         _ export: any DatabaseExport,
@@ -44,6 +46,7 @@ final class SnapshotOutlet: SnapshotSource {
     func next() -> EventLoopFuture<ByteBuffer?> {
         let piece = self.ahead ?? self.make()
         self.ahead = self.make()
+        piece.assumeIsolated().whenSuccess { self.onPiece($0?.readableBytes ?? 0) }
         return piece
     }
 

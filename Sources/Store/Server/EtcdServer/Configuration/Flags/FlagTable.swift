@@ -637,6 +637,12 @@ enum FlagTable {
             "Send clients elsewhere after an election timeout without a leader (ternd only)."
         ),
         Flag(
+            "auto-defrag-interval",
+            .duration,
+            "0s",
+            "How often to check for space to reclaim, and for a NOSPACE alarm to clear; 0 to disable (ternd only)."
+        ),
+        Flag(
             "compat-version",
             .choice(["3.5", "3.6", "3.7"]),
             "3.6",
