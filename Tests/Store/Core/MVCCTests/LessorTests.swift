@@ -213,6 +213,10 @@ struct LessorTests {
         store.delete(.lease, row.span)
         let found = Keyspace(store)
         var writer = WireWriter()
+        var keysOnly = RangeRequest(key: Array("k".utf8))
+        keysOnly.keysOnly = true
+        try found.range(keysOnly, header: ResponseHeader(), into: &writer)
+        #expect(try RangeResponse(decoding: writer.bytes).kvs.map(\.lease) == [1])
         let request = PutRequest(key: Array("k".utf8), value: [1], ignoreLease: true)
         try found.put(request, header: ResponseHeader(), into: &writer)
         #expect(found.currentRevision == 3)

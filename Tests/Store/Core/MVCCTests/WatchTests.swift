@@ -435,6 +435,19 @@ struct WatchTests {
         #expect(Self.taken(keyspace).map(\.compactRevision) == [103, 103])
     }
 
+    @Test func `a slow client's watcher far behind does not hold up its others`() throws {
+        let keyspace = Keyspace(MemoryBackend())
+        for _ in 0..<100 { try Self.put(keyspace, "k") }
+        for start in [Int64(2), 100] {
+            keyspace.watch(1, WatchCreateRequest(key: Array("k".utf8), startRevision: start))
+        }
+        for isBlocked in [false, true, false] {
+            keyspace.blockStream(1, isBlocked)
+            _ = keyspace.watchStep(rowsMax: 5)
+        }
+        #expect(keyspace.watcherCounts.behind == 1)
+    }
+
     @Test func `a watcher far behind does not hold up one that has missed little`() throws {
         let keyspace = Keyspace(MemoryBackend())
         for _ in 0..<100 { try Self.put(keyspace, "k") }

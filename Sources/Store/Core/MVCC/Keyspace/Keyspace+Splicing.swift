@@ -16,7 +16,9 @@ extension Keyspace {
         let state = key.state
         guard keyOnly else { return self.splice(state.modified, 2, into: &writer) }
         var kv = KeyValue()
-        if self.index.current(key.handle)?.modified == state.modified {
+        if self.index.current(key.handle)?.modified == state.modified,
+            !self.lessor.orphans.contains(key.handle)
+        {
             kv.key = self.index.keys.withKey(key.handle) { $0.copied }
             (kv.createRevision, kv.modRevision) = (state.created, state.modified.main)
             (kv.version, kv.lease) = (state.version, self.lessor.lease(of: key.handle))

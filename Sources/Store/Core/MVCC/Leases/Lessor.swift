@@ -55,6 +55,8 @@ public struct Lessor: Sendable {
     var leases: [Int64: Lease] = [:]
     /// The lease of each key that has one, by the key's handle.
     private var attached: [UInt32: Int64] = [:]
+    /// The keys whose last row at the start named a lease that is gone, as in some databases of etcd.
+    var orphans: Set<UInt32> = []
     private var queue = Heap<Deadline>()
     private var now: UInt64 = 0
     private var isPrimary = false
@@ -151,6 +153,7 @@ extension Lessor {
     mutating func forgetAll() {
         self.leases = [:]
         self.attached = [:]
+        self.orphans = []
         self.queue = Heap()
         self.isPrimary = false
     }

@@ -194,6 +194,7 @@ struct WatchTable: Sendable {
             }
         }
         for (slot, stream) in blocked { self.park(slot, in: stream) }
+        guard !chosen.isEmpty else { return [] }
         self.isSweeping.toggle()
         if self.isSweeping { self.turn = (self.turn + chosen.count) % count }
         return chosen

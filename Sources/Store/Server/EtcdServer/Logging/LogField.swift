@@ -12,11 +12,11 @@ package struct LogField: Sendable, Equatable {
         LogField(name: name, value: .integer(Int64(clamping: value)))
     }
 
-    /// A member's or cluster's id, written as etcd does: hexadecimal without padding.
     static func took(_ nanoseconds: Int64) -> LogField {
         .text("took", "\(nanoseconds / 1_000_000)ms")
     }
 
+    /// A member's or cluster's id, written as etcd does: hexadecimal without padding.
     package static func id(_ name: String, _ value: UInt64) -> LogField {
         LogField(name: name, value: .string(String(value, radix: 16)))
     }

@@ -23,5 +23,5 @@ package struct BackendSpace {
     }
 
     /// The disk space for the copy, and for the WAL that grows meanwhile.
-    package var diskBytesNeeded: Int { self.inUse + FreeSpace.scarceBytes }
+    package var diskBytesNeeded: Int { self.inUse + self.inUse / 8 + FreeSpace.scarceBytes }
 }

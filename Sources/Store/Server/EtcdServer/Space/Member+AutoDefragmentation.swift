@@ -5,21 +5,28 @@ import HTTP
 import MVCC
 import NIOCore
 import PeerTransport
+import Platform
 import ReplicaCore
 
 /// A member's part in `--auto-defrag-interval`.
 struct AutoDefragmentation {
     /// Whether it has announced a defragmentation to the peers that ask.
     var isAnnounced = false
-    /// The compaction that its last defragmentation followed, since only another one can free more space.
-    var compactRevision: Int64?
+    /// The state after its last defragmentation.
+    var last: (compactRevision: Int64, inUse: Int)?
+    /// The end of the pause after a failure, on the monotonic clock.
+    var pausedUntil = Int64.min
     var hasWarnedOfDisk = false
+
+    static let pauseAfterFailure: Int64 = 600_000_000_000
 }
 
 /// Reclaims free space one member at a time, and clears NOSPACE when all have room.
 extension Member {
     var spaceReport: SpaceReport {
         SpaceReport(
+            member: self.core.id,
+            appliedIndex: self.core.appliedIndex,
             hasRoom: self.space.hasRoom,
             isBusy: self.autoDefragmentation.isAnnounced || self.counts.defragmenting > 0
         )
@@ -47,26 +54,51 @@ extension Member {
         }
     }
 
+    /// Whether a compaction, or the end of leases, may have freed space since the last defragmentation.
+    private var hasFreedSpace: Bool {
+        guard let last = self.autoDefragmentation.last else { return true }
+        return last.compactRevision != self.core.keyspace.compactRevision
+            || self.space.inUse < last.inUse - last.inUse / 10
+    }
+
+    private func isDefragmentationDue() -> Bool {
+        let isOccupied =
+            self.isEnding || self.core.keyspace.compacting != nil || self.core.isInstallingSnapshot
+            || self.counts.defragmenting > 0
+            || self.counts.snapshots.values.contains { $0.receiving > 0 }
+        return !isOccupied && MonotonicClock.now() >= self.autoDefragmentation.pausedUntil
+            && self.hasFreedSpace
+            && self.space.needsDefragmentation(hasAlarm: !self.spaceAlarms.isEmpty)
+            && self.checkDiskForCopy()
+    }
+
     /// A member announces before it asks, so of two that do this at once, at least one sees the other.
     private func defragmentIfDue(then done: @escaping () -> Void) {
-        let compaction = self.core.keyspace.compactRevision
-        guard compaction != self.autoDefragmentation.compactRevision,
-            self.core.keyspace.compacting == nil,
-            !self.core.isInstallingSnapshot, !self.spaceReport.isBusy,
-            self.space.needsDefragmentation(hasAlarm: !self.spaceAlarms.isEmpty),
-            self.checkDiskForCopy()
-        else { return done() }
+        guard self.isDefragmentationDue() else { return done() }
         self.autoDefragmentation.isAnnounced = true
         // A member that is down must not stop the others for ever.
         let connected = self.core.members.map(\.id).filter { self.readStreams[$0] ?? 0 > 0 }
         self.askSpace(of: connected) { reports in
-            guard !reports.contains(where: \.isBusy) else {
+            let busy = reports.first(where: \.isBusy)
+            guard busy == nil, self.isDefragmentationDue() else {
+                if let busy {
+                    self.logger.info(
+                        "the defragmentation waits for a peer",
+                        .id("peer-id", busy.member)
+                    )
+                }
                 self.autoDefragmentation.isAnnounced = false
                 return done()
             }
+            let compactRevision = self.core.keyspace.compactRevision
             self.defragment(by: .member) { failure in
                 self.autoDefragmentation.isAnnounced = false
-                if failure == nil { self.autoDefragmentation.compactRevision = compaction }
+                if failure == nil {
+                    self.autoDefragmentation.last = (compactRevision, self.space.inUse)
+                } else {
+                    self.autoDefragmentation.pausedUntil =
+                        MonotonicClock.now() + AutoDefragmentation.pauseAfterFailure
+                }
                 done()
             }
         }
@@ -88,13 +120,17 @@ extension Member {
         return free >= needed
     }
 
-    /// Any member may do this, because the leader may lack the flag.
+    /// Any voter may do this, because the leader may lack the flag.
     private func clearSpaceAlarms(then done: @escaping () -> Void) {
         let (alarms, members) = (self.spaceAlarms, self.core.members.map(\.id))
-        guard !alarms.isEmpty, self.space.hasRoom else { return done() }
+        let isVoter = self.core.members.contains { $0.id == self.core.id && !$0.isLearner }
+        guard isVoter, !alarms.isEmpty, self.space.hasRoom else { return done() }
+        // A member that lags behind would report room that its missing writes will take.
+        let applied = self.spaceReport.appliedIndex
         self.askSpace(of: members.filter { $0 != self.core.id }) { reports in
             defer { done() }
-            guard reports.allSatisfy(\.hasRoom), self.space.hasRoom,
+            guard reports.allSatisfy({ $0.hasRoom && $0.appliedIndex >= applied }),
+                self.space.hasRoom,
                 self.core.members.map(\.id) == members
             else { return }
             for alarm in alarms where self.spaceAlarms.contains(alarm) {
@@ -103,11 +139,13 @@ extension Member {
                     memberID: alarm.memberID,
                     alarm: .noSpace
                 )
-                self.logger.info(
-                    "clearing the NOSPACE alarm, because every member has room",
-                    .id("alarm-member-id", alarm.memberID)
-                )
-                self.ask(.alarm(request), by: .member) { _ in }
+                self.ask(.alarm(request), by: .member) { outcome in
+                    guard case .message = outcome else { return }
+                    self.logger.info(
+                        "cleared the NOSPACE alarm, because every member has room",
+                        .id("alarm-member-id", alarm.memberID)
+                    )
+                }
             }
         }
     }
@@ -115,7 +153,7 @@ extension Member {
     private func askSpace(of peers: [UInt64], _ body: @escaping ([SpaceReport]) -> Void) {
         let answers = peers.map { self.get(SpaceReport.path, from: $0) }
         EventLoopFuture.whenAllComplete(answers, on: self.loop).assumeIsolated().whenSuccess {
-            body($0.map { SpaceReport(try? $0.get()) })
+            body(zip(peers, $0).map { SpaceReport(of: $0, try? $1.get()) })
         }
     }
 }

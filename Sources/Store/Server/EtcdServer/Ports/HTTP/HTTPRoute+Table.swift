@@ -27,6 +27,6 @@ extension HTTPRoute<Member> {
         Self(.POST, RenewalBatch.path) { PeerAdapter($0, $1, $2).keepAliveBatch() },
         Self(.POST, "/leases/internal") { PeerAdapter($0, $1, $2).timeToLive() },
         Self(.GET, "/downgrade/enabled") { PeerAdapter($0, $1, $2).downgrade() },
-        Self(.GET, SpaceReport.path) { PeerAdapter($0, $1, $2).space() },
+        Self(.GET, SpaceReport.path) { $2($0.spaceReport.response) },
     ]
 }

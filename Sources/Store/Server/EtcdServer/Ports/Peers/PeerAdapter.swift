@@ -88,11 +88,6 @@ struct PeerAdapter {
         }
     }
 
-    /// A member that lags behind would report room that the missing writes take.
-    func space() {
-        self.afterRead { $0.map { .text(503, $0.message) } ?? self.member.spaceReport.response }
-    }
-
     func downgrade() {
         self.afterRead { error in
             if let error { return .text(500, "failed linearized read: \(error.message)") }
