@@ -484,7 +484,7 @@ let package = Package(
         tests("Lab/Core/HistoriesTests", ["Basics", "CheckerSupport", "Histories"]),
         tests(
             "Lab/Core/CheckersTests",
-            ["Basics", "Checkers", "CheckerSupport", "Histories"],
+            ["Basics", "Checkers", "CheckerSupport", "Histories", "Platform"],
             exclude: ["healed-split.jsonl"]
         ),
         tests("Lab/Core/FaultsTests", ["Basics", "Faults"]),

@@ -132,7 +132,8 @@ struct FindingFolder {
         }
         var stores: [String] = []
         for store in report.history.stores() {
-            let name = "\(store.kind == .tern ? "ternd as etcd" : "etcd") \(store.version)"
+            let name =
+                "\(store.kind?.has(.etcdRelease) == true ? "etcd" : "ternd as etcd") \(store.version)"
             if !stores.contains(name) { stores.append(name) }
         }
         let parts: [String?] = [
